@@ -112,5 +112,6 @@ export default defineConfig({
     },
   },
   server: { proxy: { "/api": { target: GATEWAY, ws: true }, "/tonight.json": GATEWAY } },
-  test: { include: ["tests/**/*.test.ts"] },
+  // Only what Vite reads itself is without its parser, as in the built app.
+  test: { include: ["tests/**/*.test.ts"], server: { deps: { inline: ["intl-messageformat"] } } },
 });

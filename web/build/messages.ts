@@ -5,15 +5,18 @@ import type { Plugin } from "vite";
 
 const PARSER = "@formatjs/icu-messageformat-parser";
 
-/** Has each message with places in the language files as its syntax tree, the others as text. */
+/**
+ * Has each message with places in the language files as its syntax tree, the others as text.
+ *
+ * In development and tests as well, so that they try what readers get.
+ */
 export function messages(folder: string): Plugin {
   return {
     name: "messages",
-    apply: "build",
     enforce: "pre",
-    config: () => {
-      const types = createRequire(import.meta.url).resolve(`${PARSER}/no-parser.js`);
-      return { resolve: { alias: [{ find: PARSER, replacement: types }] } };
+    resolveId(source, importer) {
+      if (source !== PARSER || !importer?.includes("/intl-messageformat/")) return undefined;
+      return createRequire(import.meta.url).resolve(`${PARSER}/no-parser.js`);
     },
     transform(code, id) {
       if (!id.startsWith(folder)) return undefined;

@@ -1,4 +1,5 @@
 /** What people read: messages in ICU's form, one file per language. */
+import type { MessageFormatElement } from "@formatjs/icu-messageformat-parser";
 import { IntlMessageFormat } from "intl-messageformat";
 import { computed, ref, shallowRef } from "vue";
 import { chosen, keep } from "@/kit/choices";
@@ -11,8 +12,9 @@ export const LANGUAGES = {
   fr: "Français",
 };
 export type Language = keyof typeof LANGUAGES;
-export type Messages = typeof import("@/languages/en.json");
-export type Key = keyof Messages;
+export type Key = keyof typeof import("@/languages/en.json");
+/** Messages with places are syntax trees, the others text: build/messages.ts. */
+type Messages = Record<Key, string | MessageFormatElement[]>;
 export type Values = Record<string, string | number>;
 
 const CHOICE = "language";
@@ -52,17 +54,13 @@ export async function speak(wanted: Language): Promise<void> {
   keep(CHOICE, wanted);
 }
 
-/**
- * Returns a message in the page's language; `values` fill its places.
- *
- * Built, the app has messages with places as syntax trees (build/messages.ts); both are understood.
- */
+/** Returns a message in the page's language; `values` fill its places, if it has any. */
 export function t(key: Key, values?: Values): string {
-  const text = messages.value[key] ?? key;
-  if (!values) return text;
+  const message = messages.value[key] ?? key;
+  if (typeof message === "string") return message;
   let format = formats.get(key);
   if (!format) {
-    format = new IntlMessageFormat(text, language.value, undefined, { ignoreTag: true });
+    format = new IntlMessageFormat(message, language.value);
     formats.set(key, format);
   }
   return format.format(values) as string;

@@ -4,7 +4,7 @@ import UserAvatar from "@/users/UserAvatar.vue";
 import { useUser } from "@/users/queries";
 
 const { id, size = 36 } = defineProps<{ id: string; size?: number }>();
-const { data: user } = useUser(() => id);
+const { data: user, isPending } = useUser(() => id);
 </script>
 
 <template>
@@ -12,6 +12,7 @@ const { data: user } = useUser(() => id);
     <UserAvatar :url="user.profile.avatar" :size="size" />
     <span>{{ user.profile.name }}</span>
   </RouterLink>
+  <span v-else-if="isPending" class="waiting" />
 </template>
 
 <style scoped>
@@ -21,5 +22,11 @@ a {
   min-block-size: 2.25rem;
   color: inherit;
   font-weight: 650;
+}
+
+/* What follows stays where it is when the name comes. */
+.waiting {
+  display: inline-flex;
+  min-block-size: 2.25rem;
 }
 </style>

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, TYPE, type MessageFormatElement } from "@formatjs/icu-messageformat-parser";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { speak, t, type Key, type Language } from "@/kit/language";
 
 const FOLDER = join(import.meta.dirname, "../../src/languages");
 const files = readdirSync(FOLDER).map((name) => name.slice(0, 2));
@@ -43,6 +44,15 @@ describe.each(files)("%s", (language) => {
   test("puts the same values into each message", () => {
     for (const [key, text] of Object.entries(messages)) {
       expect(shape(text).values, key).toEqual(shape(english[key] ?? "").values);
+    }
+  });
+
+  test("is put into words without a parser, also with more values than places", async () => {
+    vi.stubGlobal("document", { documentElement: {} });
+    await speak(language as Language);
+    for (const [key, text] of Object.entries(messages)) {
+      const values = Object.fromEntries([...shape(text).values, "spare"].map((name) => [name, 2]));
+      expect(t(key as Key, values), key).toMatch(/^[^{}]+$/);
     }
   });
 
