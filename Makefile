@@ -93,9 +93,10 @@ generated: venv ## write docs/api, docs/metrics.md, the CRD, the rules of servic
 	@scripts/generate $(or $(GENERATED),.)
 
 test: PYTEST = $(if $(COVERAGE),$(BIN)/coverage run -m pytest,$(BIN)/pytest)
-test: lint web ## run every check and test, with real servers (about 12 minutes; COVERAGE=1: tell what they reach, too, in twice the time; TURNS=all: also what has its turn another day; alerts are tried where promtool is on the PATH)
+test: lint web ## run every check and test, with real servers (about 12 minutes; COVERAGE=1: tell what they reach, too, in twice the time; TURNS=all: also what has its turn another day)
 	@cd web && npm run --silent test
 	@$(BIN)/python -m local fetch
+	@$(BIN)/python -m local prometheus
 	@rm -f .coverage*
 	@echo "one half of the tests; the other half runs meanwhile and is shown after it"
 	@$(PYTEST) --half others > .cache/tests.log 2>&1 & others=$$!; \
@@ -115,8 +116,8 @@ plugin: ## make dist/kubectl-etn: one file for the PATH that needs Python 3.11 a
 images: web ## build the image of the services, the web app and the operator
 	@scripts/kind images
 
-kind-up: web ## make a kind cluster with the whole product in it; again after a change to bring it in
-	@scripts/kind up
+kind-up: web ## make a kind cluster with the whole product in it; again after a change to bring it in [monitoring=1]
+	@MONITORING=$(monitoring) scripts/kind up
 
 kind-down: ## delete that cluster
 	@scripts/kind down

@@ -51,6 +51,7 @@ def _parser() -> argparse.ArgumentParser:
     simple: dict[str, tuple[str, Callable[[argparse.Namespace], int]]] = {
         "fetch": ("install what is missing on this machine", commands.fetch_parts),
         "browser": ("install the browser of the web app's tests", commands.fetch_browser),
+        "prometheus": ("install what alerts are tested with", commands.fetch_prometheus),
         "down": ("stop the stack", commands.down),
         "reset": ("stop the stack and forget everything it stored", commands.reset),
         "diff": ("show what provisioning would change", commands.show_diff),

@@ -104,6 +104,12 @@ def fetch_browser(_: argparse.Namespace) -> int:
     return 0
 
 
+def fetch_prometheus(_: argparse.Namespace) -> int:
+    """Install Prometheus and Alertmanager with their tools, if there are none."""
+    fetch.install_packages(prometheus.PACKAGES, console.print)
+    return 0
+
+
 def down(_: argparse.Namespace) -> int:
     """Stop the stack and leave nothing running."""
     _stop(running.setup())

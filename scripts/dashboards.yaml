@@ -243,7 +243,7 @@ database:
     says: Members, queues and services that should be there, as the operator sees them.
     unit: short
     queries: {"{{name}} {{system}}": 'eventonight_operator_parts_wanted{@} - eventonight_operator_parts_working{@}'}
-    alert: EvenToNightDatabaseMemberBehind
+    alert: EvenToNightMemberMissing
   - title: One member before standing still
     says: Replica sets and queues that stop with the next member that goes.
     unit: short

@@ -36,6 +36,8 @@ networkPolicy:
   metricsFrom:  # peers of a NetworkPolicy; none: no pod at all
   - namespaceSelector:
       matchLabels: {kubernetes.io/metadata.name: monitoring}
+  - podSelector:  # with prometheus.enabled of the chart eventonight
+      matchLabels: {app.kubernetes.io/name: prometheus, app.kubernetes.io/part-of: eventonight}
 
 externalMetrics:
   # Lets services be scaled by `autoscaling.metrics`: the operator serves external.metrics.k8s.io. A cluster has
@@ -44,7 +46,7 @@ externalMetrics:
 
 serviceMonitor:
   enabled: false
-  interval: 30s
+  interval: 15s
   labels: {}
 
 nodeSelector: {}

@@ -80,5 +80,12 @@ gateway:
     requests: {cpu: 50m, memory: 48Mi}
     limits: {memory: 192Mi}
 
+# With `make kind-up monitoring=1`.
+prometheus:
+  storage: {size: 2Gi}
+  resources:
+    requests: {cpu: 10m, memory: 128Mi}
+    limits: {memory: 512Mi}
+
 seed:
   enabled: true

@@ -7,3 +7,5 @@ images:
   redis: offline/redis:7
   s3: offline/seaweedfs:4
   gateway: offline/traefik:3
+  prometheus: offline/prometheus:2
+  alertmanager: eventonight-alertmanager:standin # .ci/alertmanager.Dockerfile

@@ -21,6 +21,8 @@ images:
   s3: chrislusf/seaweedfs:4.48
   gateway: traefik:v3.7
   cloudflared: cloudflare/cloudflared:2026.10.0
+  prometheus: prom/prometheus:v3.5.0
+  alertmanager: prom/alertmanager:v0.28.1
 imagePullPolicy: IfNotPresent
 imagePullSecrets: [] # [{name: ...}]
 
@@ -245,7 +247,7 @@ monitoring:
   dashboards: true # ConfigMaps with the label that Grafana's sidecar looks for
   # Where people read docs/alerts: what its address has before docs/, such as https://git.example/etn/blob/main/
   runbooks: ""
-  interval: 30s
+  interval: 15s # with a longer one, alerts come later than two minutes after a fault
   labels: {} # that the Prometheus in charge selects by
   # Address of that Prometheus inside the cluster, http://prometheus-operated.monitoring:9090, say. The web app's
   # page about tonight's sale asks it, and `kubectl etn status --tonight`; it leads on to the consoles: {Grafana: https://...}.
@@ -254,6 +256,25 @@ monitoring:
   # Who may read measures, as a NetworkPolicy peer's namespaceSelector.
   namespaceSelector:
     matchLabels: {kubernetes.io/metadata.name: monitoring}
+
+# A Prometheus and an Alertmanager of the installation's own, for a cluster that has none; they need no CRDs.
+# Rules, runbooks, interval and dashboards are those of `monitoring`, whose own switch can stay off.
+prometheus:
+  enabled: false
+  retention: 15d
+  storage: {size: 10Gi, class: ""}
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+
+# Whom it tells when an alert begins and ends: per alert at most once a minute, and again after four hours.
+alertmanager:
+  mailTo: [] # addresses; sent through `mail`
+  webhook: "" # http(s)://..., gets Alertmanager's JSON
+  storage: {size: 1Gi, class: ""} # silences
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+    limits: {memory: 128Mi}
 
 # How pods of one part are spread over nodes: ScheduleAnyway or DoNotSchedule.
 spread: ScheduleAnyway

@@ -38,7 +38,8 @@ VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
 }
 
 SELLER: Final = "ticketing"
-# What alerts say of the sale; those that name a service do so only if it is the one that sells.
+SELLER_NEEDS: Final = ("mongodb", "rabbitmq", "keycloak")
+# What alerts say of the sale; those that name a service or a server only if the sale needs it.
 # Every other one says that something else needs a look.
 MEANINGS: Final[Mapping[str, Reason]] = {
     "EvenToNightPlacesDoNotAddUp": "miscounted",
@@ -46,6 +47,7 @@ MEANINGS: Final[Mapping[str, Reason]] = {
     "EvenToNightSaleFailing": "failing",
     "EvenToNightSignInFailing": "failing",
     "EvenToNightGatewayFailing": "failing",
+    "EvenToNightGatewayGone": "failing",
     "EvenToNightServiceFailing": "failing",
     "EvenToNightServiceGone": "failing",
     "EvenToNightDependencyDown": "failing",
@@ -89,6 +91,7 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         since: when it began.
         page: where people read what to do, empty where nobody said.
         service: the one that it names, if any.
+        dependency: the server that it names, if any.
     """
 
     name: str
@@ -98,11 +101,13 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     since: str
     page: str = ""
     service: str = ""
+    dependency: str = ""
 
     @property
     def meaning(self) -> Reason:
         """What it says of the sale."""
-        if self.name not in MEANINGS or self.service not in {"", SELLER}:
+        is_needed = self.service in {"", SELLER} and self.dependency in {"", *SELLER_NEEDS}
+        if self.name not in MEANINGS or not is_needed:
             return "troubled"
         return MEANINGS[self.name] if self.is_firing else "beginning"
 

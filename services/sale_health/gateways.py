@@ -131,4 +131,5 @@ def _alert(name: str, active: Active) -> Alert:
         # Without an address in front of it, it is a file of the source code.
         page=page if page.startswith(("https://", "http://")) else "",
         service=active.labels.get("service", ""),
+        dependency=active.labels.get("dependency", ""),
     )

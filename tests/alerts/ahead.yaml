@@ -4,7 +4,7 @@ tests:
 - name: EvenToNightDependencyDown fires
   interval: 1m
   input_series:
-  - {series: 'eventonight_dependency_up{namespace="n",service="users",dependency="mongodb"}', values: 0x20}
+  - {series: 'eventonight_dependency_up{namespace="n",service="users",dependency="mongodb"}', values: 1 0x20}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
@@ -17,6 +17,34 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
+- name: EvenToNightDependencyDown fires once for all who miss a server, and what follows from it does not
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_dependency_up{namespace="n",service="users",dependency="rabbitmq"}', values: 1 0x40}
+  - {series: 'eventonight_dependency_up{namespace="n",service="chat",dependency="rabbitmq"}', values: 1 0x40}
+  - {series: 'eventonight_outbox_oldest_pending_seconds{namespace="n",service="users"}', values: 0+60x40}
+  - {series: 'eventonight_queue_messages_ready{namespace="n",service="chat",queue="chat_queue"}', values: 3x40}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 30m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightDependencyDown"}', value: 1}
+- name: EvenToNightDependencyDown does not fire while a server first starts
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_dependency_up{namespace="n",service="users",dependency="rabbitmq"}', values: 0x20}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 9m
+- name: EvenToNightDependencyDown fires for a server that never starts
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_dependency_up{namespace="n",service="users",dependency="rabbitmq"}', values: 0x20}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightDependencyDown"}', value: 1}
 - name: EvenToNightServiceRestarting fires
   interval: 1m
   input_series:
@@ -202,24 +230,44 @@ tests:
     eval_time: 70m
     exp_samples:
     - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
-- name: EvenToNightDatabaseMemberBehind fires
+- name: EvenToNightMemberMissing fires
   interval: 1m
   input_series:
   - {series: 'eventonight_operator_parts_working{namespace="n",name="etn",system="mongodb"}', values: 2x30}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 1x30}
   - {series: 'eventonight_operator_parts_wanted{namespace="n",name="etn",system="mongodb"}', values: 3x30}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
     exp_samples:
-    - {labels: '{alertname="EvenToNightDatabaseMemberBehind"}', value: 1}
-- name: EvenToNightDatabaseMemberBehind does not fire
+    - {labels: '{alertname="EvenToNightMemberMissing"}', value: 1}
+- name: EvenToNightMemberMissing does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_operator_parts_working{namespace="n",name="etn",system="mongodb"}', values: 2x10 3x20}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 1x30}
   - {series: 'eventonight_operator_parts_wanted{namespace="n",name="etn",system="mongodb"}', values: 3x30}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
+- name: EvenToNightMemberMissing fires for a node of the broker
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_operator_quorum_critical{namespace="n",name="etn",system="rabbitmq"}', values: 0 4x10}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 1x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 2m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightMemberMissing"}', value: 1}
+- name: EvenToNightMemberMissing does not fire while members first come up
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_operator_quorum_critical{namespace="n",name="etn",system="rabbitmq"}', values: 4x10}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 0x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 4m
 - name: EvenToNightQuorumCritical fires
   interval: 1m
   input_series:

@@ -113,3 +113,23 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
+- name: EvenToNightGatewayGone fires
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_build_info{service="users"}', values: 1x30}
+  - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x10 stale}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightGatewayGone"}', value: 1}
+- name: EvenToNightGatewayGone does not fire
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_build_info{service="users"}', values: 1x30}
+  - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x10 stale}
+  - {series: 'traefik_config_reloads_total{instance="b"}', values: 1x30}
+  - {series: 'traefik_config_reloads_total{namespace="foreign"}', values: 1x10 stale}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m

@@ -122,7 +122,7 @@ def refused_by_kubeconform(schemas: Path, content: str) -> set[str]:
 
 
 def test_every_object_is_what_its_schema_says(schemas: Path) -> None:
-    extras: dict[str, Any] = {"monitoring__enabled": True}
+    extras: dict[str, Any] = {"monitoring__enabled": True, "prometheus__enabled": True}
     extras |= {"ingress__enabled": True, "ingress__className": "x", "ingress__tlsSecret": "tls"}
     extras |= {"scheme": "https"}
     extras |= {"cloudflared__enabled": True, "cloudflared__tokenSecret": "tunnel"}

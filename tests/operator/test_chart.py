@@ -77,10 +77,14 @@ def test_beyond_its_namespace_it_only_looks_under_a_name_of_its_own() -> None:
     assert {"ClusterRole", "ClusterRoleBinding"}.isdisjoint(closed)
 
 
-def test_its_metrics_are_for_the_monitoring_namespace_only() -> None:
+def test_its_metrics_are_for_the_monitoring_namespace_and_our_prometheus_only() -> None:
     (rule,) = rendered()["NetworkPolicy"]["spec"]["ingress"]
     labels = {"kubernetes.io/metadata.name": "monitoring"}
-    assert rule["from"] == [{"namespaceSelector": {"matchLabels": labels}}]
+    ours = {"app.kubernetes.io/name": "prometheus", "app.kubernetes.io/part-of": "eventonight"}
+    assert rule["from"] == [
+        {"namespaceSelector": {"matchLabels": labels}},
+        {"podSelector": {"matchLabels": ours}},
+    ]
     closed = rendered("--set-json", "networkPolicy.metricsFrom=[]")["NetworkPolicy"]["spec"]
     assert "ingress" not in closed
 

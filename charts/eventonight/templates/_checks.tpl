@@ -35,6 +35,7 @@
 {{- end -}}
 {{- include "etn.checks.external" . -}}
 {{- include "etn.checks.gateway" . -}}
+{{- include "etn.checks.monitoring" . -}}
 {{- include "etn.checks.sizes" . -}}
 {{- include "etn.checks.pods" . -}}
 {{- end }}
@@ -106,6 +107,21 @@
 {{- end -}}
 {{- end }}
 
+{{- define "etn.checks.monitoring" -}}
+{{- $v := .Values -}}
+{{- range list "mailTo" "webhook" -}}
+{{- if and (get $v.alertmanager .) (not $v.prometheus.enabled) -}}
+{{- fail (printf "alertmanager.%s is named: set prometheus.enabled, or nobody is told" .) -}}
+{{- end -}}
+{{- end -}}
+{{- if and $v.prometheus.enabled $v.monitoring.prometheus -}}
+{{- fail "monitoring.prometheus is named while prometheus.enabled is true: it is one or the other" -}}
+{{- end -}}
+{{- if and $v.alertmanager.mailTo $v.mail.host (ne (eq $v.mail.encryption "TLS") (eq (int $v.mail.port) 465)) -}}
+{{- fail "alertmanager.mailTo is named: Alertmanager has mail.encryption TLS at mail.port 465, and only there" -}}
+{{- end -}}
+{{- end }}
+
 {{/* What a part fills is smaller than where it goes. */}}
 {{- define "etn.checks.sizes" -}}
 {{- $v := .Values -}}
@@ -129,7 +145,7 @@
 {{/* Requests within limits, ranges that are none, budgets that leave nothing to move, and names of no part. */}}
 {{- define "etn.checks.pods" -}}
 {{- $v := .Values -}}
-{{- $parts := list "gateway" "portal" "payments" "mongodb" "rabbitmq" "keycloak" "postgres" "redis" "s3" "seed" "cloudflared" -}}
+{{- $parts := list "gateway" "portal" "payments" "mongodb" "rabbitmq" "keycloak" "postgres" "redis" "s3" "seed" "cloudflared" "prometheus" "alertmanager" -}}
 {{- $paths := dict "serviceDefaults" $v.serviceDefaults -}}
 {{- range $parts }}{{ $paths = set $paths . (get $v .) }}{{ end -}}
 {{- range $name, $one := $v.services }}{{ $paths = set $paths (printf "services.%s" $name) $one }}{{ end -}}

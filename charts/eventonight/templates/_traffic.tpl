@@ -4,7 +4,7 @@ Names are parts of this release, and besides:
   world       anybody, in the cluster or outside
   outside     anybody, as a place to go to
   operator    the operator's pods in this namespace
-  monitoring  pods of the namespace that measures
+  monitoring  pods of the namespace that measures, and the chart's own Prometheus
 */}}
 {{- define "etn.traffic" -}}
 {{- $v := .Values -}}
@@ -104,6 +104,20 @@ flows:
 {{- end }}
 {{- with $v.monitoring.prometheus }}
 - {from: web, to: outside, port: {{ include "etn.portOf" . }}}
+{{- end }}
+{{- if $v.prometheus.enabled }}
+- {from: web, to: prometheus, port: 9090}
+- {from: monitoring, to: prometheus, port: 9090}
+- {from: prometheus, to: operator, port: 8080}
+- {from: prometheus, to: alertmanager, port: 9093}
+{{- with $v.alertmanager.webhook }}
+- {from: alertmanager, to: outside, port: {{ include "etn.portOf" . }}}
+{{- end }}
+{{- if and $v.alertmanager.mailTo $v.mail.host }}
+- {from: alertmanager, to: outside, port: {{ $v.mail.port }}}
+{{- else if $v.alertmanager.mailTo }}
+- {from: alertmanager, to: portal, port: 1025}
+{{- end }}
 {{- end }}
 {{- if $v.seed.enabled }}
 - {from: seed, to: gateway, port: 8000}

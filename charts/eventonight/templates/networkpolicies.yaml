@@ -9,6 +9,12 @@
 {{- if (get $v .).enabled }}{{ $parts = append $parts . }}{{ end }}
 {{- end }}
 {{- if and $v.keycloak.enabled $v.postgres.enabled }}{{ $parts = append $parts "postgres" }}{{ end }}
+{{- if $v.prometheus.enabled }}
+{{- $parts = concat $parts (list "prometheus" "alertmanager") }}
+{{- range $flows }}
+{{- if and (eq .from "monitoring") (ne .to "prometheus") }}{{ $flows = append $flows (merge (dict "from" "prometheus") .) }}{{ end }}
+{{- end }}
+{{- end }}
 {{- range $part := $parts }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -114,9 +114,9 @@ spec:
     attribution: {{ $v.map.attribution | quote }}
   {{- end }}
   {{- with $v.monitoring }}
-  {{- if .prometheus }}
+  {{- if or .prometheus $v.prometheus.enabled }}
   monitoring:
-    prometheusURL: {{ .prometheus }}
+    prometheusURL: {{ .prometheus | default "http://prometheus:9090" }}
     consoles:
     {{- range $name, $url := .consoles }}
     - {name: {{ quote $name }}, url: {{ quote $url }}}

@@ -42,7 +42,7 @@ WRITE_CONFLICT = 112
 CONFLICT_PAUSE_SECONDS = 0.02
 INDEXING_SECONDS = 600.0
 INDEXES_CHECK_SECONDS = 60.0
-DISK_CHECK_SECONDS = 60.0
+DISK_CHECK_SECONDS = 30.0
 SELECTION_MS = 3_000
 POOL_SIZE = 50
 MAX_TOGETHER = 100
@@ -306,7 +306,7 @@ class Mongo:
                 log.warning("indexes could not be looked after", error=str(error))
 
     async def watch_disk(self) -> None:
-        """Record every minute how much of the server's disk is free, where the server tells."""
+        """Record twice a minute how much of the server's disk is free, where the server tells."""
         while True:
             with suppress(*FAILURES):
                 stats = await self.database.command("dbStats")

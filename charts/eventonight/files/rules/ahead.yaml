@@ -1,12 +1,16 @@
 groups:
 - name: eventonight-ahead
+  interval: 15s
   rules:
+  # One alert for a server, however many miss it. One that never answered has ten minutes to start.
   - alert: EvenToNightDependencyDown
-    expr: min by (namespace, service, dependency) (eventonight_dependency_up) == 0
-    for: 2m
+    expr: >-
+      count by (namespace, dependency) (eventonight_dependency_up == 0) and on (namespace, dependency)
+      (max_over_time(eventonight_dependency_up[15m]) == 1 or last_over_time(eventonight_dependency_up[1h] offset 10m))
+    for: 45s
     labels: {severity: critical}
     annotations:
-      summary: "{{ $labels.service }} does not reach {{ $labels.dependency }}"
+      summary: "{{ $labels.dependency }} is not reached by {{ $value }} of the services' replicas"
       runbook_url: docs/alerts/ahead.md#eventonightdependencydown
   - alert: EvenToNightServiceRestarting
     expr: >-
@@ -17,8 +21,10 @@ groups:
       summary: "{{ $labels.service }} ends and starts again and again"
       runbook_url: docs/alerts/ahead.md#eventonightservicerestarting
   - alert: EvenToNightMessagesNotPublished
-    expr: max by (namespace, service) (eventonight_outbox_oldest_pending_seconds) > 60
-    for: 5m
+    expr: >-
+      max by (namespace, service) (eventonight_outbox_oldest_pending_seconds) > 45
+      unless on (namespace, service) eventonight_dependency_up{dependency=~"mongodb|rabbitmq"} == 0
+    for: 30s
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.service }} has messages older than a minute that are not published"
@@ -35,6 +41,7 @@ groups:
       max by (namespace, service, queue) (min_over_time(eventonight_queue_messages_ready[10m])) > 0
       unless sum by (namespace, service, queue)
       (increase(eventonight_messages_consumed_total{outcome=~"done|duplicate"}[10m])) > 0
+      unless on (namespace, service) eventonight_dependency_up{dependency=~"mongodb|rabbitmq"} == 0
     for: 5m
     labels: {severity: critical}
     annotations:
@@ -57,14 +64,14 @@ groups:
     expr: >-
       kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.15
       and on (namespace) group by (namespace) (eventonight_build_info)
-    for: 15m
+    for: 30s
     labels: {severity: warning}
     annotations:
       summary: "the volume {{ $labels.persistentvolumeclaim }} is nearly full"
       runbook_url: docs/alerts/ahead.md#eventonightvolumefilling
   - alert: EvenToNightDatabaseDiskFilling
     expr: min by (namespace) (eventonight_database_disk_free_ratio) < 0.1
-    for: 15m
+    for: 30s
     labels: {severity: warning}
     annotations:
       summary: "{{ $value | humanizePercentage }} of the database's disk is free"
@@ -73,7 +80,7 @@ groups:
     expr: >-
       min by (namespace, instance) (rabbitmq_disk_space_available_bytes
       / rabbitmq_disk_space_available_limit_bytes) < 2
-    for: 2m
+    for: 30s
     labels: {severity: critical}
     annotations:
       summary: "the broker at {{ $labels.instance }} soon takes no messages for want of disk"
@@ -91,15 +98,17 @@ groups:
     annotations:
       summary: "the certificate {{ $labels.certificate }}{{ $labels.name }} ends within two weeks"
       runbook_url: docs/alerts/ahead.md#eventonightcertificateends
-  - alert: EvenToNightDatabaseMemberBehind
+  # Early and so a warning: a member that is restarted may take as long. Not while they first come up.
+  - alert: EvenToNightMemberMissing
     expr: >-
-      max by (namespace, name) (eventonight_operator_parts_working{system="mongodb"})
-      < max by (namespace, name) (eventonight_operator_parts_wanted{system="mongodb"})
-    for: 15m
+      group by (namespace, name, system) (eventonight_operator_quorum_critical > 0
+      or 0 < eventonight_operator_parts_working{system="mongodb"} < eventonight_operator_parts_wanted)
+      and on (namespace, name) max_over_time(eventonight_operator_condition{type="Ready",status="True"}[6h]) == 1
+    for: 30s
     labels: {severity: warning}
     annotations:
-      summary: "only {{ $value }} members of the database are in step"
-      runbook_url: docs/alerts/ahead.md#eventonightdatabasememberbehind
+      summary: "a member of {{ $labels.system }} is down or behind"
+      runbook_url: docs/alerts/ahead.md#eventonightmembermissing
   - alert: EvenToNightQuorumCritical
     expr: max by (namespace, name, system) (eventonight_operator_quorum_critical) > 0
     for: 5m

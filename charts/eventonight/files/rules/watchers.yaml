@@ -1,12 +1,13 @@
 # On one machine no operator runs, and nothing has a namespace.
 groups:
 - name: eventonight-watchers
+  interval: 15s
   rules:
   - alert: EvenToNightOperatorAbsent
     expr: >-
       group by (namespace) (eventonight_build_info{namespace!=""})
       unless on (namespace) eventonight_operator_leader == 1
-    for: 5m
+    for: 45s
     labels: {severity: critical}
     annotations:
       summary: "no operator leads in {{ $labels.namespace }}: nothing is repaired"
@@ -41,8 +42,17 @@ groups:
     expr: >-
       group by (namespace, service) (last_over_time(eventonight_build_info[6h]))
       unless on (namespace, service) eventonight_build_info
-    for: 2m
+    for: 45s
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.service }} was there and tells nothing any more"
       runbook_url: docs/alerts/watchers.md#eventonightservicegone
+  - alert: EvenToNightGatewayGone
+    expr: >-
+      group by (namespace) (last_over_time(traefik_config_reloads_total[6h]))
+      and on (namespace) eventonight_build_info unless on (namespace) traefik_config_reloads_total
+    for: 45s
+    labels: {severity: critical}
+    annotations:
+      summary: "the gateway tells nothing any more: nobody reaches anything"
+      runbook_url: docs/alerts/watchers.md#eventonightgatewaygone

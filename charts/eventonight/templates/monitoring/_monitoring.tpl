@@ -1,0 +1,39 @@
+{{/* What the chart's own Prometheus and that of the Prometheus operator are told alike. */}}
+
+{{/* By part, the name of the port that has its metrics. */}}
+{{- define "etn.targets" -}}
+gateway: metrics
+{{- range (include "etn.product" . | fromYaml).services }}
+{{ .name }}: http
+{{- end }}
+{{- if .Values.rabbitmq.enabled }}
+rabbitmq: metrics
+{{- end }}
+{{- if .Values.keycloak.enabled }}
+keycloak: management
+{{- end }}
+{{- end }}
+
+{{/* All groups of rules, each alert with the address of its page. */}}
+{{- define "etn.rules" -}}
+{{- range $path, $_ := .Files.Glob "files/rules/*.yaml" }}
+{{- $rules := $.Files.Get $path | replace "runbook_url: docs/" (printf "runbook_url: %sdocs/" $.Values.monitoring.runbooks) }}
+{{ (fromYaml $rules).groups | toYaml }}
+{{- end }}
+{{- end }}
+
+{{- define "etn.monitoring.probes" -}}
+startupProbe:
+  httpGet: {path: /-/ready, port: http}
+  periodSeconds: 3
+  failureThreshold: 200
+readinessProbe:
+  httpGet: {path: /-/ready, port: http}
+  periodSeconds: 10
+  timeoutSeconds: 5
+livenessProbe:
+  httpGet: {path: /-/healthy, port: http}
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+{{- end }}

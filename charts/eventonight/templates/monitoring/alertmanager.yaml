@@ -1,0 +1,114 @@
+{{- define "etn.alertmanager.configuration" -}}
+{{- $mail := .Values.mail -}}
+route:
+  receiver: people
+  group_by: [alertname]
+  group_wait: 5s
+  group_interval: 1m
+  repeat_interval: 4h
+receivers:
+- name: people
+  {{- with .Values.alertmanager.webhook }}
+  webhook_configs:
+  - {url: {{ quote . }}, max_alerts: 100}
+  {{- end }}
+  {{- with .Values.alertmanager.mailTo }}
+  email_configs:
+  - to: {{ join ", " . | quote }}
+    send_resolved: true
+    html: ""
+    text: |
+      {{ `{{ range .Alerts }}{{ .Status }}, in {{ .Labels.namespace }}: {{ .Annotations.summary }}
+      What to do: {{ .Annotations.runbook_url }}
+      {{ end }}` }}
+  {{- end }}
+# Last, as the container adds the login.
+global:
+  smtp_from: {{ quote $mail.sender }}
+  smtp_smarthost: {{ empty $mail.host | ternary "portal:1025" (printf "%s:%d" $mail.host (int $mail.port)) | quote }}
+  smtp_require_tls: {{ and (ne $mail.host "") (eq $mail.encryption "StartTLS") }}
+{{- end }}
+
+{{- if .Values.prometheus.enabled }}
+{{- $part := list . "alertmanager" }}
+{{- $v := .Values.alertmanager }}
+{{- $configuration := include "etn.alertmanager.configuration" . }}
+{{- $login := and $v.mailTo .Values.secrets.mail }}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "etn.meta" $part | nindent 2 }}
+spec:
+  selector:
+    {{- include "etn.selector" $part | nindent 4 }}
+  ports:
+  - {name: http, port: 9093}
+---
+# A webhook's address is often its password.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "etn.meta" $part | nindent 2 }}
+data:
+  alertmanager.yaml: {{ printf "%s\n" $configuration | b64enc }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "etn.meta" $part | nindent 2 }}
+spec:
+  serviceName: alertmanager
+  replicas: 1
+  selector:
+    matchLabels:
+      {{- include "etn.selector" $part | nindent 6 }}
+  template:
+    metadata:
+      {{- include "etn.podmeta" $part | nindent 6 }}
+      annotations:
+        checksum/configuration: {{ sha256sum $configuration }}
+    spec:
+      {{- include "etn.pod" (append $part 65534) | nindent 6 }}
+      containers:
+      - name: alertmanager
+        {{- include "etn.container" $part | nindent 8 }}
+        command: [sh, -ec]
+        args:
+        - |
+          cat /configuration/alertmanager.yaml >/tmp/alertmanager.yaml
+          {{- if $login }}
+          # Alertmanager reads a password from a file, but no name.
+          printf '  smtp_auth_password_file: /login/password\n  smtp_auth_username: |-\n    ' |
+            cat - /login/username >>/tmp/alertmanager.yaml
+          {{- end }}
+          exec alertmanager --config.file=/tmp/alertmanager.yaml --storage.path=/alertmanager \
+            --cluster.listen-address= --log.level=warn
+        ports:
+        - {name: http, containerPort: 9093}
+        {{- include "etn.monitoring.probes" . | nindent 8 }}
+        resources:
+          {{- toYaml $v.resources | nindent 10 }}
+        volumeMounts:
+        - {name: configuration, mountPath: /configuration}
+        - {name: data, mountPath: /alertmanager}
+        - {name: tmp, mountPath: /tmp}
+        {{- if $login }}
+        - {name: login, mountPath: /login}
+        {{- end }}
+      volumes:
+      - name: configuration
+        secret: {secretName: alertmanager}
+      - name: tmp
+        emptyDir: {medium: Memory, sizeLimit: 1Mi}
+      {{- with $login }}
+      - name: login
+        secret: {secretName: {{ . }}}
+      {{- end }}
+  volumeClaimTemplates:
+  - metadata:
+      name: data
+    spec:
+      {{- include "etn.claim" $v.storage | nindent 6 }}
+---
+{{ include "etn.budget" $part }}
+{{- end }}

@@ -1,0 +1,36 @@
+{{- $root := . }}
+{{- $v := .Values.monitoring }}
+{{- if $v.enabled }}
+{{- range $name, $port := include "etn.targets" . | fromYaml }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  {{- include "etn.meta" (list $root $name) | nindent 2 }}
+    {{- with $v.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: {{ $name }}
+      app.kubernetes.io/part-of: eventonight
+  podMetricsEndpoints:
+  - port: {{ $port }}
+    path: /metrics
+    interval: {{ $v.interval }}
+{{- end }}
+{{- end }}
+{{- if and $v.enabled $v.rules }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "etn.meta" (list . "eventonight") | nindent 2 }}
+    {{- with $v.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  groups:
+  {{- include "etn.rules" . | indent 2 }}
+{{- end }}
