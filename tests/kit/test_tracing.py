@@ -145,6 +145,10 @@ async def test_one_registration_is_one_trace_through_all_processes(
             headers={"traceparent": told},
         )
         assert answer.status_code == 201
+        accepted = {"Accept": "application/openmetrics-text;version=1.0.0"}
+        scraped = await traced.http.get(f"{traced.urls['users']}/metrics", headers=accepted)
+        assert scraped.headers["Content-Type"].startswith("application/openmetrics-text")
+        assert f'# {{trace_id="{trace}"}}' in scraped.text
         spans = await traced.spans(
             trace,
             ("users", "server"),

@@ -4,16 +4,14 @@ import platform
 from importlib.metadata import version
 
 from prometheus_client import (
-    CONTENT_TYPE_LATEST,
     REGISTRY,
     Counter,
     Gauge,
     Histogram,
     disable_created_metrics,
-    generate_latest,
 )
+from prometheus_client.exposition import choose_encoder
 
-CONTENT_TYPE = CONTENT_TYPE_LATEST
 # What a label's values are, so that anybody can tell how many series there may be.
 LABELS = {
     "certificate": "wallet",
@@ -104,6 +102,7 @@ def publish_build_info(service: str) -> None:
     BUILD.labels(service, version("eventonight"), platform.python_version()).set(1)
 
 
-def render() -> bytes:
-    """Return all metrics in the text format."""
-    return generate_latest(REGISTRY)
+def render(accept: str = "") -> tuple[bytes, str]:
+    """Return all metrics and their media type: OpenMetrics, which has exemplars, if accepted."""
+    encode, media_type = choose_encoder(accept)
+    return encode(REGISTRY), media_type

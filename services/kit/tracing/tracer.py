@@ -135,6 +135,12 @@ class Tracer:
             span.set_status(Status(StatusCode.ERROR, outcome))
 
     @staticmethod
+    def exemplar() -> dict[str, str] | None:
+        """Return the labels that lead from a metric to the present trace, if that is recorded."""
+        present = trace.get_current_span().get_span_context()
+        return {"trace_id": f"{present.trace_id:032x}"} if present.trace_flags.sampled else None
+
+    @staticmethod
     def carrier() -> dict[str, str]:
         """Return the present trace in W3C's words; empty where there is none."""
         carrier: dict[str, str] = {}

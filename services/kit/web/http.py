@@ -185,7 +185,7 @@ async def serving(request: AnyRequest) -> Response[dict[str, str]]:
 
 @get("/metrics", include_in_schema=False)
 async def prometheus_metrics(request: AnyRequest) -> Response[bytes]:
-    """Return the metrics in Prometheus' text format, never through the gateway.
+    """Return the metrics in the format that Prometheus asks for, never through the gateway.
 
     Dependencies are asked first, as where nobody probes the service nobody else does.
     """
@@ -193,7 +193,8 @@ async def prometheus_metrics(request: AnyRequest) -> Response[bytes]:
         raise NotFoundError("no such page")
     health: Health = request.app.state.health
     await health.dependencies()
-    return Response(metrics.render(), media_type=metrics.CONTENT_TYPE)
+    content, media_type = metrics.render(request.headers.get("accept", ""))
+    return Response(content, headers={"content-type": media_type})
 
 
 @get("/openapi.json", include_in_schema=False, sync_to_thread=False)

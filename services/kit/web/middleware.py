@@ -129,7 +129,7 @@ class ServiceMiddleware:
         method = str(scope["method"]) if scope["method"] in METHODS else "other"
         count, duration = _metrics(self._service, method, route, status)
         count.inc()
-        duration.observe(seconds)
+        duration.observe(seconds, self._tracer.exemplar() if self._tracer else None)
         if self._tracer is not None:
             self._tracer.record_request(method, route, status)
         self._served += 1

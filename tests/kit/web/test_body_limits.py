@@ -138,5 +138,5 @@ async def test_made_up_methods_make_no_measures() -> None:
 
     for number in range(20):
         await Client(headers=[], method=f"HACK{number}").call(refuse)
-    assert b"HACK" not in metrics.render()
-    assert b'method="other"' in metrics.render()
+    assert b"HACK" not in metrics.render()[0]
+    assert b'method="other"' in metrics.render()[0]

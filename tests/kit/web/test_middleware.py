@@ -99,7 +99,7 @@ def test_requests_are_counted_by_route_and_made_up_methods_as_one() -> None:
     with client("edge-test") as caller:
         for method in ("GET", "GET", "BREW", "FETCH"):
             caller.request(method, "/here")
-    told = metrics.render().decode()
+    told = metrics.render()[0].decode()
     mine = [line for line in told.splitlines() if "requests_total{" in line and "edge-test" in line]
     assert any('method="GET",route="/here"' in line and line.endswith(" 2.0") for line in mine)
     assert any('method="other"' in line and line.endswith(" 2.0") for line in mine)
