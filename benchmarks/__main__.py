@@ -12,6 +12,8 @@ from benchmarks.measuring.figures import Figure
 from benchmarks.measuring.stand import standing
 
 NAMES = (
+    "idle",
+    "accounts",
     "reads",
     "cached",
     "tokens",

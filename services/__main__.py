@@ -17,7 +17,6 @@ from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
 from services.kit.runtime.settings import ServerSettings, SettingsError, load
 from services.kit.service import Service, run
-from services.seed import run as run_seed
 
 CONTEXTS, SERVICES = catalogue.CONTEXTS, catalogue.SERVICES
 ALL = "all"
@@ -111,12 +110,18 @@ async def tonight(_: argparse.Namespace) -> None:
 
 
 async def demo(given: argparse.Namespace) -> None:
-    """Bring the demo in, or list its accounts."""
+    """Bring the demo in, or list its accounts; ends with 2 if the API does not take it."""
+    from services.seed import run as run_seed  # noqa: PLC0415 - 5 MiB that no service needs
+
     if given.accounts:
         for account in run_seed.accounts():
             sys.stdout.write(json.dumps(account) + "\n")
-    else:
+        return
+    try:
         await run_seed.seed(given.gateway, given.wait, given.host)
+    except run_seed.SeedError as error:
+        sys.stderr.write(f"{error}\n")
+        raise SystemExit(2) from error
 
 
 def _limit(text: str) -> int:
@@ -176,7 +181,7 @@ def main(arguments: list[str] | None = None) -> int:
         known = ", ".join(queue.name for queue in catalogue.queues())
         sys.stderr.write(f"{error}; there are {known}\n")
         return 2
-    except (SettingsError, run_seed.SeedError) as error:
+    except SettingsError as error:
         sys.stderr.write(f"{error}\n")
         return 2
     return 0
