@@ -280,6 +280,12 @@ spec:
       routingKey: payments.order.refunded
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.order.rejected
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.order.disputed
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: interactions.attendance.created
     - exchange: eventonight
       queue: notifications_queue

@@ -171,9 +171,19 @@ class OrderConfirmed(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderRejected(Order, frozen=True, kw_only=True, rename="camel"):
-    """An order failed or expired."""
+    """An order failed or expired; `payment_failed`: its buyer believes that it is paid."""
 
     routing_key: ClassVar[str] = "payments.order.rejected"
+
+    payment_failed: bool = False
+
+
+class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
+    """A buyer asks the bank for the money back; `creator_id` is whose event it was for."""
+
+    routing_key: ClassVar[str] = "payments.order.disputed"
+
+    creator_id: str | None = None
 
 
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
@@ -400,6 +410,7 @@ MESSAGES: tuple[type[Message], ...] = (
     ReviewAnswerDeleted,
     ReviewDeleted,
     OrderRefunded,
+    OrderDisputed,
     AttendanceCreated,
     BlockCreated,
     BlockDeleted,

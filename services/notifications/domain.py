@@ -23,6 +23,8 @@ ListedKind = Literal[
     "friend-goes",
     "order-confirmed",
     "order-refunded",
+    "payment-failed",
+    "payment-disputed",
     "tickets-sold",
 ]
 Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
@@ -131,7 +133,7 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """
 
     muted: frozenset[ListedKind] = frozenset()
-    mailed: frozenset[ListedKind] = URGENT
+    mailed: frozenset[ListedKind] = URGENT | {"payment-failed"}
     pushed: frozenset[PushedKind] = PUSHED
     daily: bool = False
     quiet_hours: QuietHours | None = None

@@ -23,7 +23,9 @@ from services.contracts.messages import (
     MessageUpdated,
     Order,
     OrderConfirmed,
+    OrderDisputed,
     OrderRefunded,
+    OrderRejected,
     PrivacyUpdated,
     ReviewAnswerDeleted,
     ReviewAnswered,
@@ -192,6 +194,20 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
     tell = use_cases.notifications.tell
     about = message.order_id
     await tell("order-refunded", [message.user_id], _order(message), about, key=delivery.id)
+
+
+@subscriptions.on(OrderRejected)
+async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) -> None:
+    """Tell who counts on tickets; who left the payment page knows that there are none."""
+    if message.payment_failed:
+        tell = use_cases.notifications.tell
+        await tell("payment-failed", [message.user_id], _order(message), message.order_id)
+
+
+@subscriptions.on(OrderDisputed)
+async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) -> None:
+    both = sorted({message.user_id, message.creator_id or message.user_id})
+    await use_cases.notifications.tell("payment-disputed", both, _order(message), message.order_id)
 
 
 def _order(message: Order) -> dict[str, str]:

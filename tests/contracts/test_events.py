@@ -45,9 +45,9 @@ def encoded(kind: type[Message]) -> dict[str, Any]:
     return found
 
 
-def test_there_are_nineteen_and_twelve_of_our_own() -> None:
-    assert len(MESSAGES) == 31
-    assert len({kind.routing_key for kind in MESSAGES}) == 31
+def test_there_are_nineteen_and_thirteen_of_our_own() -> None:
+    assert len(MESSAGES) == 32
+    assert len({kind.routing_key for kind in MESSAGES}) == 32
     assert {path.stem for path in GOLDEN.glob("*.json")} == {kind.routing_key for kind in MESSAGES}
 
 

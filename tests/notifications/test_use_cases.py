@@ -32,7 +32,9 @@ from services.contracts.messages import (
     MessageDeleted,
     MessageUpdated,
     OrderConfirmed,
+    OrderDisputed,
     OrderRefunded,
+    OrderRejected,
     PrivacyUpdated,
     ReviewAnswerDeleted,
     ReviewAnswered,
@@ -358,6 +360,21 @@ async def test_an_event_that_is_deleted_is_told_of_no_more(context: Context) -> 
     await context.told(EventDeleted(event_id="e"))
     assert await context.announce() == 0
     assert await context.listed(CLUB) == [("follow", False)]
+
+
+async def test_failed_and_disputed_payments_are_told_to_whom_they_concern(context: Context) -> None:
+    await context.told(OrderRejected(order_id="left", user_id="anna", event_id="e"))
+    await context.told(
+        OrderRejected(order_id="slow", user_id="anna", event_id="e", payment_failed=True)
+    )
+    await context.told(OrderDisputed(order_id="o", user_id="anna", event_id="e", creator_id="club"))
+    for caller, kinds in (
+        (ANNA, ["payment-disputed", "payment-failed"]),
+        (CLUB, ["payment-disputed"]),
+    ):
+        listed = await context.notifications.newer(caller, None, 9)
+        assert [one.type for one, _ in listed.items] == kinds
+        assert await context.listed(caller) == []
 
 
 async def test_who_counted_on_a_night_is_told_though_it_is_deleted(context: Context) -> None:

@@ -156,6 +156,15 @@ class Orders:
     async def shorten_hold(self, order_id: str, until: datetime) -> None:
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
 
+    async def end_holds(self, event_id: str) -> None:
+        for row in list(self.rows.values()):
+            if (row.event_id, row.status, row.payment.is_processing) == (
+                event_id,
+                "PENDING",
+                False,
+            ):
+                await self.shorten_hold(row.id, row.created_at)
+
     async def currency(self, event_id: str) -> str | None:
         found = (row.currency for row in self.rows.values() if row.event_id == event_id)
         return next(found, None)

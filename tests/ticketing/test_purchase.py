@@ -16,6 +16,7 @@ import httpx
 import pypdfium2
 import pytest
 import zxingcpp
+from joserfc.jwk import KeySet
 
 from client import Client, Person, eventually
 
@@ -298,3 +299,7 @@ async def test_an_events_accounts_are_printed(
     assert run.returncode == 0
     assert f"event {event_id}" in told.decode()
     assert "It adds up." in told.decode()
+
+
+async def test_the_keys_of_tickets_are_a_jwk_set(product: Client) -> None:
+    assert KeySet.import_key_set((await product.ticketing("GET", "/ticket-keys")).json()).keys

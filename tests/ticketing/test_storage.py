@@ -282,6 +282,19 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
     assert (await replicas[0].statement()).types[0].free == 50
 
 
+async def test_holds_of_an_event_are_ended_unless_money_is_on_its_way(
+    replicas: list[Replica],
+) -> None:
+    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    unpaid, slow = [await replicas[0].buy(sold.id, name) for name in ("anna", "bruno")]
+    await replicas[0].checkouts.settle(slow.id, Payment(is_processing=True))
+    await orders.end_holds("another")
+    assert await orders.claim_due(utc_now()) is None
+    await orders.end_holds(EVENT)
+    assert (await orders.claim_due(utc_now())).id == unpaid.id
+    assert await orders.claim_due(utc_now()) is None
+
+
 async def test_news_is_kept_once_until_it_has_its_effect(replicas: list[Replica]) -> None:
     now = utc_now()
     store = MongoProviderNews(replicas[0].database, clock=lambda: now)

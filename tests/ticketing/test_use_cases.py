@@ -23,7 +23,9 @@ from services.contracts.messages import (
     EventDeleted,
     EventUpdated,
     Message,
+    OrderDisputed,
     OrderRefunded,
+    OrderRejected,
     TicketTypeCreated,
     TicketTypeUpdated,
     UserDeleted,
@@ -193,7 +195,8 @@ class Context:
             assert one.capacity == one.free + one.held + one.sold
             assert one.free >= 0
             assert one.held == own.count("PENDING_PAYMENT")
-            assert one.sold == sum(own.count(status) for status in ("ACTIVE", "USED", "DISPUTED"))
+            inside = sum(bool(ticket.used_at) for ticket in tickets if ticket.type_id == one.id)
+            assert one.sold == own.count("ACTIVE") + own.count("DISPUTED") + inside
         owed = sum(order.owed for order in self.orders.rows.values())
         assert self.ledger.balances["buyers"] == -owed
 
@@ -820,3 +823,52 @@ async def test_somebodys_nights_are_those_with_good_tickets(context: Context) ->
         await context.tickets.event_pdf(BRUNO, "anna", EVENT)
     with pytest.raises(NotFoundError):
         await context.tickets.event_pdf(BRUNO, "bruno", EVENT)
+
+
+async def test_a_used_ticket_that_is_paid_back_keeps_its_place(context: Context) -> None:
+    sold = await context.sell(quantity=1)
+    order = await context.paid(sold.id)
+    await context.tickets.admit(CLUB, order.tickets[0].id, None, None)
+    assert (await context.refunds.refund(CLUB, order.id, [order.tickets[0].id])).owed == 1500
+    with pytest.raises(ConflictError, match="sold out"):
+        await context.buy(sold.id, buyer=BRUNO)
+    context.check()
+
+
+@pytest.mark.parametrize("price", [5, 7])
+async def test_a_price_written_without_phases_is_the_present_one(
+    context: Context, price: int
+) -> None:
+    until = context.clock() + timedelta(days=1)
+    sold = await context.sell(price=30.0, phases=[PhaseTerms(until, 5.0)])
+    changed = await context.selling.change(CLUB, sold.id, Terms(price=price, quantity=20))
+    assert (changed.price_at(context.clock()), changed.price_at(until)) == (price * 100, 3000)
+
+
+@pytest.mark.parametrize("kind", [EventCancelled, EventDeleted])
+async def test_payment_pages_end_with_their_event(context: Context, kind: Any) -> None:
+    order = await context.buy((await context.sell()).id)
+    await context.hear(kind(event_id=EVENT))
+    await context.look_after_all()
+    assert context.orders.rows[order.id].status == "CANCELLED"
+    context.check()
+
+
+@pytest.mark.parametrize("slow", [True, False])
+async def test_a_payment_that_failed_is_told_from_none_at_all(
+    context: Context, *, slow: bool
+) -> None:
+    order = await context.buy((await context.sell()).id)
+    await context.checkouts.settle(order.id, Payment(is_processing=slow, has_ended=True))
+    message = message_of(context)
+    assert isinstance(message, OrderRejected)
+    assert message.payment_failed == slow
+
+
+async def test_a_dispute_is_told_of_once(context: Context) -> None:
+    order = await context.paid((await context.sell()).id)
+    for state in ("open", "open", "lost"):
+        dispute = Dispute(id="d", amount=1500, state=state)
+        await context.checkouts.settle(order.id, Payment(disputes=(dispute,)))
+    sent = [row.message for row in context.outbox.sent]
+    assert [one.creator_id for one in sent if isinstance(one, OrderDisputed)] == ["club"]

@@ -38,7 +38,7 @@ test("an organization publishes its first event", async () => {
   await organization.getByLabel("City").fill("Cesena");
   await organization.getByRole("button", { name: "Add a ticket" }).click();
   await organization.getByLabel("Price in").fill("15.50");
-  await organization.getByLabel("How many").fill("20");
+  await organization.getByLabel("How many").fill("1");
   await expect(organization.getByText("Saved", { exact: true })).toBeVisible();
   await organization.getByRole("button", { name: "Publish" }).click();
   await expect(organization.getByRole("heading", { name: TITLE, level: 1 })).toBeVisible();
@@ -65,6 +65,11 @@ test("a member declines once, comes back, pays, and has a code", async () => {
   await member.getByRole("button", { name: "One more" }).click();
   await member.getByRole("button", { name: "Go to payment" }).click();
   await member.getByRole("button", { name: /decline/i }).click();
+  const another = await member.context().newPage();
+  await another.goto(eventPath);
+  // It is sold out, by the member's own hold.
+  await expect(another.getByRole("link", { name: "Continue to payment" })).toBeVisible();
+  await another.close();
   await member.getByRole("button", { name: /^Pay \d/ }).click();
   await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
     timeout: 30_000,

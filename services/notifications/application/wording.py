@@ -91,6 +91,20 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "es": "Se te devuelve lo que pagaste por {eventName}",
         "fr": "Ce que tu as payé pour {eventName} est remboursé",
     },
+    "payment-failed": {
+        "en": "Your payment for {eventName} failed: the order is cancelled",
+        "it": "Il tuo pagamento per {eventName} non è riuscito: l'ordine è annullato",
+        "de": "Deine Zahlung für {eventName} ist gescheitert: Die Bestellung ist storniert",
+        "es": "Tu pago de {eventName} ha fallado: el pedido queda anulado",
+        "fr": "Ton paiement pour {eventName} a échoué : la commande est annulée",
+    },
+    "payment-disputed": {
+        "en": "A payment for {eventName} is disputed: its tickets are suspended",
+        "it": "Un pagamento per {eventName} è contestato: i suoi biglietti sono sospesi",
+        "de": "Eine Zahlung für {eventName} ist angefochten: Die Tickets dazu sind gesperrt",
+        "es": "Un pago de {eventName} está en disputa: sus entradas quedan suspendidas",
+        "fr": "Un paiement pour {eventName} est contesté : ses billets sont suspendus",
+    },
     "tickets-sold": {
         "en": "Tickets sold for {eventName}",
         "it": "Biglietti venduti per {eventName}",

@@ -27,12 +27,16 @@ class EventUseCases(Ports):
     async def changed(self, event_id: str, event: Event, version: int) -> None:
         """Keep what is known of an event, and sell tickets while it is public.
 
-        One that ends with its creator's account is paid back by itself.
+        The payment pages of a cancelled one end. One that ends with its creator's account
+        is paid back by itself.
         """
         known = await self.events.put(event_id, event, version)
-        if known is not None:
-            await self.types.set_open(event_id, is_open=known.is_on_sale)
-            if known.status == "CANCELLED" and known.creator_id == NOBODY:
+        if known is None:
+            return
+        await self.types.set_open(event_id, is_open=known.is_on_sale)
+        if known.status == "CANCELLED":
+            await self.orders.end_holds(event_id)
+            if known.creator_id == NOBODY:
                 await self.pay_back(event_id, "REFUNDED")
 
     async def deleted(self, event_id: str) -> None:
@@ -44,6 +48,7 @@ class EventUseCases(Ports):
         event = await self.events.get(event_id)
         has_begun = event is not None and event.has_begun(self.clock())
         if event is not None and not has_begun:
+            await self.orders.end_holds(event_id)
             await self.pay_back(event_id, "CANCELLED")
         for one in await self.types.of_event(event_id):
             await self.remove(one)

@@ -7,6 +7,7 @@ from typing import Any
 from services.contracts.messages import (
     Message,
     OrderConfirmed,
+    OrderDisputed,
     OrderRefunded,
     OrderRejected,
     TicketTypeCreated,
@@ -34,13 +35,16 @@ def order_changed(
         "event_id": changed.event_id,
         "event_name": changed.checkout.title,
     }
+    told: list[Message] = []
+    if before is not None and len(changed.payment.disputes) > len(before.payment.disputes):
+        told.append(OrderDisputed(**ids, creator_id=creator_id))
     if changed.status == "COMPLETED" and (before is None or before.status != "COMPLETED"):
-        return [OrderConfirmed(**ids, creator_id=creator_id)]
+        return [OrderConfirmed(**ids, creator_id=creator_id), *told]
     if before is None:
         return []
-    told: list[Message] = []
     if changed.status == "CANCELLED" and before.status == "PENDING":
-        told.append(OrderRejected(**ids))
+        has_failed = changed.payment.is_processing and not changed.payment.received
+        told.append(OrderRejected(**ids, payment_failed=has_failed))
     is_due = changed.refund_due > before.refund_due
     # Also of tickets that cost nothing.
     lost_tickets = before.has_tickets(*SOLD) and not changed.has_tickets(*SOLD)

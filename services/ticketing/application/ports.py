@@ -148,6 +148,10 @@ class Orders(Protocol):
         """Have the hold of an order that is not paid end earlier."""
         ...
 
+    async def end_holds(self, event_id: str) -> None:
+        """Make an event's unpaid orders due at once, but for those whose money is on its way."""
+        ...
+
     async def currency(self, event_id: str) -> str | None:
         """Return the currency of an event's orders, ``None`` if it has none."""
         ...

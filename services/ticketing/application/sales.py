@@ -22,6 +22,7 @@ class Total(msgspec.Struct, frozen=True):
     status: TicketStatus
     count: int
     amount: int
+    admitted: int
 
 
 class Day(msgspec.Struct, frozen=True):

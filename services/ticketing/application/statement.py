@@ -1,13 +1,12 @@
 """An event's accounts: places and money, counted anew from the orders and compared."""
 
-from collections import Counter
 from collections.abc import Mapping, Sequence
 
 import msgspec
 
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.money import DIGITS, major
-from services.ticketing.domain.orders import HELD, SOLD, Order
+from services.ticketing.domain.orders import SOLD, Order, places
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -98,9 +97,7 @@ def _statement(
 
 
 def _places(types: Sequence[TicketType], orders: Sequence[Order]) -> Sequence[str]:
-    tickets = [ticket for order in orders for ticket in order.tickets]
-    held = Counter(ticket.type_id for ticket in tickets if ticket.status in HELD)
-    sold = Counter(ticket.type_id for ticket in tickets if ticket.status in SOLD)
+    held, sold = places([ticket for order in orders for ticket in order.tickets])
     return [
         f"PROBLEM {one.name}: {held[one.id]} held and {sold[one.id]} sold tickets were found"
         for one in types

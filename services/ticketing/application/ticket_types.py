@@ -35,7 +35,8 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
     """What an organization says of a type; what is unset stays as it is, or has its default.
 
     Args:
-        price: in the currency's major unit.
+        price: in the currency's major unit; with `phases` the one after them, without them the
+            present one, which clients that know of no phases read and write back.
         quantity: how many tickets there are in all.
     """
 
@@ -180,14 +181,13 @@ class TicketTypeUseCases(Ports):
             if terms.phases is UNSET
             else ticket_types.phases([_phase(one, currency, limits) for one in terms.phases]),
         }
-        changed = replace(
-            before.resized(terms.quantity),
-            price=money.minor("price", terms.price, currency, **limits),
-            currency=currency,
-            **{name: value for name, value in told.items() if value is not UNSET},
-        )
+        given = {name: value for name, value in told.items() if value is not UNSET}
+        changed = replace(before.resized(terms.quantity), currency=currency, **given)
+        price = money.minor("price", terms.price, currency, **limits)
         ticket_types.check_period(changed.sale_start, changed.sale_end)
-        return changed
+        if terms.phases is UNSET:
+            return changed.costing(price, self.clock())
+        return replace(changed, price=price)
 
     async def _currency(
         self, before: TicketType, terms: Terms, others: Sequence[TicketType]

@@ -7,7 +7,7 @@ order, its tickets are counted, and its money is booked, once.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final, Literal
@@ -49,6 +49,11 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     price: int
     status: TicketStatus
     used_at: datetime | None = None
+
+    @property
+    def keeps_place(self) -> bool:
+        """Whether its place counts as sold; who was let in is inside, paid back or not."""
+        return self.status in SOLD or self.used_at is not None
 
 
 class Dispute(msgspec.Struct, frozen=True, kw_only=True):
@@ -314,16 +319,19 @@ class StockChange(msgspec.Struct, frozen=True):
 
 def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]:
     """Return what a change of an order does to the stock, in the order of the types' ids."""
-    held, sold = _counted(changed.tickets, HELD), _counted(changed.tickets, SOLD)
+    held, sold = places(changed.tickets)
     if before is not None:
-        held.subtract(_counted(before.tickets, HELD))
-        sold.subtract(_counted(before.tickets, SOLD))
+        were_held, were_sold = places(before.tickets)
+        held.subtract(were_held)
+        sold.subtract(were_sold)
     changes = [StockChange(key, held[key], sold[key]) for key in sorted({*held, *sold})]
     return [change for change in changes if change.held or change.sold]
 
 
-def _counted(tickets: Iterable[Ticket], statuses: Collection[str]) -> Counter[str]:
-    return Counter(ticket.type_id for ticket in tickets if ticket.status in statuses)
+def places(tickets: Collection[Ticket]) -> tuple[Counter[str], Counter[str]]:
+    """Return how many places are held by tickets and how many sold, by the ids of their types."""
+    held = Counter(ticket.type_id for ticket in tickets if ticket.status in HELD)
+    return held, Counter(ticket.type_id for ticket in tickets if ticket.keeps_place)
 
 
 def balances(order: Order | None) -> Mapping[str, int]:

@@ -63,6 +63,14 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return what a ticket costs now."""
         return next((phase.price for phase in self.phases if now < phase.until), self.price)
 
+    def costing(self, price: int, now: datetime) -> "TicketType":
+        """Return the type with another price for now; prices that come later stay."""
+        until = self.reprices_at(now)
+        if until is None:
+            return replace(self, price=price)
+        changed = (replace(one, price=price) if one.until == until else one for one in self.phases)
+        return replace(self, phases=tuple(changed))
+
     def reprices_at(self, now: datetime) -> datetime | None:
         """Return when a ticket costs something else than now, ``None`` for never."""
         return next((phase.until for phase in self.phases if now < phase.until), None)

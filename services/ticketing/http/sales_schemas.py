@@ -92,7 +92,7 @@ def _type_sales(one: TicketType, totals: Sequence[Total]) -> TypeSalesView:
         free=one.free,
         held=one.held,
         sold=one.sold,
-        admitted=own["USED"].count if "USED" in own else 0,
+        admitted=sum(total.admitted for total in own.values()),
         refunded=sum(own[key].count for key in TAKEN_BACK & own.keys()),
         revenue=money(sum(own[key].amount for key in SOLD & own.keys()), one.currency),
     )

@@ -254,8 +254,8 @@ class KeyView(View, frozen=True):
 
     kid: str
     x: str
-    kty: Literal["OKP"] = "OKP"
-    crv: Literal["Ed25519"] = "Ed25519"
+    kty: Literal["OKP"]
+    crv: Literal["Ed25519"]
 
 
 class KeyList(View, frozen=True):

@@ -219,8 +219,12 @@ class TicketController(Controller):
 
 @get("/ticket-keys", tags=["tickets"], summary="Keys that tickets are signed with")
 async def ticket_keys(tickets: Tickets) -> KeyList:
-    """Return the public keys, for doors without a network."""
-    return KeyList([KeyView(kid, x) for kid, x in tickets.keys.public_keys().items()])
+    """Return the public keys, for doors without a network; every 90 days there is one more.
+
+    The `s` of a ticket's code is a `kid`, a dot, and the signature of the ticket's id as base64url.
+    """
+    keys = tickets.keys.public_keys()
+    return KeyList([KeyView(kid, x, "OKP", "Ed25519") for kid, x in keys.items()])
 
 
 class UserController(Controller):

@@ -89,6 +89,11 @@ class MongoOrders:
         change = {"$min": {"heldUntil": until, "dueAt": until}}
         await self._rows.update_one({"_id": order_id, "status": "PENDING"}, change)
 
+    async def end_holds(self, event_id: str) -> None:
+        """Make an event's unpaid orders due at once, but for those whose money is on its way."""
+        unpaid = {"eventId": event_id, "status": "PENDING", "payment.isProcessing": {"$ne": True}}
+        await self._rows.update_many(unpaid, {"$set": {"dueAt": AT_ONCE}}, session=mongo.session())
+
     async def currency(self, event_id: str) -> str | None:
         """Return the currency of an event's orders, ``None`` if it has none."""
         row = await self._rows.find_one({"eventId": event_id}, session=mongo.session())

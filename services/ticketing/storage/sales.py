@@ -27,7 +27,13 @@ class MongoSales:
         stages = [*_kept(event_id), *_tickets(event_id), _summed(key)]
         rows = await self._rows.aggregate(stages)
         return [
-            Total(row["_id"]["typeId"], row["_id"]["status"], row["count"], round(row["amount"]))
+            Total(
+                row["_id"]["typeId"],
+                row["_id"]["status"],
+                row["count"],
+                round(row["amount"]),
+                row["admitted"],
+            )
             async for row in rows
         ]
 
@@ -91,9 +97,10 @@ def _sum(array: str, condition: Document, field: str) -> Document:
 
 
 def _summed(key: Document) -> Document:
-    """Return the stage that counts tickets and what they brought."""
+    """Return the stage that counts tickets, what they brought, and who came in with them."""
     brought = {"$multiply": ["$tickets.price", "$kept"]}
-    return {"$group": {"_id": key, "count": {"$sum": 1}, "amount": {"$sum": brought}}}
+    terms = {"count": 1, "amount": brought, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
+    return {"$group": {"_id": key, **{name: {"$sum": term} for name, term in terms.items()}}}
 
 
 def _attendee(row: Document) -> Attendee:

@@ -18,6 +18,8 @@ const KINDS: Kind[] = [
   "event-cancelled",
   "order-confirmed",
   "order-refunded",
+  "payment-failed",
+  "payment-disputed",
   "new_event",
   "friend-goes",
   "follow",

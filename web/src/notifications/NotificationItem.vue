@@ -16,6 +16,8 @@ const ICONS: Partial<Record<Kind, Icon>> = {
   "event-cancelled": "cross",
   "order-confirmed": "ticket",
   "order-refunded": "ticket",
+  "payment-failed": "ticket",
+  "payment-disputed": "ticket",
   "tickets-sold": "chart",
 };
 const about = computed(() => wording(told));

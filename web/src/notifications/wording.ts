@@ -27,6 +27,8 @@ const PLACES: Record<Kind, Place> = {
   "friend-goes": "event",
   "order-confirmed": "tickets",
   "order-refunded": "event",
+  "payment-failed": "event",
+  "payment-disputed": "event",
   "tickets-sold": "sales",
 };
 /** How those who did something are named in what a notification is about. */

@@ -5,6 +5,7 @@ import type { Event } from "@/events/queries";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
+import { recall } from "@/ticketing/buying/purchase";
 import { whyClosed } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
@@ -15,6 +16,8 @@ const { event } = defineProps<{ event: Event }>();
 const types = useTicketTypes(() => event.eventId);
 const isMine = computed(() => [event.creatorId, ...event.collaboratorIds].includes(userId.value));
 const open = computed(() => types.data.value?.filter((type) => !whyClosed(type)) ?? []);
+// The last tickets may be those that wait for this very reader's payment.
+const hasHold = computed(() => Date.now() < (recall(event.eventId)?.hold?.until ?? 0));
 </script>
 
 <template>
@@ -29,6 +32,11 @@ const open = computed(() => types.data.value?.filter((type) => !whyClosed(type))
       </ul>
       <p v-if="isMine && data.length" class="quiet small">{{ t("ticketing.own") }}</p>
       <BuyButton v-else-if="open.length" :event-id="event.eventId" :types="open" />
+      <p v-else-if="hasHold">
+        <RouterLink :to="{ name: 'checkout', params: { id: event.eventId } }" class="button main">
+          {{ t("ticketing.goOn") }}
+        </RouterLink>
+      </p>
     </LoadedData>
   </section>
 </template>
