@@ -841,7 +841,7 @@ spec:
                         description: Keycloak's policy text.
                         type: string
                         maxLength: 512
-                        default: length(8) and digits(1) and lowerCase(1) and specialChars(1)
+                        default: length(8) and maxLength(255) and digits(1) and lowerCase(1) and specialChars(1)
                       tokens:
                         description: Lifetimes.
                         type: object
@@ -948,7 +948,8 @@ spec:
                       verifyEmail: false
                       otpRequired: false
                       bruteForceProtected: false
-                      passwordPolicy: length(8) and digits(1) and lowerCase(1) and specialChars(1)
+                      passwordPolicy: length(8) and maxLength(255) and digits(1) and lowerCase(1) and
+                        specialChars(1)
                       tokens:
                         accessTokenLifespan: 3600
                         sessionIdleTimeout: 28800
@@ -1607,10 +1608,12 @@ spec:
                 %s''.format([self.services.filter(s, !(!has(s.autoscaling) || (has(s.resources) ? (has(s.resources.requests.cpu)
                 || has(s.resources.limits.cpu)) : (has(self.defaults.resources.requests.cpu) || has(self.defaults.resources.limits.cpu))))).map(s,
                 s.name)])'
-            - rule: self.services.all(s, !(s.name in ['amqp', 'keycloak', 'mongo', 'redis']))
-              message: services cannot be named amqp, keycloak, mongo, redis
-              messageExpression: '''services cannot be named amqp, keycloak, mongo, redis: %s''.format([self.services.filter(s,
-                !(!(s.name in [''amqp'', ''keycloak'', ''mongo'', ''redis'']))).map(s, s.name)])'
+            - rule: self.services.all(s, !(s.name in ['amqp', 'keycloak', 'mongo', 'redis', 'auth', 'mail',
+                'payments']))
+              message: services cannot be named amqp, keycloak, mongo, redis, auth, mail, payments
+              messageExpression: '''services cannot be named amqp, keycloak, mongo, redis, auth, mail,
+                payments: %s''.format([self.services.filter(s, !(!(s.name in [''amqp'', ''keycloak'',
+                ''mongo'', ''redis'', ''auth'', ''mail'', ''payments'']))).map(s, s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'queueDepth')) || self.messaging.queues.exists(q, q.owner == s.name && q.partitions
                 > 1))

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from eventonight_operator.engine.plan import Action
 from eventonight_operator.spec.status import Reason
 
 
@@ -21,14 +22,19 @@ class SystemFaultError(Exception):
 
 
 @contextmanager
-def about(subject: str) -> Iterator[None]:
-    """Put a subject before the message of a fault that only another resource mends."""
+def about(action: Action) -> Iterator[None]:
+    """Put a step's subject before the message of a fault that only another resource mends.
+
+    A refused update holds up no other step. A refused creation does: later ones need its object,
+    or delete what that was to replace.
+    """
     try:
         yield
     except SystemFaultError as error:
         if error.reason != "InvalidReference":
             raise
-        raise SystemFaultError(error.reason, f"{subject}: {error.message}") from error
+        kind = ObjectRefusedError if action.verb == "update" else SystemFaultError
+        raise kind(error.reason, f"{action.subject}: {error.message}") from error
 
 
 class ObjectRefusedError(SystemFaultError):

@@ -18,7 +18,8 @@ from eventonight_operator.spec.value_types import (
     Url,
 )
 
-PASSWORD_POLICY = "length(8) and digits(1) and lowerCase(1) and specialChars(1)"  # noqa: S105 - a rule
+# The services sign nobody in with a longer password, so Keycloak's own pages must not take one.
+PASSWORD_POLICY = "length(8) and maxLength(255) and digits(1) and lowerCase(1) and specialChars(1)"  # noqa: S105 - a rule
 # The roles that Keycloak's client realm-management has.
 RealmManagementRole = Literal[
     "create-client",

@@ -11,8 +11,12 @@ REQUESTS = {"cpu": "50m", "memory": "160Mi"}
 LIMITS = {"memory": "384Mi"}
 # The interpreter alone needs more: less is an amount without its unit.
 MIN_MEMORY = "32Mi"
-# <NAME>_URL of these is told to every service already.
-TAKEN_NAMES = ("amqp", "keycloak", "mongo", "redis")
+TAKEN_NAMES = (
+    # <NAME>_URL of these is told to every service already.
+    *("amqp", "keycloak", "mongo", "redis"),
+    # The gateway's own hosts.
+    *("auth", "mail", "payments"),
+)
 
 
 def _of_each(cel: str, message: str, check: Callable[[Node, Node], bool]) -> Rule:

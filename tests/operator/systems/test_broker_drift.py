@@ -127,6 +127,14 @@ async def test_broker_pass_repairs_exactly_what_was_changed(
     assert outcome.left == ()
 
 
+async def test_a_limit_that_forbids_a_missing_queue_goes_first(
+    servers: Servers, broker: httpx.AsyncClient
+) -> None:
+    await by_hand(broker, "PUT", "vhost-limits/eventonight/max-queues", {"value": 1})
+    await by_hand(broker, "DELETE", "queues/eventonight/media_queue.dlq", None)
+    assert (await passed(servers)).left == ()
+
+
 async def test_an_alarm_that_holds_back_publishers_is_told_of(servers: Servers) -> None:
     node = servers.supervisor.parts["rabbitmq"]
     control = str(Path(node.command[0]).with_name("rabbitmqctl"))

@@ -738,12 +738,28 @@ async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
     assert await told(servers) == []
 
 
-async def test_password_policy_that_keycloak_cannot_read_is_an_invalid_reference(
-    servers: Servers,
-    realm: Admin,  # noqa: ARG001 - it has to be there
+async def test_a_user_in_the_way_of_a_client_is_named(servers: Servers, realm: Admin) -> None:
+    identity = servers.setup.resource.spec.identity
+    new = msgspec.structs.replace(identity.clients[-1], client_id="late")
+    wanted = msgspec.structs.replace(identity, clients=[*identity.clients, new])
+    user = await realm.a_create_user({"username": "service-account-late", "email": "l@example.com"})
+    try:
+        outcome = await attempt(
+            Keycloak(wanted, servers.setup.site.secrets), Terms(InMemoryInventory(), OWNER)
+        )
+    finally:
+        await realm.a_delete_user(user)
+        await passed(servers)
+    assert outcome.reason == "InvalidReference"
+    assert "the user service-account-late is in the way" in outcome.message
+
+
+async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
+    servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
     for policy, words in (("sparkle(8)", "Password policy not found"), ("length(x)", "length")):
+        await client_field(implicitFlowEnabled=True)(realm)
         wrong = msgspec.structs.replace(
             identity, realm=msgspec.structs.replace(identity.realm, password_policy=policy)
         )
@@ -753,3 +769,4 @@ async def test_password_policy_that_keycloak_cannot_read_is_an_invalid_reference
         assert outcome.reason == "InvalidReference"
         assert "realm eventonight (passwordPolicy:" in outcome.message
         assert words in outcome.message
+        assert await told(servers) == []

@@ -228,8 +228,8 @@ def test_faults_that_only_another_resource_mends_name_the_object() -> None:
     action = Action("keycloak", "update", "realm", "r", ("passwordPolicy: a -> b",))
     with (
         pytest.raises(SystemFaultError, match=r"realm r \(passwordPolicy: a -> b\): no"),
-        about(action.subject),
+        about(action),
     ):
         raise SystemFaultError("InvalidReference", "no")
-    with pytest.raises(SystemFaultError, match=r"^later$"), about(action.subject):
+    with pytest.raises(SystemFaultError, match=r"^later$"), about(action):
         raise SystemFaultError("Progressing", "later")

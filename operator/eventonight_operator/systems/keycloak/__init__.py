@@ -192,7 +192,7 @@ class Keycloak:
             fields = {**action.fields, **await self._mail_login.fields()}
             action = msgspec.structs.replace(action, fields=fields)
         async with self._admin() as admin:
-            with about(action.subject):
+            with about(action):
                 await Changes(admin, self._wanted, self._client_secrets).apply(action)
 
     async def _observe_scopes(

@@ -136,10 +136,18 @@ class Changes:
         present = await self._admin.client(action.name)
         fields = {**action.fields, "clientId": action.name, "secret": rotation.due}
         if present is None:
-            with suppress(ExistsError):
-                await self._admin.a_create_client(body(fields, {}))
+            await self._create_client(action.name, fields)
         else:
             await self._admin.a_update_client(present["id"], body(fields, present))
+
+    async def _create_client(self, client_id: str, fields: Fields) -> None:
+        try:
+            await self._admin.a_create_client(body(fields, {}))
+        except ExistsError as error:
+            # Keycloak answers alike where the name of the client's service account is taken.
+            if await self._admin.client(client_id) is None:
+                words = f"the user service-account-{client_id} is in the way"
+                raise SystemFaultError("InvalidReference", words) from error
 
     async def _rotate_client(self, action: Action) -> None:
         """Give Keycloak the secret that is due, then tell pods: either is known to them before."""

@@ -190,7 +190,7 @@ class RabbitMQ:
         Raises:
             SystemFaultError: the broker does not answer or refuses.
         """
-        with about(action.subject):
+        with about(action):
             async with await self._client() as client:
                 await self._step(client, action)
 

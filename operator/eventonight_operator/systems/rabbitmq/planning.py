@@ -60,7 +60,8 @@ def plan(
         *_moving(observed),
         *_listening(desired, observed, surplus),
     ]
-    return [*kept, *_growth(sizes, observed), *_undeclared(observed), *surplus, *told]
+    # Limits go first: they may forbid what is to be made.
+    return [*_undeclared(observed), *kept, *_growth(sizes, observed), *surplus, *told]
 
 
 def _undeclared(observed: Objects) -> Iterator[Action]:
