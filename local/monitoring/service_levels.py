@@ -109,8 +109,9 @@ LEVELS = (
     Level(
         name="gateway",
         alert="EvenToNightGatewayFailing",
-        all='traefik_entrypoint_requests_total{entrypoint="web"}',
-        bad='traefik_entrypoint_requests_total{entrypoint="web",code=~"5.."}',
+        # HEAD is how programs ask whether something is there yet, the demo's job among them.
+        all='traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}',
+        bad='traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}',
         summary="too many requests from outside get no answer, or an error",
     ),
     Level(

@@ -337,8 +337,9 @@ async def _reachable(client: httpx.AsyncClient, gateway: str, wait: float) -> No
     deadline = time.monotonic() + wait
     while True:
         try:
+            # By HEAD, which the gateway's service level does not count.
             answers = [
-                await client.get(f"{gateway.rstrip('/')}/api/{name}/health/ready", timeout=5)
+                await client.head(f"{gateway.rstrip('/')}/api/{name}/health/ready", timeout=5)
                 for name in SERVICES
             ]
         except httpx.HTTPError as error:

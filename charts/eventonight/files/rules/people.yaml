@@ -55,25 +55,26 @@ groups:
     labels:
       level: latency
   - record: eventonight:burn_rate:5m
-    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",code=~"5.."}[5m])))
-      / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web"}[5m])) / 0.001
+    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[5m])))
+      / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}[5m]))
+      / 0.001
     labels:
       level: gateway
   - record: eventonight:burn_rate:30m
-    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",code=~"5.."}[30m])))
-      / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web"}[30m])) /
-      0.001
+    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[30m])))
+      / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}[30m]))
+      / 0.001
     labels:
       level: gateway
   - record: eventonight:burn_rate:1h
-    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",code=~"5.."}[1h]))
-      > 10) / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web"}[1h]))
+    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[1h]))
+      > 10) / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}[1h]))
       / 0.001
     labels:
       level: gateway
   - record: eventonight:burn_rate:6h
-    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",code=~"5.."}[6h]))
-      > 10) / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web"}[6h]))
+    expr: (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[6h]))
+      > 10) / sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}[6h]))
       / 0.001
     labels:
       level: gateway
