@@ -19,6 +19,8 @@ GENDERS: Final = ("male", "female", "other")
 
 MAX_NAME = 255
 MAX_LANGUAGE = 35
+# Keycloak cannot make a client while somebody has the name of its account.
+SERVICE_ACCOUNTS = "service-account-"
 MAX_BIO = 2_000
 MAX_INTERESTS = 40
 MAX_CONTACTS = 20
@@ -113,7 +115,7 @@ def registration(
     """Return a checked registration.
 
     Args:
-        username: as the others, as it was sent.
+        username: as it was sent.
         email: where mails go.
         password: the new one.
         role: member or organization.
@@ -128,10 +130,7 @@ def registration(
     address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
     if not _EMAIL.fullmatch(address):
         raise InvalidError("email: expected an address like name@example.com", field="email")
-    name = new_username(username)
-    # People sign in with either, so somebody else's address as a name would keep them out for good.
-    if _EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
-        raise InvalidError("username: an e-mail address must be your own", field="username")
+    name = _free_username(username, address)
     chosen = spoken_language(language) if language else None
     return Registration(
         username=name,
@@ -141,6 +140,17 @@ def registration(
         language=chosen or DEFAULT_LANGUAGE,
         mail_language=chosen or first_language(accept_language),
     )
+
+
+def _free_username(username: str, address: str) -> str:
+    """Return a new username that is in nobody else's way."""
+    name = new_username(username)
+    # People sign in with either, so somebody else's address as a name would keep them out for good.
+    if _EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
+        raise InvalidError("username: an e-mail address must be your own", field="username")
+    if sign_in_name(name).startswith(SERVICE_ACCOUNTS):
+        raise InvalidError(f"username: must not begin with {SERVICE_ACCOUNTS}", field="username")
+    return name
 
 
 def spoken_language(value: str) -> str:

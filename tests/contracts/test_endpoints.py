@@ -110,3 +110,11 @@ def test_a_row_documents_its_statuses() -> None:
         found = {routes.bare(path): methods for path, methods in paths.items()}
         responses = found[routes.bare(row.path)][row.method.lower()]["responses"]
         assert row.success_status in responses, row.name
+
+
+async def test_a_second_value_does_not_replace_a_filter(product: Client) -> None:
+    refused = await product.events("GET", "/search?title=zzzzq&title=")
+    assert refused.status_code == 400
+    assert "title: expected one value" in refused.text
+    for query in ("tags=Party&tags=Techno", "title=a&title=a"):
+        assert (await product.events("GET", f"/search?{query}")).status_code == 200

@@ -148,9 +148,10 @@ async def test_an_avatar_is_stored_shown_and_removed(product: Client) -> None:
     assert shown.endswith("/users/default.png")
 
 
-async def test_what_is_no_picture_is_no_avatar(product: Client) -> None:
+@pytest.mark.parametrize("content", [b"<svg onload=alert(1)>", b""])
+async def test_what_is_no_picture_is_no_avatar(product: Client, content: bytes) -> None:
     person = await product.register()
-    files = {"avatar": ("image.jpg", b"<svg onload=alert(1)>", "image/jpeg")}
+    files = {"avatar": ("image.jpg", content, "image/jpeg")}
     answer = await product.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
     assert answer.status_code == 400
     assert "avatar: expected an AVIF, GIF" in answer.text

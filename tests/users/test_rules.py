@@ -57,6 +57,11 @@ def test_a_change_is_one_version_on_and_keeps_the_rest() -> None:
             "username",
             "username: an e-mail address must be your own",
         ),
+        (
+            ("Service-Account-x", "a@b.org", "x", "member"),
+            "username",
+            "username: must not begin with service-account-",
+        ),
     ],
 )
 def test_a_refused_registration_says_why(

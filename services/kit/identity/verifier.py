@@ -213,7 +213,8 @@ class TokenVerifier:
             raise UnauthenticatedError("token: expired or not yet valid")
         return Identity(
             claims.sub,
-            claims.user_id,
+            # An attribute on its account at Keycloak must not make a service into a person.
+            None if SERVICE in claims.realm_access.roles else claims.user_id,
             frozenset(claims.realm_access.roles),
             claims.azp,
             claims.exp,

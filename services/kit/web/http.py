@@ -362,12 +362,26 @@ def _spare(app: Litestar) -> None:
                     {one} for batch in model.dependency_batches for one in batch
                 ]
                 if hasattr(handler, "__dict__"):  # those of several methods take no attributes
-                    vars(handler)["authorize_connection"] = partial(_authorize, handler)
+                    known = model.expected_query_params
+                    single = {one.field_alias for one in known if not one.is_sequence}
+                    vars(handler)["authorize_connection"] = partial(_authorize, handler, single)
 
 
-async def _authorize(handler: HTTPRouteHandler, connection: AnyConnection) -> None:
+async def _authorize(
+    handler: HTTPRouteHandler, single: set[str], connection: AnyConnection
+) -> None:
     for guard in handler.resolve_guards():
         await guard(connection, handler)  # type: ignore[misc]
+    if b"&" in connection.scope["query_string"]:
+        _check_repetitions(connection, single)
+
+
+def _check_repetitions(connection: AnyConnection, single: set[str]) -> None:
+    """Refuse two values for a parameter that takes one: the framework would drop a filter."""
+    given = connection.query_params
+    for name in single.intersection(given):
+        if len(set(given.getall(name))) > 1:
+            raise InvalidError(f"{name}: expected one value, got several", field=name)
 
 
 def provided(value: object) -> Provide:

@@ -172,7 +172,7 @@ class AccountUseCases:
             UnavailableError: the picture could not be stored; nothing changed.
         """
         caller.check_self(user_id)
-        if content:
+        if content is not None:
             return await self.avatar.replace(user_id, content, self.get)
         await self.avatar.remove(user_id, self.get)
         return self.addresses.avatar(await self.get(user_id))

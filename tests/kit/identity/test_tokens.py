@@ -101,6 +101,13 @@ async def test_a_good_token_tells_who_calls(verifier: TokenVerifier, clock: Time
     assert (found.user_id, found.subject, found.roles) == ("u1", "s", frozenset({"member"}))
 
 
+async def test_a_service_is_nobody_whatever_its_token_says(
+    verifier: TokenVerifier, clock: Time
+) -> None:
+    found = await verifier.verify(token(clock, realm_access={"roles": ["service"]}))
+    assert found.user_id is None
+
+
 def _none(clock: Time) -> str:
     payload = token(clock).split(".")[1]
     head = base64.urlsafe_b64encode(json.dumps({"alg": "none", "kid": "k1"}).encode())
