@@ -40,6 +40,8 @@ def load(*, ports: Ports | None = None, state: Path = STATE, manifest: Path = MA
     document = yaml.safe_load(manifest.read_text(encoding="utf-8"))
     document["spec"] |= payments.chosen(state) | map_source.chosen(state)
     document["spec"] |= prometheus.chosen(state, used)
+    # First as it is, so that what is missing is named before its port is looked for.
+    spec.decode(document)
     resource = spec.decode(with_local_ports(document, used))
     return Setup(resource, Site(state=state, ports=used, host=resource.spec.gateway.host))
 
@@ -55,16 +57,19 @@ def with_local_ports(document: Mapping[str, Any], ports: Ports) -> Mapping[str, 
     connection["managementURL"] = f"http://{local}:{ports['rabbitmq_management']}"
     connection["url"] = f"amqp://{local}:{ports['rabbitmq']}"
     wanted["identity"]["keycloak"]["url"] = f"http://{local}:{ports['keycloak']}"
-    for client in wanted["identity"]["clients"]:
+    for client in wanted["identity"].get("clients", ()):
         if "backchannelLogoutURL" in client:
             listens = f"http://{local}:{ports['notifications']}"
             client["backchannelLogoutURL"] = f"{listens}/backchannel-logout"
-    wanted["identity"]["realm"]["applicationURL"] = f"http://localhost:{ports['gateway']}/"
-    wanted["identity"]["realm"]["mail"]["port"] = ports["smtp"]
+    realm = wanted["identity"].setdefault("realm", {})
+    realm["applicationURL"] = f"http://localhost:{ports['gateway']}/"
+    if realm.get("mail"):
+        realm["mail"]["port"] = ports["smtp"]
     for replica_set in wanted["mongodb"]["replicaSets"]:
         replica_set["hosts"] = [f"{local}:{ports['mongod']}"]
     wanted["objectStore"]["endpoint"] = f"http://{local}:{ports['s3']}"
-    wanted["cache"]["url"] = f"redis://{local}:{ports['redis']}/0"
-    if "url" in wanted["payments"]:
+    if wanted.get("cache"):
+        wanted["cache"]["url"] = f"redis://{local}:{ports['redis']}/0"
+    if "url" in wanted.get("payments", ()):
         wanted["payments"]["url"] = f"http://{local}:{ports['payments']}"
     return document

@@ -1,5 +1,6 @@
 """Real servers for every test that asks for them."""
 
+import os
 import signal
 import uuid
 from collections.abc import AsyncIterator
@@ -21,6 +22,9 @@ __all__ = ["pytest_runtest_setup"]
 # A shell starts what it runs in the background with interrupts ignored, and so would every process
 # that a test starts and interrupts.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+# Keycloak lives for minutes here: Java's second compiler would cost more than it saves.
+os.environ["JAVA_OPTS_APPEND"] = "-XX:TieredStopAtLevel=1"
 
 # How fast a loaded machine makes up examples says nothing about the product.
 settings.register_profile("house", suppress_health_check=[HealthCheck.too_slow], deadline=None)

@@ -31,7 +31,6 @@ def keycloak(site: Site) -> Part:
             "KC_BOOTSTRAP_ADMIN_PASSWORD": admin["password"],
             "JAVA_OPTS_GC": "-XX:+UseSerialGC",
             "JAVA_OPTS_KC_HEAP": "-Xms128m -Xmx400m",
-            "JAVA_OPTS_APPEND": "-XX:TieredStopAtLevel=1",
         },
         ready=database.kept_when(probes.http(f"http://{LOOPBACK}:{management}/health/ready")),
         prepare=database.restore,
