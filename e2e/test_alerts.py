@@ -16,6 +16,7 @@ from e2e.test_resource import plugin
 from e2e.test_traffic import MONGODB
 from e2e.thresholds import Thresholds
 from services.catalogue import SERVICES
+from services.contracts.topology import EXCHANGE
 from turns import turn
 
 ALERT_SECONDS = 120
@@ -88,6 +89,12 @@ def on_call(etn: Installation, thresholds: Thresholds) -> OnCall:
     return person
 
 
+def pause(etn: Installation) -> None:
+    """Keep the operator from repairing what is about to be broken."""
+    etn.annotate(f"{PAUSED}=true")
+    etn.holds("Paused")
+
+
 def scale(cluster: Cluster, workload: str, replicas: int) -> None:
     cluster.kubectl("scale", workload, f"--replicas={replicas}")
     cluster.kubectl("rollout", "status", workload, "--timeout=10m", seconds=610)
@@ -122,9 +129,7 @@ def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster)
 def test_a_part_that_is_gone_is_named(
     etn: Installation, on_call: OnCall, workload: str, alert: str, words: str
 ) -> None:
-    # It would bring back what is its own.
-    etn.annotate(f"{PAUSED}=true")
-    etn.holds("Paused")
+    pause(etn)
     replicas = etn.cluster.get(workload)["spec"]["replicas"]
     with on_call.is_told(alert, words) as repairs:
         repairs.callback(scale, etn.cluster, workload, replicas)
@@ -133,13 +138,16 @@ def test_a_part_that_is_gone_is_named(
 
 @turn(6, DAYS)
 async def test_an_outbox_that_is_stuck_is_named(
-    cluster: Cluster, on_call: OnCall, public: Public
+    etn: Installation, on_call: OnCall, public: Public
 ) -> None:
-    watermark = ("set_vm_memory_high_watermark", "absolute")
-    limit = rabbitmqctl(cluster, "eval", "vm_memory_monitor:get_memory_limit().")
+    cluster, vhost = etn.cluster, etn.get()["spec"]["messaging"]["vhost"]
+    user = cluster.secret("users-rabbitmq")["username"]
+    pause(etn)
     with on_call.is_told("MessagesNotPublished", "users has") as repairs:
-        repairs.callback(rabbitmqctl, cluster, *watermark, limit)
-        rabbitmqctl(cluster, *watermark, "1MB")
+        repairs.callback(etn.annotate, f"{PAUSED}-")
+        rabbitmqctl(cluster, "set_topic_permissions", "-p", vhost, user, EXCHANGE, "^never$", ".*")
+        # Channels remember what they were allowed.
+        rabbitmqctl(cluster, "close_all_user_connections", user, "new permissions")
         await public.register()
 
 

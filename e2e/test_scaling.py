@@ -95,7 +95,8 @@ def test_pods_follow_a_wave_of_messages_and_go_again(
     place = f"services/{services.index(SERVICE)}"
     scaled = {"minReplicas": 1, "maxReplicas": MOST, "metrics": [{"name": "queueDepth"}]}
     etn.change(f"{place}/autoscaling", scaled, "add")
-    amounts = {"requests": {"cpu": "100m", "memory": "112Mi"}, "limits": {"memory": "320Mi"}}
+    # Four of them have to fit on a node of two cores.
+    amounts = {"requests": {"cpu": "75m", "memory": "112Mi"}, "limits": {"memory": "320Mi"}}
     etn.change(f"{place}/resources", amounts, "add")
     etn.holds("Ready")
     assert "external metrics" not in etn.condition("ServicesAvailable")[2]

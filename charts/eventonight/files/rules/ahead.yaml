@@ -10,7 +10,7 @@ groups:
     for: 45s
     labels: {severity: critical}
     annotations:
-      summary: "{{ $labels.dependency }} is not reached by {{ $value }} of the services' replicas"
+      summary: "{{ $labels.dependency }} is not usable for {{ $value }} of the services' replicas"
       runbook_url: docs/alerts/ahead.md#eventonightdependencydown
   - alert: EvenToNightServiceRestarting
     expr: >-
