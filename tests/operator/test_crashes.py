@@ -191,7 +191,7 @@ async def survives(installation: Installation) -> bool:
         return process.poll() is not None or ready == "True"
 
     try:
-        await eventually(over, seconds=60, every=0.05)
+        await eventually(over, seconds=60, every=0.5)
     except AssertionError as error:
         status = (await installation.resource()).get("status") or {}
         tail = "\n".join(installation.operators[-1].log.read_text().splitlines()[-15:])
