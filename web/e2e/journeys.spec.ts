@@ -38,7 +38,7 @@ test("an organization publishes its first event", async () => {
   await organization.getByLabel("City").fill("Cesena");
   await organization.getByRole("button", { name: "Add a ticket" }).click();
   await organization.getByLabel("Price in").fill("15.50");
-  await organization.getByLabel("How many").fill("1");
+  await organization.getByLabel("How many").fill("2");
   await expect(organization.getByText("Saved", { exact: true })).toBeVisible();
   await organization.getByRole("button", { name: "Publish" }).click();
   await expect(organization.getByRole("heading", { name: TITLE, level: 1 })).toBeVisible();
