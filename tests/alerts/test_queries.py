@@ -11,7 +11,6 @@ import time
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
 
-import httpx
 import pytest
 from prometheus_client import start_http_server
 
@@ -143,8 +142,13 @@ async def test_every_query_finds_something(product: Client, prometheus_url: str)
         await eventually(all_found, seconds=PATIENCE, every=1)
     except AssertionError:
         pytest.fail("\n".join(["nothing is found by:", *sorted(empty)]))
-    async with httpx.AsyncClient() as client:
-        watcher = HttpPrometheus(prometheus_url, "", client)
-        night = await SaleNights(watcher=watcher, consoles={}).look()
+    watcher = HttpPrometheus(prometheus_url, "", product.http)
+
+    async def is_judged() -> bool:
+        """Groups of rules have intervals of their own, and no health before the first is over."""
+        return (await watcher.alerts())[1]
+
+    await eventually(is_judged, seconds=PATIENCE, every=1)
+    night = await SaleNights(watcher=watcher, consoles={}).look()
     assert night.state != "unknown", night
     assert all(values[-1] is not None for values in night.graphs.values())

@@ -223,18 +223,20 @@ async def test_who_comes_back_with_a_cursor_gets_the_rest_page_by_page(cache: st
 
 
 async def test_an_older_client_that_lost_its_line_has_the_rest_and_a_new_page_nothing_old(
-    cache: str,
+    cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(live, "SWEEP_SECONDS", 0.1)
     journal = Journal()
     async with replicas(journal, cache, 1) as (only,):
         async with phone(only.url, token="anna") as one:
             only.sockets.push({"anna": journal.append("anna")})
-            await one.has_heard("like")
+            # A push whose pong is lost with the line comes again: nobody knows that it arrived.
+            await eventually(lambda: _left_off(journal, 1), every=0.01)
             one.lose_line()
             only.sockets.push({"anna": journal.append("anna")})
             await one.has_heard("like", 2)
             assert (numbers(one), one.connections) == ([1, 2], 2)
-        await eventually(lambda: _left_off(journal, "anna"), every=0.01)
+        await eventually(lambda: _left_off(journal, live.NEWEST), every=0.01)
         journal.append("anna")  # which the next page finds in the list
         async with phone(only.url, token="anna") as page:
             only.sockets.push({"anna": journal.append("anna")})
@@ -256,8 +258,8 @@ async def test_a_long_body_is_refused_at_once(cache: str, sent: str) -> None:
         assert answer.status == 413
 
 
-async def _left_off(journal: Journal, user_id: str) -> bool:
-    return await journal.position(f"of {user_id}") is not None
+async def _left_off(journal: Journal, number: int) -> bool:
+    return await journal.position("of anna") == number
 
 
 async def test_an_older_client_whose_line_died_unnoticed_has_everything(cache: str) -> None:
@@ -285,7 +287,7 @@ async def test_an_older_client_goes_on_after_its_replica_was_killed(
     journal = Journal()
     journal.append("anna")
     async with replicas(journal, cache) as (first, second), phone(first.url, token="anna"):
-        await eventually(lambda: _left_off(journal, "anna"), every=0.01)
+        await eventually(lambda: _left_off(journal, 1), every=0.01)
         journal.append("anna")  # when nobody was there any more to tell of it
         async with phone(second.url, token="anna") as back:
             await back.has_heard("like")
