@@ -23,7 +23,7 @@ from services.ticketing.application.ports import News, PriceRange
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.statement import Statement, StatementUseCases
 from services.ticketing.application.ticket_types import PhaseTerms, Terms, TicketTypeUseCases
-from services.ticketing.application.watch import SaleWatch
+from services.ticketing.application.watch import RECENT, SaleWatch
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Order, Payment, StockChange
 from services.ticketing.domain.ticket_types import TicketType
@@ -227,6 +227,19 @@ async def test_the_watch_tells_places_and_money_apart(replicas: list[Replica]) -
     await first.database["ledger"].update_one({}, {"$inc": {"moved.buyers": 100}})
     assert await watch.look() > 1
     assert told("money")
+
+
+async def test_what_does_not_add_up_is_told_until_it_does(replicas: list[Replica]) -> None:
+    sold, first = await sell(replicas[0]), replicas[0]
+    order = await first.buy(sold.id, "anna")
+    await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
+    watch, types = SaleWatch(**first.ports), first.database["ticket_types"]
+    await types.update_one({}, {"$inc": {"free": 1}})
+    assert await watch.look() == 1
+    await first.database["ledger"].update_many({}, {"$set": {"at": order.created_at - 2 * RECENT}})
+    assert await watch.look() == 1
+    await types.update_one({}, {"$inc": {"free": -1}})
+    assert await watch.look() == 0
 
 
 async def test_the_watch_counts_places_and_orders_to_be_paid(replicas: list[Replica]) -> None:

@@ -1,6 +1,7 @@
 """Watches the sale: places and money are counted anew while it goes on."""
 
 import asyncio
+from dataclasses import dataclass, field
 from datetime import timedelta
 
 from prometheus_client import Gauge
@@ -41,8 +42,12 @@ metrics.PUBLISHED.labels("ticketing", OrderConfirmed.routing_key)
 log = logs.get(__name__)
 
 
+@dataclass(frozen=True, kw_only=True)
 class SaleWatch(StatementUseCases):
     """Sets metrics; each replica does."""
+
+    # Counted again until they add up: their alert must not end because their sale is quiet.
+    _unbalanced: set[str] = field(default_factory=set, init=False)
 
     async def run(self) -> None:
         """Watch until cancelled."""
@@ -53,12 +58,16 @@ class SaleWatch(StatementUseCases):
     async def look(self) -> int:
         """Look once, and return how many problems there are."""
         now, places, money = self.clock(), 0, 0
-        for event_id in await self.ledger.recent_events(now - RECENT, MAX_EVENTS):
+        recent = await self.ledger.recent_events(now - RECENT, MAX_EVENTS)
+        for event_id in {*recent, *sorted(self._unbalanced)[:MAX_EVENTS]}:
             found = await self.of(event_id)
             places += len(found.misplaced)
             money += len(found.miscounted)
             if found.problems:
                 log.error("a sale does not add up", sale_of=event_id, problems=found.problems)
+                self._unbalanced.add(event_id)
+            else:
+                self._unbalanced.discard(event_id)
         PROBLEMS.labels("places").set(places)
         PROBLEMS.labels("money").set(money)
         for state, count in (await self.types.places()).items():

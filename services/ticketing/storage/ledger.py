@@ -31,11 +31,11 @@ class MongoLedger:
         await mongo.insert(self._rows, [row])
 
     async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
-        """Return events for which money moved lately."""
+        """Return events for which money moved lately; of too many, others each time."""
         stages: list[Document] = [
             {"$match": {"at": {"$gte": since}}},
             {"$group": {"_id": "$eventId"}},
-            {"$limit": limit},
+            {"$sample": {"size": limit}},
         ]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
