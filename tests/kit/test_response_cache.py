@@ -15,7 +15,7 @@ from litestar.params import FromPath
 
 from client import eventually
 from services.contracts.errors import UnauthenticatedError
-from services.kit.caching import response_cache
+from services.kit.caching import change_stream, response_cache
 from services.kit.caching.response_cache import Public, ResponseCache, cacheable, mark_public
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
@@ -215,3 +215,21 @@ async def _is(what: bool) -> bool:  # noqa: FBT001 - a condition to wait for
 
 async def _tells(notes: Notes, text: str) -> bool:
     return text in await notes.text()
+
+
+async def test_many_changes_in_a_row_are_all_told_of_in_few_reads(
+    database: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(change_stream, "LINGER_SECONDS", 1.0)  # longer than a slow machine's write
+    rows, names = database["busy"], [str(number) for number in range(60)]
+    batches: list[list[str]] = []
+    stream = change_stream.ChangeStream(rows, "", changed=batches.append, interrupted=batches.clear)
+    following = asyncio.create_task(stream.run())
+    try:
+        await eventually(lambda: _is(stream.is_whole))
+        for name in names:
+            await rows.insert_one({"_id": name})
+        await eventually(lambda: _is([name for batch in batches for name in batch] == names))
+    finally:
+        await cancel_and_wait(following)
+    assert len(batches) < len(names) / 2

@@ -12,6 +12,10 @@ from services.kit.storage.mongo import Collection, Document
 AWAIT_MS: Final = 400
 # Longer than two such answers take; what a guest sees is never older.
 MAX_SILENCE_SECONDS: Final = 0.95
+# A read for each write costs a busy service as much as one more command in each. So after so many
+# batches that came without a wait, changes gather for a moment; single ones are told at once.
+BUSY_BATCHES: Final = 10
+LINGER_SECONDS: Final = 0.06
 NEVER: Final = float("-inf")
 
 
@@ -59,6 +63,7 @@ class ChangeStream:
             self._pipeline, maxAwaitTimeMS=AWAIT_MS
         )
         self._interrupted()
+        in_a_row = 0
         try:
             async with batches:
                 while batches.alive:
@@ -67,6 +72,9 @@ class ChangeStream:
                     if batch:
                         self._tell(bson.decode_all(batch))
                     self._whole_at = asked
+                    in_a_row = in_a_row + 1 if loop.time() - asked < LINGER_SECONDS else 0
+                    if in_a_row > BUSY_BATCHES:
+                        await asyncio.sleep(LINGER_SECONDS)
         finally:
             self._whole_at = NEVER
 
