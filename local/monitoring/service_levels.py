@@ -23,10 +23,14 @@ PAGE = "docs/alerts/people.md"
 
 REQUESTS = "eventonight_http_requests_total"
 DURATION = "eventonight_http_request_duration_seconds"
-SIGN_IN = 'service="users",route=~"/login|/refresh|/register|/session.*"'
-SALE = 'service="ticketing",route=~"/checkout-sessions.*|/webhooks/.*"'
+SIGN_IN_ROUTES = "/login|/refresh|/register|/session.*"
+SALE_ROUTES = "/checkout-sessions.*|/webhooks/.*"
+SIGN_IN = f'service="users",route=~"{SIGN_IN_ROUTES}"'
+SALE = f'service="ticketing",route=~"{SALE_ROUTES}"'
 # Whoever measures is no person.
 PEOPLE = 'route!~"/health.*|/metrics"'
+# A failure counts for one promise, so that a fault is one alert.
+OTHERS = f'{PEOPLE},route!~"{SIGN_IN_ROUTES}|{SALE_ROUTES}"'
 FAILED = 'status=~"5.."'
 
 
@@ -40,6 +44,7 @@ class Level:
         all: selects the counter of what is promised.
         bad: selects those that failed, or, with `good`, is empty.
         good: selects those that did not, where only these can be counted.
+        passed_on: selects failures that have alerts of their own; silent while they are most.
         by: labels that each have the promise to themselves.
         allowance: part that may fail.
         summary: what people meet.
@@ -50,6 +55,7 @@ class Level:
     all: str
     bad: str = ""
     good: str = ""
+    passed_on: str = ""
     by: tuple[str, ...] = ()
     allowance: float = 0.001
     summary: str
@@ -76,10 +82,17 @@ class Level:
         def burns(window: str, rate: float) -> str:
             return f'eventonight:burn_rate:{window}{{level="{self.name}"}} > {rate:g}'
 
+        fast = f"{burns('1h', 14.4)} and {burns('5m', 14.4)}"
+        when = {"expr": f"({fast}) or ({burns('6h', 6)} and {burns('30m', 6)})"}
+        if self.passed_on:
+            most = (
+                f"2 * {self._increase(self.passed_on, '30m')} > {self._increase(self.bad, '30m')}"
+            )
+            # The two counters are scraped at different moments.
+            when = {"expr": f"({when['expr']}) unless on (namespace) {most}", "for": "1m"}
         return {
             "alert": self.alert,
-            "expr": f"({burns('1h', 14.4)} and {burns('5m', 14.4)})"
-            f" or ({burns('6h', 6)} and {burns('30m', 6)})",
+            **when,
             "labels": {"severity": "critical"},
             "annotations": {
                 "summary": self.summary,
@@ -92,8 +105,8 @@ LEVELS = (
     Level(
         name="availability",
         alert="EvenToNightServiceFailing",
-        all=f"{REQUESTS}{{{PEOPLE}}}",
-        bad=f"{REQUESTS}{{{PEOPLE},{FAILED}}}",
+        all=f"{REQUESTS}{{{OTHERS}}}",
+        bad=f"{REQUESTS}{{{OTHERS},{FAILED}}}",
         by=("service",),
         summary="{{ $labels.service }} fails to answer too many requests",
     ),
@@ -112,6 +125,7 @@ LEVELS = (
         # HEAD is how programs ask whether something is there yet, the demo's job among them.
         all='traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD"}',
         bad='traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}',
+        passed_on=f"{REQUESTS}{{{PEOPLE},{FAILED}}}",
         summary="too many requests from outside get no answer, or an error",
     ),
     Level(

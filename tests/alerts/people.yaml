@@ -79,11 +79,11 @@ tests:
   input_series:
   - {series: 'eventonight_http_requests_total{namespace="n",service="users",route="/login",status="200"}', values: 0+100x90}
   - {series: 'eventonight_http_requests_total{namespace="n",service="users",route="/login",status="503"}', values: 0+5x90}
+  - {series: 'traefik_entrypoint_requests_total{namespace="n",entrypoint="web",code="503"}', values: 0+5x90}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
     exp_samples:
-    - {labels: '{alertname="EvenToNightServiceFailing"}', value: 1}
     - {labels: '{alertname="EvenToNightSignInFailing"}', value: 1}
 - name: EvenToNightSignInFailing does not fire
   interval: 1m
@@ -103,7 +103,6 @@ tests:
     eval_time: 70m
     exp_samples:
     - {labels: '{alertname="EvenToNightSaleFailing"}', value: 1}
-    - {labels: '{alertname="EvenToNightServiceFailing"}', value: 1}
 - name: EvenToNightSaleFailing does not fire
   interval: 1m
   input_series:

@@ -24,7 +24,10 @@ tests:
 - name: EvenToNightOperatorStuck fires
   interval: 1m
   input_series:
-  - {series: 'eventonight_operator_last_pass_timestamp_seconds{namespace="n",name="etn"}', values: 0x30}
+  - {series: 'eventonight_operator_last_pass_timestamp_seconds{namespace="n",name="etn"}', values: 0x3 stale}
+  - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x30}
+  - {series: 'eventonight_operator_leader{namespace="n"}', values: 1x30}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 1x3 stale}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
@@ -34,6 +37,9 @@ tests:
   interval: 1m
   input_series:
   - {series: 'eventonight_operator_last_pass_timestamp_seconds{namespace="n",name="etn"}', values: 0+60x30}
+  - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x30}
+  - {series: 'eventonight_operator_leader{namespace="n"}', values: 1x30}
+  - {series: 'eventonight_operator_condition{namespace="n",name="etn",type="Ready",status="True"}', values: 1x30}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m

@@ -3,26 +3,26 @@ groups:
 - name: eventonight-people
   rules:
   - record: eventonight:burn_rate:5m
-    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[5m])))
-      / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics"}[5m]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*",status=~"5.."}[5m])))
+      / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*"}[5m]))
       / 0.001
     labels:
       level: availability
   - record: eventonight:burn_rate:30m
-    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[30m])))
-      / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics"}[30m]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*",status=~"5.."}[30m])))
+      / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*"}[30m]))
       / 0.001
     labels:
       level: availability
   - record: eventonight:burn_rate:1h
-    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[1h]))
-      > 10) / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics"}[1h]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*",status=~"5.."}[1h]))
+      > 10) / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*"}[1h]))
       / 0.001
     labels:
       level: availability
   - record: eventonight:burn_rate:6h
-    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[6h]))
-      > 10) / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics"}[6h]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*",status=~"5.."}[6h]))
+      > 10) / sum by (namespace, service) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",route!~"/login|/refresh|/register|/session.*|/checkout-sessions.*|/webhooks/.*"}[6h]))
       / 0.001
     labels:
       level: availability
@@ -196,9 +196,11 @@ groups:
       summary: '{{ $labels.service }} takes more than 1 s for too many requests'
       runbook_url: docs/alerts/people.md#eventonightserviceslow
   - alert: EvenToNightGatewayFailing
-    expr: (eventonight:burn_rate:1h{level="gateway"} > 14.4 and eventonight:burn_rate:5m{level="gateway"}
+    expr: ((eventonight:burn_rate:1h{level="gateway"} > 14.4 and eventonight:burn_rate:5m{level="gateway"}
       > 14.4) or (eventonight:burn_rate:6h{level="gateway"} > 6 and eventonight:burn_rate:30m{level="gateway"}
-      > 6)
+      > 6)) unless on (namespace) 2 * sum by (namespace) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[30m]))
+      > sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[30m]))
+    for: 1m
     labels:
       severity: critical
     annotations:

@@ -12,13 +12,16 @@ groups:
     annotations:
       summary: "no operator leads in {{ $labels.namespace }}: nothing is repaired"
       runbook_url: docs/alerts/watchers.md#eventonightoperatorabsent
+  # Its liveness probe restarts it after three minutes, and a new process knows of no last pass.
   - alert: EvenToNightOperatorStuck
     expr: >-
-      time() - max by (namespace, name) (eventonight_operator_last_pass_timestamp_seconds) > 300
+      time() - max by (namespace) (max_over_time(eventonight_operator_last_pass_timestamp_seconds[6h])) > 300
+      and on (namespace) max_over_time(eventonight_operator_leader[3m]) == 1
+      and on (namespace) eventonight_build_info
     for: 2m
     labels: {severity: critical}
     annotations:
-      summary: "the operator has not finished a look at {{ $labels.name }} for five minutes"
+      summary: "the operator in {{ $labels.namespace }} has not finished a look for five minutes"
       runbook_url: docs/alerts/watchers.md#eventonightoperatorstuck
   - alert: EvenToNightReadyUnknown
     expr: >-
