@@ -5,8 +5,10 @@ import json
 import time
 from collections.abc import Generator, Iterator
 from typing import Any
+from urllib.parse import quote
 
 import httpx
+from pymongo import MongoClient
 
 from e2e.cluster import Cluster, Object, waited
 
@@ -126,6 +128,28 @@ class Installation:
                 base_url=f"http://{place}/api/",
                 auth=(keys["username"], keys["password"]),
                 timeout=30,
+            ) as client,
+        ):
+            yield client
+
+    @contextlib.contextmanager
+    def amqp_url(self) -> Iterator[str]:
+        """Yield an administrator's address of the virtual host."""
+        keys = self.backends.secret("rabbitmq-admin")
+        vhost = quote(self.get()["spec"]["messaging"]["vhost"], safe="")
+        with self.backends.forward("service/rabbitmq", 5672) as place:
+            yield f"amqp://{keys['username']}:{keys['password']}@{place}/{vhost}"
+
+    @contextlib.contextmanager
+    def mongodb(self) -> Iterator[MongoClient[Object]]:
+        """Yield an administrator's client of the first member."""
+        keys = self.backends.secret("mongodb-admin")
+        with (
+            self.backends.forward("pod/mongodb-0", 27017) as place,
+            MongoClient[Object](
+                f"mongodb://{place}/?directConnection=true&timeoutMS=30000",
+                username=keys["username"],
+                password=keys["password"],
             ) as client,
         ):
             yield client

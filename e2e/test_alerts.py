@@ -1,44 +1,113 @@
-"""Something is broken on purpose: a mail says in time what it is, and little else is alerted."""
+"""Something is broken on purpose: a mail says in time what it is, and little else is alerted.
 
+Alerts that wait for minutes are caused together, which also shows that none hides another. Two are
+not caused: on kind the disks of VolumeFilling and DatabaseDiskFilling are the machine's own.
+"""
+
+import asyncio
 import contextlib
 import json
 import time
-from collections.abc import Iterator
+from collections.abc import AsyncIterator
 from datetime import UTC, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 import httpx
 import pytest
 
 from e2e.cluster import Cluster, Object, Public, lasting, waited
+from e2e.faults import QUEUE, Faults
 from e2e.installation import OPERATOR, Installation
 from e2e.test_resource import plugin
-from e2e.test_traffic import MONGODB
 from e2e.thresholds import Thresholds
+from local.monitoring.service_levels import LEVELS
 from services.catalogue import SERVICES
-from services.contracts.topology import EXCHANGE
 from turns import turn
 
-ALERT_SECONDS = 120
 DAYS = 9
-PAUSED = "eventonight.io/paused"
+LEVEL_MINUTES = 6
+# They end half an hour after their cause.
+LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
+WATCHERS = ("prometheus", "alertmanager")
+
+
+class Alert(NamedTuple):
+    """An alert's name without the product's, words of its mail, and how soon that has to come."""
+
+    name: str
+    words: str
+    minutes: int = 2
+
+    @property
+    def rule(self) -> str:
+        """Its whole name."""
+        return f"EvenToNight{self.name}"
 
 
 class OnCall:
     """Reads Prometheus and the caught mail through the API server, as the gateway may be away."""
 
-    def __init__(self, cluster: Cluster, thresholds: Thresholds) -> None:
-        self._cluster = cluster
+    def __init__(self, etn: Installation, public: Public, thresholds: Thresholds) -> None:
+        self._etn, self._cluster, self._public = etn, etn.cluster, public
         self._thresholds = thresholds
-
-    def _get(self, service: str, path: str) -> Any:
-        base = f"/api/v1/namespaces/{self._cluster.namespace}/services/{service}:http/proxy"
-        return json.loads(self._cluster.kubectl("get", "--raw", base + path))
 
     def query(self, expression: str) -> list[Object]:
         """Return the labels of each series that a query finds."""
         found = self._get("prometheus", f"/api/v1/query?{httpx.QueryParams(query=expression)}")
         return [series["metric"] for series in found["data"]["result"]]
+
+    def sees_every_part(self) -> None:
+        """Wait until Prometheus does."""
+        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", OPERATOR}
+        waited(lambda: {up["job"] for up in self.query("up == 1")} == parts, seconds=120, every=3)
+
+    @contextlib.asynccontextmanager
+    async def is_told(self, *alerts: Alert) -> AsyncIterator[Faults]:
+        """Expect a mail of each alert for what the block breaks, and their end after the repair."""
+        rules = {alert.rule for alert in alerts}
+        if rules & LINGERING & self._active():
+            self._forget()
+        waited(lambda: not rules & self._active(), seconds=180, every=3)
+        earlier, since = set(self._mails()), datetime.now(UTC)
+        async with Faults(self._etn, self._public) as faults:
+            yield faults
+            await self._mailed(set(alerts), earlier, faults)
+            besides = [one for one in self._firing(since) if one["alertname"] not in rules]
+            assert len(self._firing(since)) <= len(alerts) + 1, besides
+        waited(lambda: not (rules - LINGERING) & self._active(), seconds=300, every=3)
+
+    async def _mailed(self, missing: set[Alert], earlier: set[str], faults: Faults) -> None:
+        broken = time.monotonic()
+        while missing:
+            await asyncio.gather(asyncio.sleep(3), *(one() for one in faults.traffic))
+            texts = [text for key, text in self._mails().items() if key not in earlier]
+            took = time.monotonic() - broken
+            for alert in sorted(missing):
+                wanted = ("firing", alert.words, f".md#{alert.rule.lower()}")
+                if any(all(word in text for word in wanted) for text in texts):
+                    missing.remove(alert)
+                    what = f"mail of {alert.name}, {alert.words}"
+                    self._thresholds.hold(what, took, alert.minutes * 60)
+            late = [alert for alert in missing if took > (alert.minutes + 2) * 60]
+            assert not late, self._active()
+
+    def _forget(self) -> None:
+        """Begin without history, in which earlier tests have used up a service level."""
+        for name in WATCHERS:
+            self._cluster.kubectl("scale", f"statefulset/{name}", "--replicas=0")
+            self._cluster.kubectl("delete", "persistentvolumeclaim", f"data-{name}-0")
+        for name in WATCHERS:
+            self._cluster.kubectl("scale", f"statefulset/{name}", "--replicas=1")
+        for name in WATCHERS:
+            self._cluster.kubectl("rollout", "status", f"statefulset/{name}", seconds=180)
+        self.sees_every_part()
+
+    def _get(self, service: str, path: str) -> Any:
+        base = f"/api/v1/namespaces/{self._cluster.namespace}/services/{service}:http/proxy"
+        return json.loads(self._cluster.kubectl("get", "--raw", base + path))
+
+    def _active(self) -> set[str]:
+        return {alert["alertname"] for alert in self.query("ALERTS")}
 
     def _firing(self, since: datetime) -> list[Object]:
         return [
@@ -47,61 +116,19 @@ class OnCall:
             if alert["state"] == "firing" and datetime.fromisoformat(alert["activeAt"]) > since
         ]
 
-    def _mails(self, *words: str) -> set[str]:
-        mails = self._get("portal", "/mail/api?to=on-call&limit=10")
-        return {mail["id"] for mail in mails if all(word in mail["text"] for word in words)}
-
-    @contextlib.contextmanager
-    def is_told(self, name: str, words: str) -> Iterator[contextlib.ExitStack]:
-        """Expect a mail of an alert for what the block breaks, and the alert's end after repair.
-
-        Args:
-            name: the alert's, without the product's.
-            words: what the mail has to say besides the alert's page.
-
-        Yields:
-            where the block leaves how to repair.
-        """
-        alert = f'ALERTS{{alertname="EvenToNight{name}"}}'
-        wanted = ("firing", words, f".md#eventonight{name.lower()}")
-        waited(lambda: not self.query(alert), seconds=180, every=3)
-        earlier, since = self._mails(*wanted), datetime.now(UTC)
-        with contextlib.ExitStack() as repairs:
-            yield repairs
-            broken = time.monotonic()
-            waited(lambda: self._mails(*wanted) - earlier, seconds=2 * ALERT_SECONDS, every=3)
-            self._thresholds.hold(
-                f"mail of {name}, {words}", time.monotonic() - broken, ALERT_SECONDS
-            )
-            firing = self._firing(since)
-            assert len(firing) <= 2, firing
-        waited(lambda: not self.query(alert), seconds=300, every=3)
+    def _mails(self) -> dict[str, str]:
+        mails = self._get("portal", "/mail/api?to=on-call&limit=20")
+        return {mail["id"]: mail["text"] for mail in mails}
 
 
 @pytest.fixture
-def on_call(etn: Installation, thresholds: Thresholds) -> OnCall:
+def on_call(etn: Installation, public: Public, thresholds: Thresholds) -> OnCall:
     """Who gets the alerts, once Prometheus sees every part."""
     if etn.cluster.find("statefulset", "prometheus") is None:
         pytest.skip("nobody watches this cluster: make kind-up monitoring=1")
-    person = OnCall(etn.cluster, thresholds)
-    parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", OPERATOR}
-    waited(lambda: {up["job"] for up in person.query("up == 1")} == parts, seconds=120, every=3)
+    person = OnCall(etn, public, thresholds)
+    person.sees_every_part()
     return person
-
-
-def pause(etn: Installation) -> None:
-    """Keep the operator from repairing what is about to be broken."""
-    etn.annotate(f"{PAUSED}=true")
-    etn.holds("Paused")
-
-
-def scale(cluster: Cluster, workload: str, replicas: int) -> None:
-    cluster.kubectl("scale", workload, f"--replicas={replicas}")
-    cluster.kubectl("rollout", "status", workload, "--timeout=10m", seconds=610)
-
-
-def rabbitmqctl(cluster: Cluster, *words: str) -> str:
-    return cluster.kubectl("exec", "rabbitmq-0", "--", "rabbitmqctl", *words).strip()
 
 
 @pytest.mark.usefixtures("on_call")
@@ -111,74 +138,130 @@ def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster)
 
 
 @pytest.mark.parametrize(
-    ("workload", "alert", "words"),
+    ("workload", "alert"),
     [
         pytest.param(*row, marks=turn(day, DAYS), id=row[0])
         for day, row in enumerate(
             [
-                ("deployment/chat", "ServiceGone", "chat was there"),
-                ("deployment/gateway", "GatewayGone", "the gateway"),
-                (f"deployment/{OPERATOR}", "OperatorAbsent", "no operator"),
-                ("deployment/keycloak", "DependencyDown", "keycloak is not"),
-                ("statefulset/rabbitmq", "DependencyDown", "rabbitmq is not"),
-                ("statefulset/mongodb", "DependencyDown", "mongodb is not"),
+                ("deployment/chat", Alert("ServiceGone", "chat was there")),
+                ("deployment/gateway", Alert("GatewayGone", "the gateway")),
+                (f"deployment/{OPERATOR}", Alert("OperatorAbsent", "no operator")),
+                ("deployment/keycloak", Alert("DependencyDown", "keycloak is not")),
+                ("statefulset/rabbitmq", Alert("DependencyDown", "rabbitmq is not")),
+                ("statefulset/mongodb", Alert("DependencyDown", "mongodb is not")),
             ]
         )
     ],
 )
-def test_a_part_that_is_gone_is_named(
-    etn: Installation, on_call: OnCall, workload: str, alert: str, words: str
-) -> None:
-    pause(etn)
-    replicas = etn.cluster.get(workload)["spec"]["replicas"]
-    with on_call.is_told(alert, words) as repairs:
-        repairs.callback(scale, etn.cluster, workload, replicas)
-        scale(etn.cluster, workload, 0)
+async def test_a_part_that_is_gone_is_named(on_call: OnCall, workload: str, alert: Alert) -> None:
+    async with on_call.is_told(alert) as faults:
+        faults.pause_operator()
+        faults.stop(workload)
 
 
 @turn(6, DAYS)
-async def test_an_outbox_that_is_stuck_is_named(
-    etn: Installation, on_call: OnCall, public: Public
-) -> None:
-    cluster, vhost = etn.cluster, etn.get()["spec"]["messaging"]["vhost"]
-    user = cluster.secret("users-rabbitmq")["username"]
-    pause(etn)
-    with on_call.is_told("MessagesNotPublished", "users has") as repairs:
-        repairs.callback(etn.annotate, f"{PAUSED}-")
-        rabbitmqctl(cluster, "set_topic_permissions", "-p", vhost, user, EXCHANGE, "^never$", ".*")
-        # Channels remember what they were allowed.
-        rabbitmqctl(cluster, "close_all_user_connections", user, "new permissions")
-        await public.register()
+async def test_an_outbox_that_is_stuck_is_named(on_call: OnCall) -> None:
+    async with on_call.is_told(Alert("MessagesNotPublished", "users has")) as faults:
+        faults.pause_operator()
+        await faults.block_outbox()
 
 
 @turn(7, DAYS)
-def test_a_poisoned_queue_is_named(etn: Installation, on_call: OnCall) -> None:
-    vhost = etn.get()["spec"]["messaging"]["vhost"]
-    message: Object = {"routing_key": "chat_queue", "properties": {}}
-    message |= {"payload": "no JSON", "payload_encoding": "string"}
-    with etn.broker() as broker, on_call.is_told("DeadLetters", "chat_queue") as repairs:
-        repairs.callback(rabbitmqctl, etn.cluster, "purge_queue", "-p", vhost, "chat_queue.dlq")
-        broker.post(f"exchanges/{vhost}/amq.default/publish", json=message).raise_for_status()
+async def test_a_poisoned_queue_is_named(on_call: OnCall) -> None:
+    async with on_call.is_told(Alert("DeadLetters", "chat_queue")) as faults:
+        faults.poison("chat_queue")
 
 
 @turn(8, DAYS)
-def test_a_broker_without_disk_is_named(cluster: Cluster, on_call: OnCall) -> None:
-    """Volumes of kind are folders on the machine's own disk, so the limit rises instead."""
-    limit = rabbitmqctl(cluster, "eval", "rabbit_disk_monitor:get_disk_free_limit().")
-    with on_call.is_told("BrokerDiskShort", "want of disk") as repairs:
-        repairs.callback(rabbitmqctl, cluster, "set_disk_free_limit", limit)
-        rabbitmqctl(cluster, "set_disk_free_limit", "100000GB")
+async def test_a_broker_without_disk_is_named(on_call: OnCall) -> None:
+    async with on_call.is_told(Alert("BrokerDiskShort", "want of disk")) as faults:
+        faults.fill_broker_disk()
 
 
 @pytest.mark.long
-def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: OnCall) -> None:
-    etn.change(MONGODB, 3)
-    etn.holds("Ready", seconds=400)
-    nodes = etn.cluster.kubectl("get", "nodes", "--output", "name").split()
-    with on_call.is_told("MemberMissing", "mongodb") as repairs:
-        repairs.callback(etn.cluster.kubectl, "uncordon", *nodes)
-        etn.cluster.kubectl("cordon", *nodes)
-        etn.cluster.kubectl("delete", "pod", "mongodb-0", "--grace-period=0", "--force")
+async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("DependencyDown", "keycloak is not"),
+        Alert("SignInFailing", "cannot sign in", LEVEL_MINUTES),
+        Alert("ServiceSlow", "notifications takes", LEVEL_MINUTES),
+    ) as faults:
+        await faults.keep_signing_in()
+        await faults.stall_database()
+        faults.stop("deployment/keycloak")
+
+
+@pytest.mark.long
+async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("DependencyDown", "is not usable"),
+        Alert("ServiceFailing", "media fails", LEVEL_MINUTES),
+    ) as faults:
+        faults.stop("statefulset/s3")
+        faults.keep_reading("media", "/events/e2e/poster.jpg")
+
+
+@pytest.mark.long
+async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("ServiceGone", "users was there"),
+        Alert("GatewayFailing", "from outside", LEVEL_MINUTES),
+        Alert("NewsNotSent", "by mail", LEVEL_MINUTES),
+    ) as faults:
+        await faults.keep_mail_due()
+        faults.pause_operator()
+        faults.stop("deployment/users")
+        for number in range(10):
+            faults.keep_reading("users", f"/{number}")
+
+
+@pytest.mark.long
+async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("CertificateEnds", "wallet", 7),
+        Alert("OperatorStuck", "not finished", 9),
+        Alert("PlacesDoNotAddUp", "capacity", 4),
+        Alert("MoneyDoesNotAddUp", "was paid", 4),
+        Alert("SaleFailing", "cannot buy", LEVEL_MINUTES),
+        Alert("HoldsOverdue", "holds are over", 7),
+    ) as faults:
+        faults.age_certificate()
+        faults.forbid_operator()
+        await faults.miscount_sale()
+        await faults.lose_provider()
+
+
+@pytest.mark.long
+async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: OnCall) -> None:
+    async with (
+        on_call.is_told(
+            Alert("DeliverySlow", "interactions learns", LEVEL_MINUTES),
+            Alert("ServiceRestarting", "chat ends"),
+        ),
+        on_call.is_told(
+            Alert("ConsumerBehind", QUEUE, 12),
+            Alert("ConsumerStuck", QUEUE, 17),
+            Alert("ReadyUnknown", "nobody knows", 12),
+            Alert("ScrapeFailing", "rabbitmq at", 7),
+            Alert("SaleUnchecked", "nobody counts", 12),
+        ) as faults,
+    ):
+        await faults.block_consumer()
+        faults.pause_operator()
+        faults.stop_broker_metrics()
+        faults.corrupt_ledger()
+        for _ in range(4):  # one may fall between two scrapes
+            faults.crash("chat")
+
+
+@pytest.mark.long
+async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("MemberMissing", "mongodb"),
+        Alert("QuorumCritical", "mongodb stops", 7),
+        Alert("NotReady", "is not ready", 12),
+    ) as faults:
+        faults.lose_primary()
+        etn.change("services/0/replicas", 2, "add")  # for which there is no node either
 
 
 @pytest.mark.long

@@ -6,46 +6,19 @@ import time
 from collections import Counter
 from urllib.parse import quote
 
-import aio_pika
 import pytest
-from aio_pika import DeliveryMode
 
 from e2e.cluster import waited
+from e2e.faults import QUEUE, send_profiles
 from e2e.installation import Installation
 from e2e.test_resource import replicas
 from e2e.thresholds import Thresholds
-from services.contracts.messages import UserUpdated, encode
 from turns import turn
 
-SERVICE, QUEUE = "interactions", "interactions_queue"
+SERVICE = "interactions"
 KEYS, VERSIONS = 100, 200
 MOST = 4
 ENDPOINT = "v1beta1.metrics.k8s.io"
-
-
-async def send_all(url: str) -> None:
-    """Send new versions of many profiles to one service alone, those of each key in their order."""
-    async with await aio_pika.connect(url, timeout=20) as connection:
-        channel = await connection.channel()
-        exchange = await channel.get_exchange(f"{QUEUE}.partitions")
-
-        async def send(key: str) -> None:
-            for version in range(1, VERSIONS + 1):
-                user = UserUpdated(
-                    id=key, username=key, name=f"{version}", email="", avatar="", role="member"
-                )
-                name = f"{key}:{version}:{time.time_ns()}"
-                now = "2026-01-01T00:00:00Z"
-                body = encode(user, occurred_at=now, id=name, key=key, version=version)
-                message = aio_pika.Message(
-                    body,
-                    headers={"key": key},
-                    message_id=name,
-                    delivery_mode=DeliveryMode.PERSISTENT,
-                )
-                await exchange.publish(message, user.routing_key, timeout=30)
-
-        await asyncio.gather(*(send(f"e2e-{number}") for number in range(KEYS)))
 
 
 class Wave(threading.Thread):
@@ -58,10 +31,8 @@ class Wave(threading.Thread):
         self.sent = 0
 
     def run(self) -> None:
-        keys = self._etn.backends.secret("rabbitmq-admin")
-        login = f"{keys['username']}:{keys['password']}"
-        with self._etn.backends.forward("service/rabbitmq", 5672) as place:
-            asyncio.run(send_all(f"amqp://{login}@{place}/{self._vhost}"))
+        with self._etn.amqp_url() as url:
+            asyncio.run(send_profiles(url, keys=KEYS, versions=VERSIONS))
         self.sent = KEYS * VERSIONS
 
     def readers(self) -> set[str]:
