@@ -31,6 +31,8 @@ SALE = f'service="ticketing",route=~"{SALE_ROUTES}"'
 PEOPLE = 'route!~"/health.*|/metrics"'
 # A failure counts for one promise, so that a fault is one alert.
 OTHERS = f'{PEOPLE},route!~"{SIGN_IN_ROUTES}|{SALE_ROUTES}"'
+# Passwords are hashed slowly on purpose, and a picture arrives as fast as its sender's line is.
+LENGTHY = 'method="POST",service=~"users|events|media"'
 FAILED = 'status=~"5.."'
 
 
@@ -43,7 +45,7 @@ class Level:
         alert: told when it is broken.
         all: selects the counter of what is promised.
         bad: selects those that failed, or, with `good`, is empty.
-        good: selects those that did not, where only these can be counted.
+        good: select buckets of those that did not; of each series the first that is found counts.
         passed_on: selects failures that have alerts of their own; silent while they are most.
         by: labels that each have the promise to themselves.
         allowance: part that may fail.
@@ -54,7 +56,7 @@ class Level:
     alert: str
     all: str
     bad: str = ""
-    good: str = ""
+    good: tuple[str, ...] = ()
     passed_on: str = ""
     by: tuple[str, ...] = ()
     allowance: float = 0.001
@@ -62,9 +64,9 @@ class Level:
 
     def burn_rate(self, window: str) -> Document:
         """Return the rule that records how fast the allowance is used up."""
-        total = self._increase(self.all, window)
-        bad = self._increase(self.bad, window) if self.bad else ""
-        bad = bad or f"{total} - {self._increase(self.good, window)}"
+        total = self._increase(window, self.all)
+        bad = self._increase(window, self.bad) if self.bad else ""
+        bad = bad or f"{total} - {self._increase(window, *self.good)}"
         if window in LONG_WINDOWS:
             bad = f"{bad} > {FEWEST_FAILURES}"
         return {
@@ -73,8 +75,9 @@ class Level:
             "labels": {"level": self.name},
         }
 
-    def _increase(self, selector: str, window: str) -> str:
-        return f"sum by ({', '.join(('namespace', *self.by))}) (increase({selector}[{window}]))"
+    def _increase(self, window: str, *selectors: str) -> str:
+        counted = " or ignoring (le) ".join(f"increase({one}[{window}])" for one in selectors)
+        return f"sum by ({', '.join(('namespace', *self.by))}) ({counted})"
 
     def rule(self) -> Document:
         """Return the alert."""
@@ -86,7 +89,7 @@ class Level:
         when = {"expr": f"({fast}) or ({burns('6h', 6)} and {burns('30m', 6)})"}
         if self.passed_on:
             most = (
-                f"2 * {self._increase(self.passed_on, '30m')} > {self._increase(self.bad, '30m')}"
+                f"2 * {self._increase('30m', self.passed_on)} > {self._increase('30m', self.bad)}"
             )
             # The two counters are scraped at different moments.
             when = {"expr": f"({when['expr']}) unless on (namespace) {most}", "for": "1m"}
@@ -114,7 +117,10 @@ LEVELS = (
         name="latency",
         alert="EvenToNightServiceSlow",
         all=f"{DURATION}_count{{{PEOPLE}}}",
-        good=f'{DURATION}_bucket{{{PEOPLE},le="1.0"}}',
+        good=(
+            f'{DURATION}_bucket{{{LENGTHY},{PEOPLE},le="5.0"}}',
+            f'{DURATION}_bucket{{{PEOPLE},le="1.0"}}',
+        ),
         by=("service",),
         allowance=0.01,
         summary="{{ $labels.service }} takes more than 1 s for too many requests",
@@ -146,7 +152,7 @@ LEVELS = (
         name="delivery",
         alert="EvenToNightDeliverySlow",
         all="eventonight_message_delivery_seconds_count",
-        good='eventonight_message_delivery_seconds_bucket{le="10.0"}',
+        good=('eventonight_message_delivery_seconds_bucket{le="10.0"}',),
         by=("service",),
         allowance=0.01,
         summary="{{ $labels.service }} learns of too many changes more than 10 s late",

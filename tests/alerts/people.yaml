@@ -53,6 +53,9 @@ tests:
   input_series:
   - {series: 'eventonight_http_request_duration_seconds_count{namespace="n",service="events",route="/"}', values: 0+100x90}
   - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="events",route="/",le="1.0"}', values: 0+98x90}
+  - {series: 'eventonight_http_request_duration_seconds_count{namespace="n",service="users",method="POST",route="/register"}', values: 0+25x90}
+  - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="users",method="POST",route="/register",le="1.0"}', values: 0x90}
+  - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="users",method="POST",route="/register",le="5.0"}', values: 0+25x90}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
