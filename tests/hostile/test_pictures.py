@@ -121,9 +121,6 @@ async def test_what_is_no_picture_or_too_much_is_refused_in_time(
     for endpoint in DOORS:
         started = time.monotonic()
         answer = await upload(product, endpoint, organizer, event, content)
-        if kind == "nothing" and endpoint == "avatar":
-            assert answer.status_code == 200  # no picture is the default one
-            continue
         assert answer.status_code == 400, f"{endpoint}: {answer.text}"
         assert time.monotonic() - started < second(), endpoint
 

@@ -85,6 +85,7 @@ def _items(answer: tuple[int, str]) -> list[dict[str, Any]]:
 
 BAD = {
     "users": [
+        "limit=1&limit=2",
         "limit=%D9%A3",
         "limit=1_0",
         "limit=%2B5",
@@ -143,7 +144,6 @@ async def test_a_wrong_value_is_named(product: Client, service: str, query: str)
 
 FINE = {
     "users": [
-        "limit=1&limit=2",
         "role[$ne]=x",
         "prefix[$regex]=.*",
         "prefix=%FF",
