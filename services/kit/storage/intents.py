@@ -60,7 +60,8 @@ class Intents:
             UnavailableError: it is being recovered at this moment.
         """
         known = {"$literal": {"kind": kind, "subject": subject, **data}}
-        opened = {"$mergeObjects": [known, "$$ROOT", {"openedAt": "$$NOW", "recovered": False}]}
+        anew = {"openedAt": "$$NOW", "recovered": False, "fenced": False}
+        opened = {"$mergeObjects": [known, "$$ROOT", anew]}
         row = await self._rows.find_one_and_update(
             {"_id": f"{kind}:{subject}"},
             [{"$replaceWith": {"$cond": ["$recovering", "$$ROOT", opened]}}],
@@ -75,10 +76,12 @@ class Intents:
         """Delete an intent, best in the transaction that finishes the work.
 
         Returns:
-            ``False`` where there is none: the sweeper took this process for dead and recovered it.
+            ``False`` if the sweeper took this process for dead: its outside writes may be undone.
         """
-        done = await self._rows.delete_one({"_id": f"{kind}:{subject}"}, session=mongo.session())
-        return done.deleted_count == 1
+        row = await self._rows.find_one_and_delete(
+            {"_id": f"{kind}:{subject}"}, session=mongo.session()
+        )
+        return row is not None and not row.get("fenced")
 
     async def exists(self, kind: str, subject: str) -> bool:
         """Tell whether an intent is open."""
@@ -95,7 +98,8 @@ class Intents:
         """Lock a stale intent against being opened anew; ``False`` if somebody just has."""
         locked = await self._rows.update_one(
             {"_id": row["_id"], "openedAt": row["openedAt"]},
-            [{"$set": {"recovering": True, "openedAt": "$$NOW"}}],
+            # Its process may only be slow. The fence outlasts the lock, so that `close` tells it.
+            [{"$set": {"recovering": True, "fenced": True, "openedAt": "$$NOW"}}],
         )
         return locked.modified_count == 1
 

@@ -53,7 +53,7 @@ class Intents(Protocol):
         ...
 
     async def close(self, kind: str, subject: str) -> bool:
-        """Delete an intent; ``False`` where there is none, as it was recovered meanwhile."""
+        """Delete an intent; ``False`` if a recovery has begun since it was opened."""
         ...
 
     async def exists(self, kind: str, subject: str) -> bool:

@@ -471,6 +471,26 @@ async def test_what_a_settler_leaves_open_is_looked_at_twice(store: Mongo) -> No
     assert not await notes.exists("k", "late")
 
 
+@pytest.mark.parametrize("recovery", ["ends", "fails halfway"])
+async def test_a_process_taken_for_dead_learns_of_it_as_it_closes_its_intent(
+    store: Mongo, recovery: str
+) -> None:
+    """Else it would acknowledge a poster that the recovery has removed."""
+
+    async def undo(*_: object) -> None:
+        if recovery != "ends":
+            raise UnavailableError("no answer")
+
+    notes = Intents(store)
+    for subject in ("slow", "again"):
+        await notes.open("k", subject)
+        await age(store, subject)
+    await Sweeper(store, {"k": undo}, grace=GRACE).sweep()
+    assert not await notes.close("k", "slow")
+    await notes.open("k", "again")
+    assert await notes.close("k", "again")
+
+
 async def test_nobody_opens_what_is_being_settled_and_an_opened_one_keeps_its_facts(
     store: Mongo,
 ) -> None:
