@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually
+from client import PASSWORD, Client, Person, eventually, from_elsewhere
 from eventonight_operator.systems.keycloak.page_texts import PAGE_TEXTS
 from eventonight_operator.systems.keycloak.texts import HEADING_WORDS, LOCALES, texts
 from hostile.keycloak_admin import Keycloak
@@ -91,6 +91,7 @@ async def test_first_mail_is_in_the_language_of_the_registration(
     if told == "in the body":
         body["language"] = language
         headers = {"Accept-Language": "fr"}
+    headers |= from_elsewhere()  # the demo and other tests use up the mails of this address
     answer = await product.users("POST", "/register", json=body, headers=headers)
     expected = language if told == "in the body" else "en"
     assert answer.json()["account"]["language"] == expected
