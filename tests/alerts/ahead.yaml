@@ -230,6 +230,18 @@ tests:
     eval_time: 70m
     exp_samples:
     - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
+- name: EvenToNightCertificateEnds fires after an hour for one that is never issued
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x90}
+  - {series: 'certmanager_certificate_expiration_timestamp_seconds{namespace="n",name="night"}', values: 0x90}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 50m
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 70m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
 - name: EvenToNightMemberMissing fires
   interval: 1m
   input_series:

@@ -86,12 +86,13 @@ groups:
       summary: "the broker at {{ $labels.instance }} soon takes no messages for want of disk"
       runbook_url: docs/alerts/ahead.md#eventonightbrokerdiskshort
   # Where cert-manager is scraped as one of many, the namespace of a certificate has another label.
-  # One that is not issued yet ends at 0.
+  # One that is not issued yet ends at 0, and has an hour.
   - alert: EvenToNightCertificateEnds
     expr: >-
       min by (namespace, certificate) (eventonight_certificate_ends_timestamp_seconds)
       - time() < 14 * 86400 or min by (namespace, name)
-      (label_replace(certmanager_certificate_expiration_timestamp_seconds > 0,
+      (label_replace(certmanager_certificate_expiration_timestamp_seconds > 0
+      or certmanager_certificate_expiration_timestamp_seconds and certmanager_certificate_expiration_timestamp_seconds offset 55m,
       "namespace", "$1", "exported_namespace", "(.+)")
       and on (namespace) group by (namespace) (eventonight_build_info)) - time() < 14 * 86400
     for: 5m
