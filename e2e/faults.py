@@ -17,10 +17,10 @@ from aio_pika.abc import AbstractIncomingMessage
 from cryptography.x509.oid import NameOID
 from pymongo import MongoClient
 
-from client import eventually, picture
+from client import picture
 from e2e.cluster import PASSWORD, Object, Public, waited
 from e2e.installation import OPERATOR, Installation
-from e2e.test_journey import published
+from e2e.test_journey import follow, published, purchase
 from e2e.test_traffic import MONGODB
 from services.contracts.messages import UserUpdated, encode
 from services.contracts.topology import EXCHANGE
@@ -80,22 +80,15 @@ class Faults(AsyncExitStack):
 
     def forbid_operator(self) -> None:
         """Leave the operator every right but that to read its resource."""
-        verbs = self._cluster.get("role", OPERATOR)["rules"][0]["verbs"]
-        self.callback(self._allow_operator, "role", OPERATOR, verbs)
-        self._allow_operator("role", OPERATOR, [one for one in verbs if one != "get"])
-        for binding in self._cluster.items("clusterrolebindings"):
-            ours = {
-                "kind": "ServiceAccount",
-                "name": OPERATOR,
-                "namespace": self._cluster.namespace,
-            }
+        ours = {"kind": "ServiceAccount", "name": OPERATOR, "namespace": self._cluster.namespace}
+        for binding in self._cluster.items("rolebindings,clusterrolebindings"):
             if ours not in binding.get("subjects", ()):
                 continue
-            name = binding["roleRef"]["name"]
-            rule = self._cluster.get("clusterrole", name)["rules"][0]
+            kind, name = binding["roleRef"]["kind"], binding["roleRef"]["name"]
+            rule = self._cluster.get(kind, name)["rules"][0]
             if rule["resources"] == ["eventonights"]:
-                self.callback(self._allow_operator, "clusterrole", name, rule["verbs"])
-                self._allow_operator("clusterrole", name, ["list", "watch"])
+                self.callback(self._allow_operator, kind, name, rule["verbs"])
+                self._allow_operator(kind, name, [one for one in rule["verbs"] if one != "get"])
 
     def lose_primary(self) -> None:
         """Have three members, and no node for the first when it is gone."""
@@ -226,27 +219,19 @@ class Faults(AsyncExitStack):
     async def keep_mail_due(self) -> None:
         """Have a mail about a follower be tried now, not every quarter of an hour."""
         club, member = await self._public.register("organization"), await self._public.register()
-        call, path = self._caller(member, "interactions"), f"/users/{member['id']}/following"
-
-        async def followed() -> bool:
-            return (await call("POST", path, json={"followedId": club["id"]})).is_success
 
         async def hurry() -> None:
             due = {"mail.at": utc_now(), "mail.told": 0, "preferences.mailed": ["follow"]}
             self._mongodb.notifications_db.readers.update_one({"_id": club["id"]}, {"$set": due})
 
-        await eventually(followed)
+        await follow(self._public, member, club)
         self.traffic.append(hurry)
 
     async def _on_sale(self) -> tuple[str, Callable[[], Awaitable[httpx.Response]]]:
         """Return a new event's id, and what begins a purchase for it."""
         club, member = await self._public.register("organization"), await self._public.register()
         event_id = await published(self._public, club, "Notte", picture())
-        terms = {"type": "STANDARD", "price": 15, "quantity": 1_000}
-        path, back = f"/events/{event_id}/ticket-types", f"http://{self._public.host}/"
-        sold = await self._caller(club, "ticketing")("POST", path, json=terms)
-        item = {"ticketTypeId": sold.raise_for_status().json()["id"], "attendeeName": "Ada"}
-        body = {"userId": member["id"], "items": [item], "successUrl": back, "cancelUrl": back}
+        body = await purchase(self._public, club, member, event_id, quantity=1_000)
         buyer = self._caller(member, "ticketing")
         return event_id, partial(buyer, "POST", "/checkout-sessions", json=body)
 

@@ -72,8 +72,8 @@ class OnCall:
         async with Faults(self._etn, self._public) as faults:
             yield faults
             await self._mailed(set(alerts), earlier, faults)
-            besides = [one for one in self._firing(since) if one["alertname"] not in rules]
-            assert len(self._firing(since)) <= len(alerts) + 1, besides
+            firing = self._firing(since)
+            assert len(firing) <= len(alerts) + 1, firing
         waited(lambda: not (rules - LINGERING) & self._active(), seconds=300, every=3)
 
     async def _mailed(self, missing: set[Alert], earlier: set[str], faults: Faults) -> None:

@@ -39,6 +39,37 @@ async def published(public: Public, organizer: Object, title: str, poster: bytes
     return str(answer.json()["eventId"])
 
 
+async def follow(public: Public, member: Object, organizer: Object) -> None:
+    """Have a new member follow a new organization."""
+    auth = {"Authorization": f"Bearer {member['accessToken']}"}
+    path, body = f"/users/{member['id']}/following", {"followedId": organizer["id"]}
+
+    async def followed() -> bool:
+        answer = await public("POST", path, service="interactions", json=body, headers=auth)
+        # Until the services have heard of both accounts.
+        assert answer.status_code in {201, 404}, answer.text
+        return answer.status_code == 201
+
+    await eventually(followed)
+
+
+async def purchase(
+    public: Public, organizer: Object, member: Object, event_id: str, *, quantity: int
+) -> Object:
+    """Put so many tickets on sale, and return the body by which a member buys one."""
+    theirs = {"Authorization": f"Bearer {organizer['accessToken']}"}
+    terms = {"type": "STANDARD", "price": 15, "quantity": quantity}
+    path = f"/events/{event_id}/ticket-types"
+    sold = await public("POST", path, service="ticketing", json=terms, headers=theirs)
+    assert sold.status_code == 201, sold.text
+    return {
+        "userId": member["id"],
+        "items": [{"ticketTypeId": sold.json()["id"], "attendeeName": "Ada"}],
+        "successUrl": f"http://{public.host}/",
+        "cancelUrl": f"http://{public.host}/",
+    }
+
+
 async def test_a_night_is_published_found_and_its_poster_seen(public: Public) -> None:
     organizer = await public.register("organization")
     member = await public.register()
@@ -67,15 +98,7 @@ async def test_a_night_is_published_found_and_its_poster_seen(public: Public) ->
 async def test_who_follows_is_shown_the_next_night_and_why(public: Public) -> None:
     organizer, member = await public.register("organization"), await public.register()
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
-    path, body = f"/users/{member['id']}/following", {"followedId": organizer["id"]}
-
-    async def followed() -> bool:
-        answer = await public("POST", path, service="interactions", json=body, headers=auth)
-        # Until the services have heard of both accounts.
-        assert answer.status_code in {201, 404}, answer.text
-        return answer.status_code == 201
-
-    await eventually(followed)
+    await follow(public, member, organizer)
     event_id = await published(public, organizer, "Notte", picture())
 
     async def reasons() -> list[Object]:
@@ -133,16 +156,7 @@ async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Pu
     event_id = await published(public, organizer, "Notte", picture())
     theirs = {"Authorization": f"Bearer {organizer['accessToken']}"}
     mine = {"Authorization": f"Bearer {member['accessToken']}"}
-    terms = {"type": "STANDARD", "price": 15, "quantity": 1}
-    path = f"/events/{event_id}/ticket-types"
-    sold = await public("POST", path, service="ticketing", json=terms, headers=theirs)
-    assert sold.status_code == 201, sold.text
-    body = {
-        "userId": member["id"],
-        "items": [{"ticketTypeId": sold.json()["id"], "attendeeName": "Ada"}],
-        "successUrl": f"http://{public.host}/",
-        "cancelUrl": f"http://{public.host}/",
-    }
+    body = await purchase(public, organizer, member, event_id, quantity=1)
     path = "/checkout-sessions"
     begun = await public("POST", path, service="ticketing", json=body, headers=mine)
     assert begun.status_code == 201, begun.text
