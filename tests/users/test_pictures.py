@@ -46,10 +46,11 @@ def caller_of(person: Person) -> Identity:
     return Identity("", person.id, frozenset(), "", 0.0)
 
 
-async def shown(product: Client, user_id: str) -> tuple[bool, int]:
+async def shown(product: Client, person: Person) -> tuple[bool, int]:
     """Return whether the profile has a picture of its own, and the width of the one shown."""
-    found = (await product.users("GET", f"/{user_id}")).json()
-    answer = await product.media("GET", f"/users/{user_id}/avatar.jpg")
+    # As its owner: what a guest is told may be a second old.
+    found = (await product.users("GET", f"/{person.id}", headers=person.auth)).json()
+    answer = await product.media("GET", f"/users/{person.id}/avatar.jpg")
     with Image.open(io.BytesIO(answer.content)) as opened:
         return found["profile"]["avatar"].endswith("avatar.jpg"), opened.width
 
@@ -77,12 +78,12 @@ async def test_a_picture_cut_off_anywhere_is_whole_or_untouched(
 ) -> None:
     person = await begun(product, users, owned=owned)
     caller = caller_of(person)
-    untouched = await shown(product, person.id)
+    untouched = await shown(product, person)
     for port, step, before, stored in SETTING:
         with cut_off(attrgetter(port)(users), step, before=before):
             await users.set_avatar(caller, person.id, NEW)
         await settle(users, person.id)
-        assert await shown(product, person.id) == ((True, 50) if stored else untouched), step
+        assert await shown(product, person) == ((True, 50) if stored else untouched), step
         if stored:
             await users.remove_avatar(caller, person.id)
             await users.set_avatar(caller, person.id, OLD if owned else None)
@@ -97,7 +98,7 @@ async def test_a_removal_cut_off_anywhere_is_whole_or_untouched(
         with cut_off(attrgetter(port)(users), step, before=before):
             await users.remove_avatar(caller, person.id)
         await settle(users, person.id)
-        assert await shown(product, person.id) == ((False, 512) if gone else (True, 30)), step
+        assert await shown(product, person) == ((False, 512) if gone else (True, 30)), step
         if gone:
             await users.set_avatar(caller, person.id, OLD)
 
@@ -109,9 +110,9 @@ async def test_unless_it_is_settled_a_picture_is_left_that_no_profile_points_to(
     caller = caller_of(person)
     with cut_off(users.avatar.kept, "put", before=False):
         await users.set_avatar(caller, person.id, NEW)
-    assert await shown(product, person.id) == (False, 50)
+    assert await shown(product, person) == (False, 50)
     await settle(users, person.id)
-    assert await shown(product, person.id) == (True, 50)
+    assert await shown(product, person) == (True, 50)
 
 
 async def test_who_was_taken_for_dead_does_not_finish_what_was_settled(
@@ -144,7 +145,7 @@ async def test_changes_of_one_picture_at_once_all_succeed_and_agree(product: Cli
     for widths in ((20, 21), (22, 0), (0, 23), (24, 0, 25, 0, 26, 27)):
         answers = await asyncio.gather(*map(change, widths))
         assert set(answers) <= {200, 204}, widths
-        own, width = await shown(product, person.id)
+        own, width = await shown(product, person)
         assert width in ({*widths} - {0} if own else {512}), widths
     await change(0)
-    assert await shown(product, person.id) == (False, 512)
+    assert await shown(product, person) == (False, 512)
