@@ -1609,11 +1609,17 @@ spec:
                 || has(s.resources.limits.cpu)) : (has(self.defaults.resources.requests.cpu) || has(self.defaults.resources.limits.cpu))))).map(s,
                 s.name)])'
             - rule: self.services.all(s, !(s.name in ['amqp', 'keycloak', 'mongo', 'redis', 'auth', 'mail',
-                'payments']))
-              message: services cannot be named amqp, keycloak, mongo, redis, auth, mail, payments
+                'payments', 'alertmanager', 'cloudflared', 'eventonight-operator', 'gateway', 'mongodb',
+                'portal', 'postgres', 'prometheus', 'rabbitmq', 's3', 'seed']))
+              message: services cannot be named amqp, keycloak, mongo, redis, auth, mail, payments, alertmanager,
+                cloudflared, eventonight-operator, gateway, mongodb, portal, postgres, prometheus, rabbitmq,
+                s3, seed
               messageExpression: '''services cannot be named amqp, keycloak, mongo, redis, auth, mail,
-                payments: %s''.format([self.services.filter(s, !(!(s.name in [''amqp'', ''keycloak'',
-                ''mongo'', ''redis'', ''auth'', ''mail'', ''payments'']))).map(s, s.name)])'
+                payments, alertmanager, cloudflared, eventonight-operator, gateway, mongodb, portal, postgres,
+                prometheus, rabbitmq, s3, seed: %s''.format([self.services.filter(s, !(!(s.name in [''amqp'',
+                ''keycloak'', ''mongo'', ''redis'', ''auth'', ''mail'', ''payments'', ''alertmanager'',
+                ''cloudflared'', ''eventonight-operator'', ''gateway'', ''mongodb'', ''portal'', ''postgres'',
+                ''prometheus'', ''rabbitmq'', ''s3'', ''seed'']))).map(s, s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'queueDepth')) || self.messaging.queues.exists(q, q.owner == s.name && q.partitions
                 > 1))

@@ -19,6 +19,7 @@ from cluster import helm
 from cluster.helm import CHART, KUBERNETES, PROFILES, ROOT, Object
 from eventonight_operator import spec
 from eventonight_operator.spec import Realm
+from eventonight_operator.spec.service_rules import TAKEN_NAMES
 from local import charts
 from local.gateway import traefik
 from local.parts.databases import TRANSACTION_SECONDS
@@ -147,6 +148,8 @@ REFUSED = [
     ({"gateway__service__nodePort": 80}, "/gateway/service/nodePort"),
     ({"mongodb__resources__limits__memory": "1 GB"}, "/mongodb/resources/limits/memory"),
     ({"cloudflared__enabled": True}, "name cloudflared.tokenSecret"),
+    ({"secrets__keycloakDatabase": "users-mongodb"}, "users-mongodb is the Secret of a service's"),
+    ({"secrets__rabbitmqCookie": "chat-rabbitmq"}, "secrets.rabbitmqCookie: chat-rabbitmq is"),
     ({"secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
     ({"mail__host": "smtp.example", "secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
     ({"gateway__requestsPerSecond": 300}, "requestsPerSecond (300) is above gateway.burst (200)"),
@@ -642,6 +645,13 @@ def test_dashboards_come_with_monitoring_and_lead_to_pages() -> None:
     for text in (text for one in maps for text in one["data"].values()):
         for panel in json.loads(text)["panels"]:
             assert panel["links"][0]["url"].startswith(f"{place}docs/alerts/")
+
+
+def test_no_service_can_have_the_name_of_a_part() -> None:
+    tunnel: dict[str, Any] = {"cloudflared__enabled": True, "cloudflared__tokenSecret": "mine"}
+    pods = helm.pods(helm.render("dev", prometheus__enabled=True, **tunnel))
+    names = {pod["metadata"]["labels"]["app.kubernetes.io/name"] for _, pod in pods}
+    assert names <= set(TAKEN_NAMES)
 
 
 def test_every_measured_port_exists() -> None:

@@ -33,6 +33,7 @@
 {{- if and $v.cloudflared.enabled (not $v.cloudflared.tokenSecret) -}}
 {{- fail "cloudflared.enabled is true: name cloudflared.tokenSecret" -}}
 {{- end -}}
+{{- include "etn.checks.secrets" . -}}
 {{- include "etn.checks.external" . -}}
 {{- include "etn.checks.gateway" . -}}
 {{- include "etn.checks.monitoring" . -}}
@@ -50,6 +51,16 @@
 {{- define "etn.below" -}}
 {{- if ge (index . 1 | float64) (include "etn.amount" (index . 3) | float64) -}}
 {{- fail (printf "%s is not below %s (%s)" (index . 0) (index . 2) (index . 3)) -}}
+{{- end -}}
+{{- end }}
+
+{{/* The operator writes the Secrets of the services' accounts, and rotates them. */}}
+{{- define "etn.checks.secrets" -}}
+{{- $product := include "etn.product" . | fromYaml | toJson -}}
+{{- range $key, $name := .Values.secrets -}}
+{{- if and $name (contains (printf `"secretRef":{"name":%q}` $name) $product) -}}
+{{- fail (printf "secrets.%s: %s is the Secret of a service's account; expected one of its own" $key $name) -}}
+{{- end -}}
 {{- end -}}
 {{- end }}
 

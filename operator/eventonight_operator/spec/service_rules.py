@@ -16,6 +16,9 @@ TAKEN_NAMES = (
     *("amqp", "keycloak", "mongo", "redis"),
     # The gateway's own hosts.
     *("auth", "mail", "payments"),
+    # Parts of the charts: their Services and network policies would select its pods.
+    *("alertmanager", "cloudflared", "eventonight-operator", "gateway", "mongodb", "portal"),
+    *("postgres", "prometheus", "rabbitmq", "s3", "seed"),
 )
 
 
