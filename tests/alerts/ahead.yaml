@@ -159,6 +159,23 @@ tests:
     eval_time: 20m
     exp_samples:
     - {labels: '{alertname="EvenToNightVolumeFilling"}', value: 1}
+- name: EvenToNightVolumeFilling fires once for the object store, whoever tells of it
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x30}
+  - {series: 'SeaweedFS_volumeServer_resource{namespace="n",name="/data",type="free"}', values: 1x30}
+  - {series: 'SeaweedFS_volumeServer_resource{namespace="n",name="/data",type="all"}', values: 10x30}
+  - {series: 'kubelet_volume_stats_available_bytes{namespace="n",persistentvolumeclaim="data-s3-0"}', values: 1x5}
+  - {series: 'kubelet_volume_stats_capacity_bytes{namespace="n",persistentvolumeclaim="data-s3-0"}', values: 10x5}
+  promql_expr_test:
+  - expr: count by (alertname, persistentvolumeclaim) (ALERTS{alertstate="firing"})
+    eval_time: 4m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightVolumeFilling",persistentvolumeclaim="data-s3-0"}', value: 1}
+  - expr: count by (alertname, persistentvolumeclaim) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightVolumeFilling",persistentvolumeclaim="data-s3-0"}', value: 1}
 - name: EvenToNightVolumeFilling does not fire
   interval: 1m
   input_series:

@@ -50,6 +50,8 @@ tests:
   - {series: 'certmanager_certificate_expiration_timestamp_seconds{exported_namespace="etn",name="night"}', values: 7e6x370}
   - {series: 'kubelet_volume_stats_available_bytes{namespace="etn",persistentvolumeclaim="data-mongodb-0"}', values: 9x370}
   - {series: 'kubelet_volume_stats_capacity_bytes{namespace="etn",persistentvolumeclaim="data-mongodb-0"}', values: 10x370}
+  - {series: 'SeaweedFS_volumeServer_resource{namespace="etn",name="/data",type="free"}', values: 9x370}
+  - {series: 'SeaweedFS_volumeServer_resource{namespace="etn",name="/data",type="all"}', values: 10x370}
   - {series: 'eventonight_operator_leader{namespace="etn",pod="a"}', values: 1x370}
   - {series: 'eventonight_operator_leader{namespace="etn",pod="b"}', values: 0x370}
   - {series: 'eventonight_operator_last_pass_timestamp_seconds{namespace="etn",name="etn"}', values: 0+60x370}

@@ -25,7 +25,7 @@ STRANGER = "stranger"
 PORTS = {
     *PRODUCT.values(),
     *(53, 443, 1025, 4369, 5432, 5672, 6379, 6443, 7800, 8000, 8079, 8080, 8082, 8090, 8333),
-    *(8888, 9000, 9090, 9093, 9333, 15672, 15692, 25672, 27017, 57800),
+    *(8888, 9000, 9090, 9093, 9327, 9333, 15672, 15692, 25672, 27017, 57800),
 }
 
 # The whole list: whatever is not here must not be possible.
@@ -77,6 +77,7 @@ WANTED = {
     ("monitoring", "gateway", 8082),
     ("monitoring", "rabbitmq", 15692),
     ("monitoring", "keycloak", 9000),
+    ("monitoring", "s3", 9327),
 }
 # Pods that no policy of this chart holds back.
 FREE = {OUTSIDE, STRANGER, "operator", "monitoring"}

@@ -61,6 +61,9 @@ flows:
 - {from: rabbitmq, to: outside, port: 6443}
 - {from: monitoring, to: rabbitmq, port: 15692}
 {{- end }}
+{{- if $v.s3.enabled }}
+- {from: monitoring, to: s3, port: 9327}
+{{- end }}
 {{- if $v.keycloak.enabled }}
 - {from: gateway, to: keycloak, port: 8080}
 - {from: operator, to: keycloak, port: 8080}

@@ -40,6 +40,7 @@ spec:
           # Master, volume and filer ask nobody for a password, so they answer this pod only.
           exec weed -logtostderr=true server -s3 -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 \
             -s3.ip.bind=0.0.0.0 -s3.port=8333 -s3.config=/tmp/s3.json -s3.port.iceberg=0 -s3.port.lance=0 \
+            -metricsIp=0.0.0.0 -metricsPort=9327 \
             -master.telemetry=false -master.volumeSizeLimitMB=256 -volume.max=0 -volume.preStopSeconds=0
         env:
         {{- include "etn.env" (list . "ACCESS_KEY" "s3" "accessKey") | nindent 8 }}
@@ -63,6 +64,7 @@ spec:
                 echo 'the bucket could not be made' && exit 1
         ports:
         - {name: s3, containerPort: 8333}
+        - {name: metrics, containerPort: 9327}
         startupProbe:
           httpGet: {path: /healthz, port: s3}
           periodSeconds: 3

@@ -60,11 +60,16 @@ groups:
     annotations:
       summary: "{{ $value }} holds are over, and their tickets not on sale again"
       runbook_url: docs/alerts/ahead.md#eventonightholdsoverdue
+  # The object store tells of its own volume: not every Prometheus reads the kubelets, nor do they know every volume.
   - alert: EvenToNightVolumeFilling
     expr: >-
-      kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.15
+      min by (namespace, persistentvolumeclaim) (
+      kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes
+      or label_replace(
+      SeaweedFS_volumeServer_resource{type="free"} / ignoring (type) SeaweedFS_volumeServer_resource{type="all"},
+      "persistentvolumeclaim", "data-s3-0", "", "")) < 0.15
       and on (namespace) group by (namespace) (eventonight_build_info)
-    for: 30s
+    for: 15s # both measure once a minute
     labels: {severity: warning}
     annotations:
       summary: "the volume {{ $labels.persistentvolumeclaim }} is nearly full"

@@ -12,6 +12,9 @@ rabbitmq: metrics
 {{- if .Values.keycloak.enabled }}
 keycloak: management
 {{- end }}
+{{- if .Values.s3.enabled }}
+s3: metrics
+{{- end }}
 {{- end }}
 
 {{/* All groups of rules, each alert with the address of its page. */}}
