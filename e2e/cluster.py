@@ -52,6 +52,10 @@ class Cluster:
         place = ["--kube-context", self.context, "--namespace", self.namespace]
         return _run(["helm", *place, *words], None, seconds)
 
+    def on_node(self, node: str, script: str) -> None:
+        """Run a shell script as root of a node of kind; it has to succeed."""
+        _run(["docker", "exec", node, "sh", "-ec", script], None, 180)
+
     def contexts(self) -> list[str]:
         """Return the names of the contexts there are."""
         return _run(["kubectl", "config", "get-contexts", "--output", "name"]).split()

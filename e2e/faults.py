@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import shlex
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
@@ -19,9 +20,8 @@ from pymongo import MongoClient
 
 from client import picture
 from e2e.cluster import PASSWORD, Object, Public, waited
-from e2e.installation import OPERATOR, Installation
-from e2e.test_journey import follow, published, purchase
-from e2e.test_traffic import MONGODB
+from e2e.installation import MONGODB, OPERATOR, Installation
+from e2e.journey import follow, published, purchase
 from services.contracts.messages import UserUpdated, encode
 from services.contracts.topology import EXCHANGE
 from services.kit.runtime.clock import instant_text, utc_now
@@ -149,6 +149,33 @@ class Faults(AsyncExitStack):
         limit = self._rabbitmqctl("eval", "rabbit_disk_monitor:get_disk_free_limit().")
         self.callback(self._rabbitmqctl, "set_disk_free_limit", limit)
         self._rabbitmqctl("set_disk_free_limit", "100000GB")
+
+    def small_disk(self, part: str) -> Callable[[], None]:
+        """Move a part's volume from the machine's disk to one of 2 GiB; return what fills 92 %."""
+        node = self._cluster.field("pod", f"{part}-0", "{.spec.nodeName}")
+        volume = self._cluster.field("pvc", f"data-{part}-0", "{.spec.volumeName}")
+        folder = self._cluster.field("pv", volume, "{.spec.hostPath.path}")
+        assert folder, f"{volume} is no folder of a node"
+
+        def run(script: str) -> None:
+            self._cluster.on_node(node, f"data={shlex.quote(folder)}; {script}")
+
+        def move(script: str) -> None:
+            self._scale(f"statefulset/{part}", 0)
+            waited(lambda: not self._cluster.find("pod", f"{part}-0"), seconds=120)
+            try:
+                run(script)
+            finally:
+                self._scale(f"statefulset/{part}", 1)
+
+        move('cd "$data"; mount -t tmpfs -o size=2g small "$data"; cp -a . "$data"')
+        self.callback(
+            move,
+            'rm -f "$data/ballast"; cp -a "$data" "$data.new"; umount "$data"; '
+            'rm -r "$data"; mv "$data.new" "$data"',
+        )
+        free = '$(df --output=avail -m "$data" | tail -1)'
+        return partial(run, f'fallocate -l $(({free} - 160))M "$data/ballast"')
 
     def stop_broker_metrics(self) -> None:
         """Close the port that the broker is scraped at."""

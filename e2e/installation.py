@@ -15,6 +15,7 @@ from e2e.cluster import Cluster, Object, waited
 READY_SECONDS = 300.0
 KIND = "eventonights.eventonight.io"
 OPERATOR = "eventonight-operator"
+MONGODB = "mongodb/replicaSets/0/members"
 WRITES = "eventonight_operator_external_writes_total"
 ATTEMPTS = "eventonight_operator_reconcile_total"
 CORRECTIONS = "eventonight_operator_drift_corrections_total"

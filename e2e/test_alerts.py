@@ -1,7 +1,6 @@
 """Something is broken on purpose: a mail says in time what it is, and little else is alerted.
 
-Alerts that wait for minutes are caused together, which also shows that none hides another. Two are
-not caused: on kind the disks of VolumeFilling and DatabaseDiskFilling are the machine's own.
+Alerts that wait for minutes are caused together, which also shows that none hides another.
 """
 
 import asyncio
@@ -24,7 +23,7 @@ from local.monitoring.service_levels import LEVELS
 from services.catalogue import SERVICES
 from turns import turn
 
-DAYS = 9
+DAYS = 16
 LEVEL_MINUTES = 6
 # They end half an hour after their cause.
 LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
@@ -58,7 +57,7 @@ class OnCall:
 
     def sees_every_part(self) -> None:
         """Wait until Prometheus does."""
-        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", OPERATOR}
+        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", OPERATOR}
         waited(lambda: {up["job"] for up in self.query("up == 1")} == parts, seconds=120, every=3)
 
     @contextlib.asynccontextmanager
@@ -178,7 +177,23 @@ async def test_a_broker_without_disk_is_named(on_call: OnCall) -> None:
         faults.fill_broker_disk()
 
 
-@pytest.mark.long
+@turn(9, DAYS)
+@pytest.mark.minutes(7)
+async def test_disks_that_fill_are_named(cluster: Cluster, on_call: OnCall) -> None:
+    if not cluster.context.startswith("kind-"):
+        pytest.skip("disks are exchanged on nodes of kind only")
+    if on_call.query("eventonight_database_disk_free_ratio < 0.16"):
+        pytest.skip("the machine's own disk is nearly full: these alerts would not end")
+    async with on_call.is_told(
+        Alert("VolumeFilling", "data-s3-0"), Alert("DatabaseDiskFilling", "database")
+    ) as faults:
+        faults.pause_operator()
+        for fill in [faults.small_disk("s3"), faults.small_disk("mongodb")]:
+            fill()
+
+
+@turn(10, DAYS)
+@pytest.mark.minutes(8)
 async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("DependencyDown", "keycloak is not"),
@@ -190,7 +205,8 @@ async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> 
         faults.stop("deployment/keycloak")
 
 
-@pytest.mark.long
+@turn(11, DAYS)
+@pytest.mark.minutes(7)
 async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("DependencyDown", "is not usable"),
@@ -200,7 +216,8 @@ async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
         faults.keep_reading("media", "/events/e2e/poster.jpg")
 
 
-@pytest.mark.long
+@turn(12, DAYS)
+@pytest.mark.minutes(8)
 async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("ServiceGone", "users was there"),
@@ -214,7 +231,8 @@ async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCal
             faults.keep_reading("users", f"/{number}")
 
 
-@pytest.mark.long
+@turn(13, DAYS)
+@pytest.mark.minutes(14)
 async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("CertificateEnds", "wallet", 7),
@@ -230,7 +248,8 @@ async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call
         await faults.lose_provider()
 
 
-@pytest.mark.long
+@turn(14, DAYS)
+@pytest.mark.minutes(25)
 async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: OnCall) -> None:
     async with (
         on_call.is_told(
@@ -253,7 +272,8 @@ async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: O
             faults.crash("chat")
 
 
-@pytest.mark.long
+@turn(15, DAYS)
+@pytest.mark.minutes(20)
 async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("MemberMissing", "mongodb"),

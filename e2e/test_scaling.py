@@ -57,6 +57,7 @@ class Wave(threading.Thread):
 
 
 @turn(2, 5)
+@pytest.mark.minutes(15)
 def test_pods_follow_a_wave_of_messages_and_go_again(
     etn: Installation, thresholds: Thresholds
 ) -> None:

@@ -12,14 +12,13 @@ import pytest
 
 from client import local_date
 from e2e.cluster import PASSWORD, waited
-from e2e.installation import CORRECTIONS, Installation
+from e2e.installation import CORRECTIONS, MONGODB, Installation
 from e2e.test_resource import plugin
 from e2e.thresholds import Thresholds
 from eventonight_operator.systems.rabbitmq.api import password_matches
 from services.catalogue import CONTEXTS
 
 PAUSE_SECONDS = 0.1
-MONGODB = "mongodb/replicaSets/0/members"
 
 
 class Writer(threading.Thread):

@@ -17,8 +17,10 @@ def turn(place: int, of: int) -> pytest.MarkDecorator:
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Begin no test after ``TESTS_BEGIN_UNTIL``, in seconds since 1970: other parts need the time.
 
-    The order is random, so another day it is others that are left out.
+    The order is random, so another day it is others that are left out. A test marked
+    with its ``minutes`` has to end by then.
     """
     until = os.environ.get("TESTS_BEGIN_UNTIL")
-    if until and time.time() > int(until):
+    seconds = sum(mark.args[0] * 60 for mark in item.iter_markers("minutes"))
+    if until and time.time() + seconds > int(until):
         pytest.skip(f"has its turn another day, as time is over: {item.nodeid}")
