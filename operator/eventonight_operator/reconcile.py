@@ -3,11 +3,16 @@
 import asyncio
 import random
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Sequence
+from itertools import filterfalse
 
 import msgspec
 
 from eventonight_operator.engine import adoption
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import (
+    ObjectRefusedError,
+    OtherAccountError,
+    SystemFaultError,
+)
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import (
     InMemoryInventory,
@@ -364,7 +369,7 @@ class _Attempt:
 
     async def _apply(self, todo: Sequence[Action]) -> None:
         """Take steps; one that is refused holds up no other."""
-        for action in todo:
+        for action in filterfalse(self._locks_out, todo):
             try:
                 await self.system.apply(action)
             except ObjectRefusedError as error:
@@ -381,8 +386,16 @@ class _Attempt:
             _blocked(one, refused[one.kind, one.name])
             if one.doable and (one.kind, one.name) in refused
             else one
-            for one in plan
+            for one in filterfalse(self._locks_out, plan)
         ]
+
+    def _locks_out(self, action: Action) -> bool:
+        """Tell whether a step deletes the account that the Secret of a refused one still names."""
+        return action.verb == "delete" and any(
+            (kind, error.found) == (action.kind, action.name.rpartition("/")[2])
+            for (kind, _), error in self._refused.items()
+            if isinstance(error, OtherAccountError)
+        )
 
 
 def _blocked(action: Action, error: ObjectRefusedError) -> Action:

@@ -39,3 +39,11 @@ def about(action: Action) -> Iterator[None]:
 
 class ObjectRefusedError(SystemFaultError):
     """One object is refused; the others of its system can still be brought into place."""
+
+
+class OtherAccountError(ObjectRefusedError):
+    """A Secret names another account than the resource, as after a renaming; pods use that one."""
+
+    def __init__(self, secret: str, key: str, *, expected: str, found: str) -> None:
+        super().__init__("SecretInvalid", f"secret {secret}: {key} must be {expected}")
+        self.found = found

@@ -7,7 +7,11 @@ from typing import Literal, Protocol
 
 import msgspec
 
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import (
+    ObjectRefusedError,
+    OtherAccountError,
+    SystemFaultError,
+)
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.runtime import authorities
 from eventonight_operator.runtime.authorities import CA_KEY
@@ -219,8 +223,8 @@ async def account_password(store: SecretStore, secret: str, name: str) -> str:
             raise
         raise ObjectRefusedError(error.reason, error.message) from error
     if username != name:
-        words = f"secret {secret}: username must be {name.removesuffix(SECOND)}"
-        raise ObjectRefusedError("SecretInvalid", words)
+        declared = name.removesuffix(SECOND)
+        raise OtherAccountError(secret, "username", expected=declared, found=username)
     return password
 
 

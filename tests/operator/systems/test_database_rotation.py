@@ -62,10 +62,10 @@ class Broker:
         )
         self._servers = servers
 
-    def system(self, store: Store, pods: Pods | None) -> System:
+    def system(self, store: Store, pods: Pods | None, suffix: str = "") -> System:
         spec = self._servers.setup.resource.spec
         user = msgspec.structs.replace(
-            spec.messaging.users[0], name=self.name, secret_ref=SecretRef(name=SECRET)
+            spec.messaging.users[0], name=self.name + suffix, secret_ref=SecretRef(name=SECRET)
         )
         wanted = msgspec.structs.replace(
             spec.messaging, vhost=self.name, users=[user], exchanges=[], queues=[], bindings=[]
@@ -93,12 +93,12 @@ class Database:
         self.account = Account("mongodb", line, SECRET, ("username", "users"), "password")
         self._servers = servers
 
-    def system(self, store: Store, pods: Pods | None) -> System:
+    def system(self, store: Store, pods: Pods | None, suffix: str = "") -> System:
         (replica_set,) = self._servers.setup.resource.spec.mongodb.replica_sets
         database = msgspec.structs.replace(
             replica_set.databases[0],
             name=self.name,
-            user="users",
+            user=f"users{suffix}",
             secret_ref=SecretRef(name=SECRET),
         )
         wanted = msgspec.structs.replace(replica_set, databases=[database])
@@ -198,3 +198,23 @@ async def test_a_user_that_is_no_longer_declared_is_let_in_no_more(servers: Serv
     outcome = await passed(RabbitMQ(fewer, system._unsafe, store), terms)
     assert [one.name for one in outcome.done if one.kind == "user"] == [server.name]
     assert not await server.accepts(store.own)
+
+
+@pytest.mark.parametrize("kind", [Broker, Database])
+async def test_a_renamed_account_stays_while_its_secret_names_it(
+    servers: Servers, kind: type[Broker | Database]
+) -> None:
+    server, store = kind(servers), Store(servers)
+    await servers.need(server.part)
+    await servers.provision("mongodb" if kind is Database else "rabbitmq")
+    terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    store.own = old = server.account.rotated({})
+    await passed(server.system(store, None), terms)
+    renamed = server.system(store, None, "x")
+    for _ in range(2):
+        assert (await passed(renamed, terms)).reason == "SecretInvalid"
+        assert await server.accepts(old)
+    store.own = {**old, "username": f"{server.account.identity[1]}x"}
+    assert (await passed(renamed, terms)).settled
+    assert await server.accepts(store.own)
+    assert not await server.accepts(old)

@@ -6,12 +6,14 @@ from pathlib import Path
 
 import httpx
 import pytest
+from msgspec.structs import replace
 
 from client import eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import MadeSecret, accepted_secret
 from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
 from servers import Servers
@@ -140,3 +142,23 @@ async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
     assert (await passed(system)).settled
     assert (old.refused == 0) is overlap
     assert new.refused == late.refused == 0
+
+
+@pytest.mark.usefixtures("with_realm")
+async def test_a_renamed_client_stays_while_its_secret_names_it(servers: Servers) -> None:
+    store, identity = Store(servers), servers.setup.resource.spec.identity
+    terms = Terms(InMemoryInventory(), Ownership("default/local"))
+    store.own["extra"] = {"clientId": "old", "clientSecret": "its-secret"}
+    extra = replace(identity.clients[0], secret_ref=SecretRef(name="extra"))
+
+    async def declare(*names: str) -> Outcome:
+        clients = [*identity.clients, *(replace(extra, client_id=one) for one in names)]
+        return await attempt(Keycloak(replace(identity, clients=clients), store), terms)
+
+    try:
+        assert (await declare("old")).settled
+        renamed = await declare("new")
+        assert "clientId must be new" in renamed.message
+    finally:
+        removed = await declare()
+    assert [one.name for one in removed.done if one.kind == "client"] == ["old"]

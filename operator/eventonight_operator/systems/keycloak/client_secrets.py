@@ -6,7 +6,11 @@ pods read, too, until each of them was started with the declared one; then Keycl
 
 import msgspec
 
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import (
+    ObjectRefusedError,
+    OtherAccountError,
+    SystemFaultError,
+)
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.secretstore import OwnSecrets, Pods, SecretStore, accepted_secret
 from eventonight_operator.spec import Client
@@ -68,9 +72,12 @@ class ClientSecrets:
             ObjectRefusedError: its Secret is missing, or cannot be used.
         """
         try:
-            _, declared = await client_secret(self._secrets, client)
+            name, declared = await client_secret(self._secrets, client)
         except SystemFaultError as error:
             raise ObjectRefusedError(error.reason, error.message) from error
+        if name != client.client_id:
+            secret = client.secret_ref.name
+            raise OtherAccountError(secret, "clientId", expected=client.client_id, found=name)
         if self._own is None or self._pods is None:
             return Rotation(declared, declared)
         kept = await self._own.get(accepted_secret(client.secret_ref.name)) or {}
