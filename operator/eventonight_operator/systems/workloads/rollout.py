@@ -61,7 +61,9 @@ def of_deployment(name: str, document: Document | None, least: int, pods: str = 
         int(status.get("availableReplicas", 0)),
     )
     seen = status.get("observedGeneration", 0) >= document["metadata"].get("generation", 0)
-    ready = min(updated, available, wanted) if seen else min(available, wanted)
+    # The status does not say which pods are available; older ones stay until new ones are.
+    older = max(int(status.get("replicas", 0)) - updated, 0)
+    ready = min(updated, max(available - older, 0), wanted) if seen else min(available, wanted)
     whole = int(status.get("replicas", 0)) == updated == wanted and available >= wanted
     ending = _held_up_by(document["metadata"])
     return Rollout(
@@ -80,15 +82,10 @@ def health(rollouts: Iterable[Rollout]) -> SystemHealth:
     found = list(rollouts)
     parts = tuple((one.name, one.ready, one.wanted) for one in found)
     count = sum(one.running for one in found), len(found)
-    stalled = [
-        f"{one.name}: {one.pods or one.stalled}"
-        for one in found
-        if not one.done and (one.stalled or pod_reasons.is_stuck(one.pods))
-    ]
-    if stalled:
-        return SystemHealth(
-            *count, "RolloutStalled", "; ".join(stalled), working=False, parts=parts
-        )
+    troubled = [one for one in found if not one.done and (one.stalled or one.pods)]
+    if any(one.stalled or pod_reasons.is_stuck(one.pods) for one in troubled):
+        words = "; ".join(f"{one.name}: {one.pods or one.stalled}" for one in troubled)
+        return SystemHealth(*count, "RolloutStalled", words, working=False, parts=parts)
     under_way = [one.words for one in found if not one.done]
     if under_way:
         words = f"pods to come: {', '.join(under_way)}"
