@@ -85,7 +85,8 @@ class Cluster:
         found = self.get("eventonights.eventonight.io")["items"]
         if len(found) != 1:
             names = ", ".join(one["metadata"]["name"] for one in found)
-            raise PluginError(f"name one of: {names}" if names else "there is no EvenToNight here")
+            none = "there is no EvenToNight in this namespace: name another with --namespace"
+            raise PluginError(f"name one of: {names}" if names else none)
         only: Document = found[0]
         return only
 

@@ -26,10 +26,16 @@ def in_words(address: str, error: httpx.HTTPError) -> str:
             return f"{address}: its certificate is not trusted: {cause.verify_message}"
         if isinstance(cause, ssl.SSLError):
             return f"{address}: the TLS connection fails: {str(cause)[:MAX_DETAIL]}"
+    return f"{address}: {_of_kind(error)}"
+
+
+def _of_kind(error: httpx.HTTPError) -> str:
     if isinstance(error, httpx.TimeoutException):
         wanted = "connection" if isinstance(error, httpx.ConnectTimeout) else "response"
-        return f"{address}: no {wanted} in time"
-    return f"{address}: {type(error).__name__} {str(error)[:MAX_DETAIL]}".rstrip()
+        return f"no {wanted} in time"
+    if isinstance(error, httpx.ReadError):
+        return "the connection ends without a response; is it the port of HTTP?"
+    return f"{type(error).__name__} {str(error)[:MAX_DETAIL]}".rstrip()
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:

@@ -76,6 +76,7 @@ class Health:
                 await self._checks[name]()
         except TimeoutError:
             error: str | None = f"no answer within {CHECK_SECONDS:g} s"
+            log.warning("a dependency is not usable", dependency=name, error=error)
         except Exception as failure:  # noqa: BLE001 - whatever a dependency raises, it is not usable
             error = failure.message if isinstance(failure, RefusedError) else UNUSABLE
             log.warning("a dependency is not usable", dependency=name, error=repr(failure)[:500])

@@ -218,4 +218,6 @@ def _order_id(told: Mapping[str, Any]) -> str:
 def _unavailable(error: stripe.StripeError) -> UnavailableError:
     if not isinstance(error, OUTAGES) or isinstance(error, stripe.InvalidRequestError):
         log.error("the payment provider refuses", error=str(error))
+    else:
+        log.warning("the payment provider does not answer", error=str(error))
     return UnavailableError("the payment provider does not take this now: try again in a moment")

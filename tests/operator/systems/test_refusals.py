@@ -217,6 +217,10 @@ async def test_ports_where_nothing_listens_are_named() -> None:
     [
         (httpx.ConnectTimeout("x"), "https://h.example: no connection in time"),
         (httpx.ReadTimeout("x"), "https://h.example: no response in time"),
+        (
+            httpx.ReadError(""),
+            "https://h.example: the connection ends without a response; is it the port of HTTP?",
+        ),
         (httpx.RemoteProtocolError("cut"), "https://h.example: RemoteProtocolError cut"),
     ],
 )
