@@ -78,6 +78,12 @@ class Faults(AsyncExitStack):
         self.callback(self._scale, workload, self._cluster.get(workload)["spec"]["replicas"])
         self._scale(workload, 0)
 
+    def misroute(self, service: str) -> None:
+        """Have a Service select no pod."""
+        patch = partial(self._cluster.kubectl, "patch", "service", service, "-p")
+        self.callback(patch, '{"spec": {"selector": {"e2e": null}}}')
+        patch('{"spec": {"selector": {"e2e": "nobody"}}}')
+
     def forbid_operator(self) -> None:
         """Leave the operator every right but that to read its resource."""
         ours = {"kind": "ServiceAccount", "name": OPERATOR, "namespace": self._cluster.namespace}

@@ -23,7 +23,7 @@ from local.monitoring.service_levels import LEVELS
 from services.catalogue import SERVICES
 from turns import turn
 
-DAYS = 16
+DAYS = 17
 LEVEL_MINUTES = 6
 # They end half an hour after their cause.
 LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
@@ -282,6 +282,15 @@ async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: On
     ) as faults:
         faults.lose_primary()
         etn.change("services/0/replicas", 2, "add")  # for which there is no node either
+
+
+@turn(16, DAYS)
+async def test_parts_that_run_and_are_not_reached_are_named(on_call: OnCall) -> None:
+    async with on_call.is_told(
+        Alert("GatewayGone", "the way to it"), Alert("DependencyDown", "keycloak is not")
+    ) as faults:
+        faults.misroute("gateway")
+        faults.misroute("keycloak")
 
 
 @pytest.mark.long

@@ -1,5 +1,7 @@
 """Wires the web service."""
 
+from functools import partial
+
 import httpx
 
 from services.kit.identity.signing_keys import SigningKeys
@@ -14,7 +16,7 @@ from services.sale_health.http import router
 from services.web import domain
 from services.web.application import Pages
 from services.web.domain import MapSource
-from services.web.gateways import HttpSubjects
+from services.web.gateways import HttpSubjects, keep_probing
 from services.web.http import build_app
 from services.web.storage import BuiltApp
 
@@ -28,6 +30,7 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
     map_attribution: str = ""
     prometheus_url: Url = ""
     prometheus_namespace: str = ""
+    probe_url: Url = ""
     consoles: str = ""
 
 
@@ -56,5 +59,6 @@ def build(settings: Settings) -> Service:
     asks_keycloak = http_client.new_client("web", settings.keycloak_ca_file)
     keys, issuer = SigningKeys(settings.realm_url, asks_keycloak), settings.token_issuer
     site.state.verifier = TokenVerifier(keys, issuer=issuer, audience=settings.token_audience)
-    jobs, close = {"keys": keys.keep_fresh}, [client.aclose, asks_keycloak.aclose]
-    return Service(name="web", app=site, health=health, first_jobs=jobs, close=close)
+    first, close = {"keys": keys.keep_fresh}, [client.aclose, asks_keycloak.aclose]
+    jobs = {"probe": partial(keep_probing, url, client)} if (url := settings.probe_url) else {}
+    return Service(name="web", app=site, health=health, first_jobs=first, jobs=jobs, close=close)

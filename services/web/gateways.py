@@ -1,5 +1,6 @@
-"""Asks events and users what pages are about."""
+"""Asks events and users what pages are about, and the gateway whether it is reached."""
 
+import asyncio
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from http import HTTPStatus
@@ -9,8 +10,10 @@ from zoneinfo import ZoneInfo
 
 import httpx
 import msgspec
+from prometheus_client import Gauge
 
 from services.contracts.errors import NotFoundError, UnavailableError
+from services.kit.runtime import logs
 from services.web.domain import Head, shortened
 
 PAGE, MAX_COMING = 20, 1_000
@@ -21,6 +24,14 @@ STATUS = {
     "PUBLISHED": "https://schema.org/EventScheduled",
     "COMPLETED": "https://schema.org/EventScheduled",
 }
+PROBE_INTERVAL_SECONDS = 10.0
+PROBE_SECONDS = 5.0
+
+PROBE_SUCCESS = Gauge(
+    "eventonight_gateway_probe_success", "1 while the gateway answers at its address.", ["service"]
+)
+
+log = logs.get(__name__)
 
 
 class Place(msgspec.Struct, frozen=True, kw_only=True):
@@ -181,3 +192,23 @@ def _data(event: Event, begins: str) -> Mapping[str, Any] | None:
         },
     }
     return {key: value for key, value in found.items() if value != ""}
+
+
+async def probe(url: str, client: httpx.AsyncClient) -> None:
+    """Record whether the gateway answers 2xx: its pods may be well while nothing leads there."""
+    try:
+        # A connection that is kept outlasts the route to it. Service levels count no HEAD.
+        answer = await client.head(url, headers={"Connection": "close"}, timeout=PROBE_SECONDS)
+        answer.raise_for_status()
+    except httpx.HTTPError as error:
+        log.warning("the gateway is not reached", url=url, error=repr(error))
+        PROBE_SUCCESS.labels("web").set(0)
+    else:
+        PROBE_SUCCESS.labels("web").set(1)
+
+
+async def keep_probing(url: str, client: httpx.AsyncClient) -> None:
+    """Probe until cancelled."""
+    while True:
+        await probe(url, client)
+        await asyncio.sleep(PROBE_INTERVAL_SECONDS)

@@ -129,9 +129,21 @@ tests:
     eval_time: 12m
     exp_samples:
     - {labels: '{alertname="EvenToNightGatewayGone"}', value: 1}
+- name: EvenToNightGatewayGone fires where nothing leads to its pods
+  interval: 1m
+  input_series:
+  - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x30}
+  - {series: 'eventonight_gateway_probe_success{service="web"}', values: 1x10 0x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightGatewayGone"}', value: 1}
 - name: EvenToNightGatewayGone does not fire
   interval: 1m
   input_series:
+  - {series: 'eventonight_gateway_probe_success{instance="c"}', values: 0x30}
+  - {series: 'eventonight_gateway_probe_success{instance="d"}', values: 1x30}
   - {series: 'eventonight_build_info{service="users"}', values: 1x30}
   - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x10 stale}
   - {series: 'traefik_config_reloads_total{instance="b"}', values: 1x30}

@@ -72,7 +72,7 @@ def test_alertmanager_gets_webhook_mail_server_and_any_login(tmp_path: Path) -> 
 def test_both_reach_what_they_need_and_strangers_reach_neither() -> None:
     flows = possible(helm.render("dev", **MAILED, alertmanager__webhook="https://chat.example/"))
     scraped = {("prometheus", b, p) for a, b, p in WANTED if a == "monitoring" and p != 8000}
-    assert flows >= {*scraped, ("prometheus", "operator", 8080)}
+    assert flows >= {*scraped, ("prometheus", "operator", 8080), ("web", "gateway", 8000)}
     assert flows >= {("alertmanager", "portal", 1025), ("alertmanager", OUTSIDE, 443)}
     assert {a for a, b, _ in flows if b == "prometheus"} == {"web", "monitoring"}
     assert {a for a, b, _ in flows if b == "alertmanager"} == {"prometheus"}

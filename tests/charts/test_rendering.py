@@ -559,7 +559,8 @@ def test_the_web_app_asks_who_watches_where_somebody_is_named(dev: list[Object])
     assert "monitoring" not in helm.of(dev, "EvenToNight")[0]["spec"]
     place = "http://prometheus.monitoring:9090"
     (resource,) = helm.of(helm.render(monitoring__prometheus=place), "EvenToNight")
-    assert resource["spec"]["monitoring"] == {"prometheusURL": place, "consoles": []}
+    probed = {"probeURL": "http://gateway:80/ping", "consoles": []}
+    assert resource["spec"]["monitoring"] == {"prometheusURL": place, **probed}
     consoles = {"Grafana": "https://grafana.example/"}
     values = {"monitoring__prometheus": place, "monitoring__consoles": consoles}
     (resource,) = helm.of(helm.render(**values), "EvenToNight")

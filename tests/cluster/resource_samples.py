@@ -180,6 +180,7 @@ WRONG: list[tuple[str, Any, str]] = [
         ("spec/services/0/name", name, "services[0].name")
         for name in ("9x", "a.b", "n" * 64, "Users", "-a", "a-", "a_b", "")
     ],
+    ("spec/identity/realm/passwordPolicy", "maxLength(9) and length(10)", "not be above maxLength"),
     ("spec/services/0/name", "redis", "services cannot be named"),
     ("spec/services/0/resources", {"requests": {"memory": "1Gi"}}, "requests must not be above"),
     ("spec/services/0/resources", {"limits": {"cpu": "10m"}}, "requests must not be above"),

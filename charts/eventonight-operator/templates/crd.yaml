@@ -958,6 +958,10 @@ spec:
                         sessionIdleTimeout: 28800
                         sessionMaxLifespan: 864000
                     x-kubernetes-validations:
+                    - rule: self.passwordPolicy.find('length[(]([0-9]{1,9})').find('[0-9]+') == '' ||
+                        self.passwordPolicy.find('maxLength[(]([0-9]{1,9})').find('[0-9]+') == '' || int(self.passwordPolicy.find('length[(]([0-9]{1,9})').find('[0-9]+'))
+                        <= int(self.passwordPolicy.find('maxLength[(]([0-9]{1,9})').find('[0-9]+'))
+                      message: 'passwordPolicy: length must not be above maxLength'
                     - rule: '!has(self.applicationURL) || !self.applicationURL.matches(''^[a-z]+://[^/]*@'')'
                       message: applicationURL must not hold a user or password
                   audience:
@@ -1472,6 +1476,11 @@ spec:
                   prometheusURL:
                     description: 'Address of the Prometheus that watches, inside the cluster: the web
                       app''s page about tonight''s sale asks it.'
+                    type: string
+                    maxLength: 512
+                    pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
+                  probeURL:
+                    description: The gateway's /ping, the way visitors come; an alert if it fails.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$

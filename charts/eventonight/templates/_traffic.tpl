@@ -105,6 +105,9 @@ flows:
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if or $v.monitoring.enabled $v.monitoring.prometheus $v.prometheus.enabled }}
+- {from: web, to: gateway, port: 8000}
+{{- end }}
 {{- with $v.monitoring.prometheus }}
 - {from: web, to: outside, port: {{ include "etn.portOf" . }}}
 {{- end }}

@@ -114,9 +114,12 @@ spec:
     attribution: {{ $v.map.attribution | quote }}
   {{- end }}
   {{- with $v.monitoring }}
-  {{- if or .prometheus $v.prometheus.enabled }}
+  {{- if or .enabled .prometheus $v.prometheus.enabled }}
   monitoring:
+    {{- if or .prometheus $v.prometheus.enabled }}
     prometheusURL: {{ .prometheus | default "http://prometheus:9090" }}
+    {{- end }}
+    probeURL: http://gateway:{{ $v.gateway.service.port }}/ping
     consoles:
     {{- range $name, $url := .consoles }}
     - {name: {{ quote $name }}, url: {{ quote $url }}}

@@ -272,9 +272,11 @@ def _map(source: MapSource) -> list[Variable]:
 
 
 def _monitoring(monitoring: Monitoring, namespace: str) -> list[Variable]:
+    probe = [Variable("PROBE_URL", monitoring.probe_url)] if monitoring.probe_url else []
     if monitoring.prometheus_url is None:
-        return []
+        return probe
     return [
+        *probe,
         Variable("PROMETHEUS_URL", monitoring.prometheus_url),
         Variable("PROMETHEUS_NAMESPACE", namespace),
         Variable("CONSOLES", " ".join(f"{one.name}={one.url}" for one in monitoring.consoles)),

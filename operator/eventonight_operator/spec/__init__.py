@@ -192,6 +192,13 @@ class Monitoring(Camel, frozen=True, kw_only=True, rename="camel"):
         ]
         | None
     ) = field(default=None, name="prometheusURL")
+    probe_url: (
+        Annotated[
+            PageUrl,
+            Meta(description="The gateway's /ping, the way visitors come; an alert if it fails."),
+        ]
+        | None
+    ) = field(default=None, name="probeURL")
     consoles: Annotated[
         list[Console],
         Meta(max_length=10, description="Where that page leads to: Grafana, say."),

@@ -66,6 +66,23 @@ def _without_user_info(path: str, field: str, reference: str = "") -> Rule:
     )
 
 
+def _some_password_fits() -> Rule:
+    """Return the rule that a policy's least length is not above its most; Keycloak takes that."""
+    patterns = "length[(]([0-9]{1,9})", "maxLength[(]([0-9]{1,9})"
+    least, most = (f"self.passwordPolicy.find('{one}').find('[0-9]+')" for one in patterns)
+
+    def check(node: Node) -> bool:
+        low, high = (re.search(one, node.get("passwordPolicy", "")) for one in patterns)
+        return not (low and high and int(low[1]) > int(high[1]))
+
+    return Rule(
+        path="spec.identity.realm",
+        cel=f"{least} == '' || {most} == '' || int({least}) <= int({most})",
+        message="passwordPolicy: length must not be above maxLength",
+        check=check,
+    )
+
+
 def _authority_needs_tls(path: str, addresses: Mapping[str, str]) -> Rule:
     """Return the rule that authorities are named where some address begins with a TLS scheme."""
     given = " || ".join(f"self.{one}.startsWith('{start}')" for one, start in addresses.items())
@@ -265,6 +282,7 @@ RULES: tuple[Rule, ...] = (
     _authority_needs_tls("spec.identity.keycloak", {"url": "https://"}),
     _authority_needs_tls("spec.objectStore", {"endpoint": "https://"}),
     _authority_needs_tls("spec.cache", {"url": "rediss://"}),
+    _some_password_fits(),
     _without_user_info("spec.messaging.connection", "url", "adminSecretRef"),
     _without_user_info("spec.messaging.connection", "managementURL", "adminSecretRef"),
     _without_user_info("spec.identity.keycloak", "url", "adminSecretRef"),

@@ -80,6 +80,7 @@ class Keycloak:
         self._open = KeycloakOpenID(url, realm, login.client_id, timeout=CALL_SECONDS)
         self._open.connection.async_s = self._client = _authenticated(client, login)
         self._tokens_url = f"{url}realms/{realm}/protocol/openid-connect/token"
+        self._keys_url = f"{url}realms/{realm}/protocol/openid-connect/certs"
         self._admin = KeycloakAdmin(url, realm_name=realm, timeout=CALL_SECONDS)
         self._admin.connection.async_s = _authenticated(client, tokens)
         self._path = f"admin/realms/{realm}"
@@ -336,7 +337,10 @@ class Keycloak:
 
     async def ping(self) -> None:
         """Raise unless the realm answers."""
-        await _answer(self._open.a_certs())
+        # A connection that is kept goes on to a pod that is not ready, which has its keys cached.
+        anew = {"Connection": "close"}
+        answer = await self._client.get(self._keys_url, headers=anew, timeout=CALL_SECONDS)
+        answer.raise_for_status()
 
 
 def _authenticated(client: httpx.AsyncClient, auth: httpx.Auth) -> httpx.AsyncClient:

@@ -54,8 +54,9 @@ groups:
     expr: >-
       group by (namespace) (last_over_time(traefik_config_reloads_total[6h]))
       and on (namespace) eventonight_build_info unless on (namespace) traefik_config_reloads_total
+      or max by (namespace) (eventonight_gateway_probe_success) == 0 and on (namespace) traefik_config_reloads_total
     for: 45s
     labels: {severity: critical}
     annotations:
-      summary: "the gateway tells nothing any more: nobody reaches anything"
+      summary: "the gateway, or the way to it, is gone: nobody reaches anything"
       runbook_url: docs/alerts/watchers.md#eventonightgatewaygone
