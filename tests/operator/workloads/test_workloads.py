@@ -317,45 +317,45 @@ async def test_one_refused_object_holds_up_no_other(place: Place) -> None:
 
 
 async def test_a_name_that_is_taken_holds_up_no_other(place: Place) -> None:
-    theirs = {"metadata": {"name": "portal"}, "spec": {"ports": [{"port": 1}]}}
+    theirs = {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}}
     await place.post("services", theirs)
-    place.document["spec"]["services"].append({"name": "portal", "port": 9100})
+    place.document["spec"]["services"].append({"name": "shop", "port": 9100})
     place.system = place.systems()
     await place.delete("deployments", "events")
     outcome = await place.attempt()
     assert ("create", "Deployment", "events") in {(o.verb, o.kind, o.name) for o in outcome.done}
     assert (outcome.reason, outcome.fault) == ("AdoptionConflict", False)
-    assert "Service portal was there before" in outcome.message
-    found = await place.get("services", "portal")
+    assert "Service shop was there before" in outcome.message
+    found = await place.get("services", "shop")
     assert (found["spec"]["ports"][0]["port"], "ownerReferences" in found["metadata"]) == (1, False)
 
 
 async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
     """Neither by us, nor by Kubernetes with the resource that owns it."""
-    labels = {**selector("dev"), "app.kubernetes.io/name": "portal"}
+    labels = {**selector("dev"), "app.kubernetes.io/name": "shop"}
     pods = {"metadata": {"labels": labels}, "spec": {"containers": [CONTAINER]}}
     theirs = {"selector": {"matchLabels": labels}, "template": pods}
-    await place.post("deployments", {"metadata": {"name": "portal"}, "spec": theirs})
-    await place.post("services", {"metadata": {"name": "portal"}, "spec": {"ports": [{"port": 1}]}})
-    place.document["spec"]["services"].append({"name": "portal", "port": 9100})
+    await place.post("deployments", {"metadata": {"name": "shop"}, "spec": theirs})
+    await place.post("services", {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}})
+    place.document["spec"]["services"].append({"name": "shop", "port": 9100})
     place.system = place.systems()
     inventory = InMemoryInventory()
     terms = Terms(inventory, OWNER, "Always")
-    for expected in (("portal", "portal"), ()):
+    for expected in (("shop", "shop"), ()):
         outcome = await attempt(place.system, terms)
         assert (outcome.reason, tuple(key_of(one)[1] for one in outcome.adopted)) == (
             "AllReady",
             expected,
         )
         assert await inventory.adopted() == {
-            "workloads/Deployment/portal",
-            "workloads/Service/portal",
+            "workloads/Deployment/shop",
+            "workloads/Service/shop",
         }
-    found = await place.get("services", "portal")
+    found = await place.get("services", "shop")
     assert found["spec"]["ports"][0]["port"] == 9100
     assert "ownerReferences" not in found["metadata"]
-    await place.patch("services", "portal", {"spec": {"sessionAffinity": "ClientIP"}})
-    assert ("Service", "portal") in {
+    await place.patch("services", "shop", {"spec": {"sessionAffinity": "ClientIP"}})
+    assert ("Service", "shop") in {
         (one.kind, one.name) for one in (await attempt(place.system, terms)).done
     }
     declared = place.document["spec"]["services"].pop()
@@ -365,8 +365,8 @@ async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
     place.system = place.systems()
     assert (await attempt(place.system, terms)).reason == "AllReady"
     assert (await removal(place.system, terms, 10)).reason == "AllReady"
-    assert await place.get("deployments", "portal")
-    assert await place.get("services", "portal")
+    assert await place.get("deployments", "shop")
+    assert await place.get("services", "shop")
     assert (await place.http.get(place.path("services", "events"))).status_code == 404
 
 
