@@ -267,7 +267,7 @@ prometheus:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1Gi}
 
-# Whom it tells when an alert begins and ends: per alert at most once a minute, and again after four hours.
+# Whom it tells when an alert begins and ends: per alert at most every 15 seconds, and again after four hours.
 alertmanager:
   mailTo: [] # addresses; sent through `mail`
   webhook: "" # http(s)://..., gets Alertmanager's JSON

@@ -86,13 +86,15 @@ class Level:
             return f'eventonight:burn_rate:{window}{{level="{self.name}"}} > {rate:g}'
 
         fast = f"{burns('1h', 14.4)} and {burns('5m', 14.4)}"
-        when = {"expr": f"({fast}) or ({burns('6h', 6)} and {burns('30m', 6)})"}
+        slow = f"{burns('6h', 6)} and {burns('30m', 6)}"
+        # An alert has the value of the first that holds: 0 tells tonight's page that it is over.
+        over = f'eventonight:burn_rate:5m{{level="{self.name}"}} == 0 and {slow}'
+        when = {"expr": f"({over}) or ({fast}) or ({slow})"}
         if self.passed_on:
-            most = (
-                f"2 * {self._increase('30m', self.passed_on)} > {self._increase('30m', self.bad)}"
-            )
+            # An earlier outage of a service hides none that begins now.
+            most = f"{self._own('30m')} < 0 unless {self._own('5m')} > {FEWEST_FAILURES}"
             # The two counters are scraped at different moments.
-            when = {"expr": f"({when['expr']}) unless on (namespace) {most}", "for": "1m"}
+            when = {"expr": f"({when['expr']}) unless on (namespace) ({most})", "for": "1m"}
         return {
             "alert": self.alert,
             **when,
@@ -102,6 +104,11 @@ class Level:
                 "runbook_url": f"{PAGE}#{self.alert.lower()}",
             },
         }
+
+    def _own(self, window: str) -> str:
+        """Return by how many its own failures outnumber those that it passes on."""
+        bad, passed_on = self._increase(window, self.bad), self._increase(window, self.passed_on)
+        return f"({bad} - 2 * {passed_on} or {bad})"
 
 
 LEVELS = (

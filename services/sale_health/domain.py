@@ -92,6 +92,7 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         page: where people read what to do, empty where nobody said.
         service: the one that it names, if any.
         dependency: the server that it names, if any.
+        has_recovered: of a service level, whether all went well for five minutes.
     """
 
     name: str
@@ -102,12 +103,13 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     page: str = ""
     service: str = ""
     dependency: str = ""
+    has_recovered: bool = False
 
     @property
     def meaning(self) -> Reason:
         """What it says of the sale."""
         is_needed = self.service in {"", SELLER} and self.dependency in {"", *SELLER_NEEDS}
-        if self.name not in MEANINGS or not is_needed:
+        if self.name not in MEANINGS or not is_needed or self.has_recovered:
             return "troubled"
         return MEANINGS[self.name] if self.is_firing else "beginning"
 

@@ -23,6 +23,7 @@ class Active(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     annotations: Mapping[str, str] = {}
     state: str
     active_at: datetime
+    value: str = "NaN"
 
 
 class Rule(msgspec.Struct, frozen=True, kw_only=True):
@@ -132,4 +133,5 @@ def _alert(name: str, active: Active) -> Alert:
         page=page if page.startswith(("https://", "http://")) else "",
         service=active.labels.get("service", ""),
         dependency=active.labels.get("dependency", ""),
+        has_recovered="level" in active.labels and float(active.value) == 0,
     )

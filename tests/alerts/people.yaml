@@ -69,6 +69,19 @@ tests:
     eval_time: 70m
     exp_samples:
     - {labels: '{alertname="EvenToNightGatewayFailing"}', value: 1}
+- name: EvenToNightGatewayFailing fires after a larger outage of a service, and not for that
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_http_requests_total{namespace="n",service="chat",route="/",status="503"}', values: 0+100x10 1000x30}
+  - {series: 'traefik_entrypoint_requests_total{namespace="n",entrypoint="web",code="503"}', values: 0+100x10 1000x30}
+  - {series: 'traefik_entrypoint_requests_total{namespace="n",entrypoint="web",code="502"}', values: 0x14 10+10x20}
+  promql_expr_test:
+  - expr: group(ALERTS{alertname="EvenToNightGatewayFailing"})
+    eval_time: 10m
+  - expr: group(ALERTS{alertname="EvenToNightGatewayFailing",alertstate="firing"})
+    eval_time: 30m
+    exp_samples:
+    - {labels: '{}', value: 1}
 - name: EvenToNightGatewayFailing does not fire
   interval: 1m
   input_series:

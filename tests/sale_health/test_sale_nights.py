@@ -99,6 +99,19 @@ async def test_an_alert_decides_by_what_it_is_about(firing: Any, state: str, rea
     assert shown.since == "2026-05-01T19:58:03.123Z"
 
 
+@pytest.mark.parametrize(
+    ("firing", "value", "state"),
+    [
+        (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "amber"),
+        (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "red"),
+        (alert("EvenToNightGatewayGone"), "0e+00", "red"),
+    ],
+)
+async def test_a_sale_goes_on_before_its_alert_ends(firing: Any, value: str, state: str) -> None:
+    firing["alerts"][0]["value"] = value
+    assert (await look(prometheus(firing))).state == state
+
+
 async def test_the_worst_alert_counts_and_comes_first() -> None:
     slow = alert("EvenToNightServiceSlow", service="ticketing")
     late = alert("EvenToNightDeadLetters", severity="warning")

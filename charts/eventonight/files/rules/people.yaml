@@ -182,28 +182,37 @@ groups:
     labels:
       level: news
   - alert: EvenToNightServiceFailing
-    expr: (eventonight:burn_rate:1h{level="availability"} > 14.4 and eventonight:burn_rate:5m{level="availability"}
-      > 14.4) or (eventonight:burn_rate:6h{level="availability"} > 6 and eventonight:burn_rate:30m{level="availability"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="availability"} == 0 and eventonight:burn_rate:6h{level="availability"}
+      > 6 and eventonight:burn_rate:30m{level="availability"} > 6) or (eventonight:burn_rate:1h{level="availability"}
+      > 14.4 and eventonight:burn_rate:5m{level="availability"} > 14.4) or (eventonight:burn_rate:6h{level="availability"}
+      > 6 and eventonight:burn_rate:30m{level="availability"} > 6)
     labels:
       severity: critical
     annotations:
       summary: '{{ $labels.service }} fails to answer too many requests'
       runbook_url: docs/alerts/people.md#eventonightservicefailing
   - alert: EvenToNightServiceSlow
-    expr: (eventonight:burn_rate:1h{level="latency"} > 14.4 and eventonight:burn_rate:5m{level="latency"}
-      > 14.4) or (eventonight:burn_rate:6h{level="latency"} > 6 and eventonight:burn_rate:30m{level="latency"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="latency"} == 0 and eventonight:burn_rate:6h{level="latency"}
+      > 6 and eventonight:burn_rate:30m{level="latency"} > 6) or (eventonight:burn_rate:1h{level="latency"}
+      > 14.4 and eventonight:burn_rate:5m{level="latency"} > 14.4) or (eventonight:burn_rate:6h{level="latency"}
+      > 6 and eventonight:burn_rate:30m{level="latency"} > 6)
     labels:
       severity: critical
     annotations:
       summary: '{{ $labels.service }} takes more than 1 s for too many requests'
       runbook_url: docs/alerts/people.md#eventonightserviceslow
   - alert: EvenToNightGatewayFailing
-    expr: ((eventonight:burn_rate:1h{level="gateway"} > 14.4 and eventonight:burn_rate:5m{level="gateway"}
-      > 14.4) or (eventonight:burn_rate:6h{level="gateway"} > 6 and eventonight:burn_rate:30m{level="gateway"}
-      > 6)) unless on (namespace) 2 * sum by (namespace) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[30m]))
-      > sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[30m]))
+    expr: ((eventonight:burn_rate:5m{level="gateway"} == 0 and eventonight:burn_rate:6h{level="gateway"}
+      > 6 and eventonight:burn_rate:30m{level="gateway"} > 6) or (eventonight:burn_rate:1h{level="gateway"}
+      > 14.4 and eventonight:burn_rate:5m{level="gateway"} > 14.4) or (eventonight:burn_rate:6h{level="gateway"}
+      > 6 and eventonight:burn_rate:30m{level="gateway"} > 6)) unless on (namespace) ((sum by (namespace)
+      (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[30m]))
+      - 2 * sum by (namespace) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[30m]))
+      or sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[30m])))
+      < 0 unless (sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[5m]))
+      - 2 * sum by (namespace) (increase(eventonight_http_requests_total{route!~"/health.*|/metrics",status=~"5.."}[5m]))
+      or sum by (namespace) (increase(traefik_entrypoint_requests_total{entrypoint="web",method!="HEAD",code=~"5.."}[5m])))
+      > 10)
     for: 1m
     labels:
       severity: critical
@@ -211,36 +220,40 @@ groups:
       summary: too many requests from outside get no answer, or an error
       runbook_url: docs/alerts/people.md#eventonightgatewayfailing
   - alert: EvenToNightSignInFailing
-    expr: (eventonight:burn_rate:1h{level="sign-in"} > 14.4 and eventonight:burn_rate:5m{level="sign-in"}
-      > 14.4) or (eventonight:burn_rate:6h{level="sign-in"} > 6 and eventonight:burn_rate:30m{level="sign-in"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="sign-in"} == 0 and eventonight:burn_rate:6h{level="sign-in"}
+      > 6 and eventonight:burn_rate:30m{level="sign-in"} > 6) or (eventonight:burn_rate:1h{level="sign-in"}
+      > 14.4 and eventonight:burn_rate:5m{level="sign-in"} > 14.4) or (eventonight:burn_rate:6h{level="sign-in"}
+      > 6 and eventonight:burn_rate:30m{level="sign-in"} > 6)
     labels:
       severity: critical
     annotations:
       summary: people cannot sign in, register or stay signed in
       runbook_url: docs/alerts/people.md#eventonightsigninfailing
   - alert: EvenToNightSaleFailing
-    expr: (eventonight:burn_rate:1h{level="sale"} > 14.4 and eventonight:burn_rate:5m{level="sale"}
-      > 14.4) or (eventonight:burn_rate:6h{level="sale"} > 6 and eventonight:burn_rate:30m{level="sale"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="sale"} == 0 and eventonight:burn_rate:6h{level="sale"}
+      > 6 and eventonight:burn_rate:30m{level="sale"} > 6) or (eventonight:burn_rate:1h{level="sale"}
+      > 14.4 and eventonight:burn_rate:5m{level="sale"} > 14.4) or (eventonight:burn_rate:6h{level="sale"}
+      > 6 and eventonight:burn_rate:30m{level="sale"} > 6)
     labels:
       severity: critical
     annotations:
       summary: people cannot buy tickets, or what they paid is not taken notice of
       runbook_url: docs/alerts/people.md#eventonightsalefailing
   - alert: EvenToNightDeliverySlow
-    expr: (eventonight:burn_rate:1h{level="delivery"} > 14.4 and eventonight:burn_rate:5m{level="delivery"}
-      > 14.4) or (eventonight:burn_rate:6h{level="delivery"} > 6 and eventonight:burn_rate:30m{level="delivery"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="delivery"} == 0 and eventonight:burn_rate:6h{level="delivery"}
+      > 6 and eventonight:burn_rate:30m{level="delivery"} > 6) or (eventonight:burn_rate:1h{level="delivery"}
+      > 14.4 and eventonight:burn_rate:5m{level="delivery"} > 14.4) or (eventonight:burn_rate:6h{level="delivery"}
+      > 6 and eventonight:burn_rate:30m{level="delivery"} > 6)
     labels:
       severity: critical
     annotations:
       summary: '{{ $labels.service }} learns of too many changes more than 10 s late'
       runbook_url: docs/alerts/people.md#eventonightdeliveryslow
   - alert: EvenToNightNewsNotSent
-    expr: (eventonight:burn_rate:1h{level="news"} > 14.4 and eventonight:burn_rate:5m{level="news"}
-      > 14.4) or (eventonight:burn_rate:6h{level="news"} > 6 and eventonight:burn_rate:30m{level="news"}
-      > 6)
+    expr: (eventonight:burn_rate:5m{level="news"} == 0 and eventonight:burn_rate:6h{level="news"}
+      > 6 and eventonight:burn_rate:30m{level="news"} > 6) or (eventonight:burn_rate:1h{level="news"}
+      > 14.4 and eventonight:burn_rate:5m{level="news"} > 14.4) or (eventonight:burn_rate:6h{level="news"}
+      > 6 and eventonight:burn_rate:30m{level="news"} > 6)
     labels:
       severity: critical
     annotations:

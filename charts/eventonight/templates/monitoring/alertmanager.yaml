@@ -4,7 +4,8 @@ route:
   receiver: people
   group_by: [alertname]
   group_wait: 5s
-  group_interval: 1m
+  # An alert waits as long where one of its name has ended within a quarter of an hour.
+  group_interval: 15s
   repeat_interval: 4h
 receivers:
 - name: people
