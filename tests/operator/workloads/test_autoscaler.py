@@ -53,7 +53,9 @@ def test_pods_with_sockets_leave_one_by_one_and_others_at_once() -> None:
     down = scaled("notifications")["behavior"]["scaleDown"]
     assert [(one["value"], one["type"]) for one in down["policies"]] == [(1, "Pods")]
     assert down["stabilizationWindowSeconds"] >= 300
-    assert "behavior" not in scaled("interactions", {"name": "queueDepth"})
+    assert "behavior" not in scaled("interactions")
+    down = scaled("interactions", {"name": "queueDepth"})["behavior"]["scaleDown"]
+    assert down["stabilizationWindowSeconds"] * 3 < 600
 
 
 def served_by(namespace: str, name: str, status: str = "True") -> dict[str, Any]:

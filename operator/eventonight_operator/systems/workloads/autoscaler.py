@@ -13,6 +13,11 @@ SOCKETS_LEAVE = {
     "stabilizationWindowSeconds": 600,
     "policies": [{"type": "Pods", "value": 1, "periodSeconds": 120}],
 }
+# Idle pods take processor time, too, so the way down has two steps: ten minutes by default.
+AFTER_A_WAVE = {
+    "stabilizationWindowSeconds": 180,
+    "policies": [{"type": "Percent", "value": 100, "periodSeconds": 15}],
+}
 
 
 def spec_of(installation: str, service: ServiceSpec) -> Document:
@@ -42,6 +47,8 @@ def spec_of(installation: str, service: ServiceSpec) -> Document:
     }
     if "sockets" in service.needs:
         spec["behavior"] = {"scaleDown": SOCKETS_LEAVE}
+    elif wanted.metrics:
+        spec["behavior"] = {"scaleDown": AFTER_A_WAVE}
     return spec
 
 
