@@ -740,7 +740,8 @@ async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
 
 async def test_a_user_in_the_way_of_a_client_is_named(servers: Servers, realm: Admin) -> None:
     identity = servers.setup.resource.spec.identity
-    new = msgspec.structs.replace(identity.clients[-1], client_id="late")
+    await servers.setup.site.secrets.put("late", {"clientId": "late", "clientSecret": "x" * 30})
+    new = Client(client_id="late", secret_ref=SecretRef(name="late"))
     wanted = msgspec.structs.replace(identity, clients=[*identity.clients, new])
     user = await realm.a_create_user({"username": "service-account-late", "email": "l@example.com"})
     try:
