@@ -4,14 +4,17 @@ import time
 
 import pytest
 
+from client import eventually
 from faults.harness.options import SHORT
 from faults.harness.readiness import NEEDED_BY, told
 from faults.harness.stack import SERVICES, FaultStack
 
 pytestmark = pytest.mark.faults
 
+REQUIRED = [part for part, (_, services) in NEEDED_BY.items() if services]
 
-@pytest.mark.parametrize("part", ["mongod", "rabbitmq"] if SHORT else [*NEEDED_BY])
+
+@pytest.mark.parametrize("part", ["mongod", "rabbitmq"] if SHORT else REQUIRED)
 async def test_readiness_tells_the_truth_in_time(stack: FaultStack, part: str) -> None:
     await stack.hold(part)
     try:
@@ -28,3 +31,17 @@ async def test_a_database_that_hangs_is_not_ready(stack: FaultStack) -> None:
     with stack.frozen("mongod") as since:
         await told(stack, "mongod", "mongod hangs", since=since, ready=False)
     await told(stack, "mongod", "mongod goes on", since=time.monotonic(), ready=True)
+
+
+@pytest.mark.skipif(SHORT, reason="left out of the short form")
+async def test_only_who_has_sockets_misses_redis(stack: FaultStack) -> None:
+    async def are_unready(*services: str) -> bool:
+        found = {one: (await stack.ready(stack.replicas[one][0]))[0] for one in SERVICES}
+        return {one for one, up in found.items() if not up} == set(services)
+
+    await stack.hold("redis")
+    try:
+        await eventually(lambda: are_unready("notifications"))
+    finally:
+        await stack.release("redis")
+    await eventually(are_unready)
