@@ -25,6 +25,8 @@ KEYCLOAK = "26.7.3"
 KEYCLOAK_SHA256 = "27a6535553c3cdcd083872ba40629efafb3475e3b758e0c6f691395561dd0f1f"
 KEYCLOAK_OPTIONS = ("--db=postgres", "--health-enabled=true", "--metrics-enabled=true")
 DOWNLOAD_SECONDS = 900
+# A fresh machine is often busy with updates of its own, and apt-get would give up at once.
+_WAIT_FOR_LOCK = "--option=DPkg::Lock::Timeout=600"
 
 
 class FetchError(Exception):
@@ -179,7 +181,7 @@ def install_packages(packages: Sequence[Package], report: Report) -> None:
         environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive", "RUNLEVEL": "1"}
         _run([*prefix, "apt-get", "update", "--quiet"], environment)
         with _no_daemons(prefix):
-            _run([*prefix, *command, "--quiet"], environment)
+            _run([*prefix, *command, "--quiet", _WAIT_FOR_LOCK], environment)
 
     _timed(report, "distribution packages", install)
 
