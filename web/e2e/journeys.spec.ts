@@ -32,6 +32,8 @@ test("an organization publishes its first event", async () => {
     buffer: await organization.screenshot(),
   });
   await organization.getByRole("button", { name: "Use this part" }).click();
+  // The dialog stays until the picture is encoded, and what is behind it takes no text.
+  await expect(organization.getByRole("dialog")).toBeHidden();
   await organization.getByLabel("Date", { exact: true }).fill(nextWeek());
   await organization.getByLabel("Begins at").fill("22:00");
   await organization.getByLabel("Name of the place").fill("Teatro Verdi");

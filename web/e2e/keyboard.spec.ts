@@ -30,6 +30,7 @@ test("publishing an event", async () => {
   await organization.keyboard.press("Space");
   await (await chooser).setFiles(poster);
   await use(button("Use this part"));
+  await expect(organization.getByRole("dialog")).toBeHidden();
   // Whether day or month, and 24 or 12 hours, come first is up to the browser: these fit both.
   await type(field("Date"), `0101${new Date().getFullYear() + 1}`);
   await type(field("Begins at"), "1000p");
