@@ -9,8 +9,8 @@ export function cutTexts(): string[] {
     const parent = text.parentElement;
     if (!text.textContent?.trim() || !parent?.checkVisibility({ visibilityProperty: true }))
       continue;
-    // Said to screen readers only, and what is not laid out as it is far below.
-    if (parent.closest(".unseen, .skip, style, script, option")) continue;
+    // Said to screen readers only, cut on purpose, and what is not laid out as it is far below.
+    if (parent.closest(".unseen, .excerpt, .skip, style, script, option")) continue;
     const range = document.createRange();
     range.selectNodeContents(text);
     const own = range.getBoundingClientRect();
@@ -66,7 +66,8 @@ export function unmirrored(): string[] {
   const boxes = [...document.body.querySelectorAll<HTMLElement>("*")].filter((element) => {
     const { display, position } = getComputedStyle(element);
     const isInline = /^inline|contents|none/.test(display) && position !== "absolute";
-    return !isInline && element.checkVisibility() && !element.closest("svg, .unseen, .skip");
+    const isExempt = element.closest("svg, .unseen, .skip, body [dir=ltr]");
+    return !isInline && element.checkVisibility() && !isExempt;
   });
   const edges = () => boxes.map((box) => box.getBoundingClientRect());
   const before = edges();

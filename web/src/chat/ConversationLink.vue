@@ -34,8 +34,8 @@ const to = computed(() =>
   >
     <UserAvatar :url="partner.avatar" />
     <span class="what">
-      <strong>{{ partner.name || t("chat.somebodyGone") }}</strong>
-      <span class="quiet small">{{ words }}</span>
+      <strong class="excerpt">{{ partner.name || t("chat.somebodyGone") }}</strong>
+      <span class="quiet small excerpt">{{ words }}</span>
     </span>
     <span class="when small">
       <time v-if="last" class="quiet" :datetime="last.timestamp">{{
@@ -72,9 +72,6 @@ a[aria-current] {
 
 .what > * {
   display: block;
-  overflow: hidden;
-  text-overflow: ellipsis;
-  white-space: nowrap;
 }
 
 .when {

@@ -27,7 +27,7 @@ onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
     </RouterLink>
     <UserAvatar :url="partner.avatar" :size="40" />
     <div>
-      <h2 ref="heading" tabindex="-1">
+      <h2 ref="heading" class="excerpt" tabindex="-1">
         <RouterLink v-if="partner.name" :to="{ name: 'user', params: { id: partner.id } }">
           {{ partner.name }}
         </RouterLink>
@@ -56,11 +56,8 @@ div {
 }
 
 h2 {
-  overflow: hidden;
   font-size: var(--step-0);
   line-height: 1.55;
-  text-overflow: ellipsis;
-  white-space: nowrap;
 }
 
 h2 a {

@@ -10,19 +10,13 @@ const { data: event } = useEvent(() => id);
 
 <template>
   <RouterLink v-if="event" :to="{ name: 'event', params: { id } }" class="chip">
-    <AppIcon name="calendar" /><span>{{ event.title || t("event.untitled") }}</span>
+    <AppIcon name="calendar" /><span class="excerpt">{{ event.title || t("event.untitled") }}</span>
   </RouterLink>
 </template>
 
 <style scoped>
 .chip {
   max-inline-size: 100%;
-}
-
-span {
-  overflow: hidden;
-  text-overflow: ellipsis;
-  white-space: nowrap;
 }
 
 svg {

@@ -96,7 +96,8 @@ watch([theme, isDark], () => surface.value && paint(surface.value), { flush: "po
 
 .zoom {
   position: absolute;
-  inset: auto 0.75rem 0.75rem auto;
+  inset-block-end: 0.75rem;
+  inset-inline-end: 0.75rem;
   display: grid;
   gap: 0.5rem;
 }
@@ -112,7 +113,8 @@ watch([theme, isDark], () => surface.value && paint(surface.value), { flush: "po
 
 .source {
   position: absolute;
-  inset: auto auto 0 0;
+  inset-block-end: 0;
+  inset-inline-start: 0;
   padding: 0.1rem 0.5rem;
   background: var(--ground);
   font-size: 0.75rem;

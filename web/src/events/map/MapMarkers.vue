@@ -41,7 +41,8 @@ watch(() => spots, join, { immediate: true });
 </script>
 
 <template>
-  <ul :aria-label="t('map.places')">
+  <!-- West is left in every language. -->
+  <ul dir="ltr" :aria-label="t('map.places')">
     <li v-for="one in markers" :key="one.spots[0]?.id" :style="{ translate: one.at }">
       <component
         :is="still ? 'span' : 'button'"
@@ -51,7 +52,7 @@ watch(() => spots, join, { immediate: true });
         :class="{ picked: one.spots.some(({ id }) => id === picked) }"
         @click="still || $emit('choose', one.spots)"
       >
-        <span class="name">{{ one.name }}</span>
+        <span class="excerpt">{{ one.name }}</span>
         <span v-if="one.spots.length > 1" class="number">{{ one.spots.length }}</span>
       </component>
     </li>
@@ -90,11 +91,5 @@ button.marker {
   z-index: 1;
   background: var(--lamp);
   color: var(--on-lamp);
-}
-
-.name {
-  overflow: hidden;
-  text-overflow: ellipsis;
-  white-space: nowrap;
 }
 </style>
