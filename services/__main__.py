@@ -7,6 +7,11 @@ import os
 import sys
 from collections.abc import Awaitable, Callable
 
+if __name__ == "__main__":
+    # Libraries import these wherever they are installed, and do without them where they are not.
+    # No service runs them: coloured tracebacks, httpx's command line, a second HTTP client.
+    sys.modules.update(dict.fromkeys(("rich", "httpx._main", "aiohttp")))  # type: ignore[arg-type]
+
 import msgspec
 import uvloop
 

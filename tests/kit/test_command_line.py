@@ -1,7 +1,10 @@
 """The services' command line, as a shell starts it."""
 
+import re
 import subprocess
 import sys
+
+import pytest
 
 
 def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
@@ -12,3 +15,12 @@ def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
         process.stdout.close()
         assert process.stderr.read() == b""
     assert process.returncode == 0
+
+
+@pytest.mark.parametrize("context", ["notifications", "ticketing"])
+def test_a_service_imports_no_library_that_only_other_programs_run(context: str) -> None:
+    command = [sys.executable, "-v", "-m", "services", "openapi", context]
+    said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
+    imported = set(re.findall(r"^import '(\w+)", said, re.MULTILINE))
+    assert "litestar" in imported
+    assert not imported & {"rich", "pygments", "aiohttp"}
