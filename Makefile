@@ -11,7 +11,9 @@ BIN := $(VENV)/bin
 export PYTHONDONTWRITEBYTECODE :=
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
-up: venv web ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
+up: ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
+	@flock --nonblock Makefile true || echo 'It is starting already; waiting until that has installed and built.'
+	@flock --close Makefile $(MAKE) --silent venv web
 	@$(BIN)/python -m local up $(if $(NOSEED),--no-seed) $(if $(payments),--payments $(payments)) $(if $(monitoring),--monitoring) $(if $(tiles),--tiles '$(tiles)' --attribution '$(attribution)')
 
 down: venv ## stop everything

@@ -1,5 +1,8 @@
 """Programs are fetched once, however many commands want them at the same moment."""
 
+import fcntl
+import shutil
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Event
@@ -7,6 +10,7 @@ from threading import Event
 import pytest
 
 from local import fetch
+from local.configuration import ROOT
 
 
 def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
@@ -31,3 +35,18 @@ def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
         first.result(20)
         second.result(20)
     assert fetched == [fetch.KEYCLOAK]
+
+
+def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_path: Path) -> None:
+    command = ["make", "--no-print-directory", "up"]
+    with Path(shutil.copy(ROOT / "Makefile", tmp_path)).open() as first:
+        fcntl.flock(first, fcntl.LOCK_EX)
+        second = subprocess.Popen(
+            command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+        )
+        with pytest.raises(subprocess.TimeoutExpired):
+            second.wait(1)
+    said, complaint = second.communicate(timeout=30)
+    assert said.startswith("It is starting already")
+    # Only now it finds that there is nothing to install from in this folder.
+    assert "requirements-dev.lock" in complaint
