@@ -9,6 +9,7 @@ from litestar import Litestar, delete, get
 from litestar.testing import TestClient
 
 from services.contracts.errors import UnauthenticatedError
+from services.events.http.calendars import CalendarController
 from services.kit.identity import session_check
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier
@@ -153,11 +154,16 @@ async def remove(caller: Caller) -> None:
 def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
     app = http.build_app(
         "changed",
-        Api(summary="", routes=[read, remove], error_format=problem, parameters={}),
+        Api(
+            summary="",
+            routes=[read, remove, CalendarController],
+            error_format=problem,
+            parameters={},
+        ),
         verifier=Verdict(),
         sessions=sessions,
         health=Health("changed", {}),
-        dependencies={},
+        dependencies={"calendars": None, "events": None},
     )
     with TestClient(app) as opened:
         yield opened
@@ -171,3 +177,10 @@ def test_whoever_was_signed_out_reads_on_and_changes_nothing(
     assert client.get("/", headers=headers).status_code == 200
     assert realm.asked == 0
     assert client.delete("/", headers=headers).status_code == 401
+
+
+def test_whoever_was_signed_out_is_not_told_the_secret_address_of_a_calendar(
+    client: TestClient[Litestar], realm: Realm
+) -> None:
+    realm.ended.add("token")
+    assert client.get("/calendar", headers={"Authorization": "Bearer token"}).status_code == 401

@@ -15,7 +15,7 @@ from services.events.application.events import EventUseCases
 from services.events.domain.event import Event, Location, Status
 from services.events.http.schemas import CalendarView
 from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, Visitor
+from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
 
 PRODUCT = "EvenToNight"
 MEDIA_TYPE = "text/calendar"
@@ -72,6 +72,7 @@ class CalendarController(Controller):
     @get(
         "/calendar",
         security=BEARER,
+        opt={REVEALS_CREDENTIAL: True},
         responses=documented(401, 403, 404, 503),
         summary="The address of your calendar",
     )

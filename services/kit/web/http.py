@@ -41,6 +41,8 @@ API_VERSION = metadata.version("eventonight")
 JSON_BYTES = 1_000_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
+# The `opt` of a route that only reads, but whose response opens something for longer than a token.
+REVEALS_CREDENTIAL = "reveals_credential"
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -53,11 +55,11 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
 
     Raises:
         UnauthenticatedError: no token, or not a valid one, or one whose session has ended where
-            something would be changed.
+            something would be changed or a credential revealed.
     """
     if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
         caller = await _identity(connection)
-        if not handler.http_methods <= SAFE_METHODS:
+        if not handler.http_methods <= SAFE_METHODS or REVEALS_CREDENTIAL in handler.opt:
             sessions: SessionCheck = connection.app.state.sessions
             await sessions.check(caller, _bearer(connection))
         connection.scope["auth"] = caller
