@@ -345,6 +345,20 @@ async def test_broker_bindings_that_copy_messages_away_are_told_of(
     assert await told(servers) == []
 
 
+async def test_broker_binding_that_brings_messages_in_is_told_of(
+    servers: Servers, broker: httpx.AsyncClient
+) -> None:
+    path = "bindings/eventonight/e/amq.topic/e/eventonight"
+    await by_hand(broker, "POST", path, {"routing_key": "#"})
+    try:
+        (line,) = await told(servers)
+        assert line.endswith(
+            "amq.topic -> eventonight [#] (is not declared and brings messages in)"
+        )
+    finally:
+        await by_hand(broker, "DELETE", f"{path}/%23")
+
+
 async def test_description_of_the_vhost_outlives_a_repair(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:

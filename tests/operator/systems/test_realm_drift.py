@@ -223,10 +223,13 @@ async def required_attribute(realm: Admin) -> None:
     await realm.call("PUT", "users/profile", {**profile, "attributes": attributes})
 
 
-async def default_action(realm: Admin) -> None:
-    path = "authentication/required-actions/TERMS_AND_CONDITIONS"
-    present = await realm.read(path) or {}
-    await realm.call("PUT", path, {**present, "enabled": True, "defaultAction": True})
+def enabled_action(alias: str, **fields: Any) -> Callable[[Admin], Awaitable[None]]:
+    async def change(realm: Admin) -> None:
+        path = f"authentication/required-actions/{alias}"
+        present = await realm.read(path) or {}
+        await realm.call("PUT", path, {**present, "enabled": True, **fields})
+
+    return change
 
 
 async def account_off(realm: Admin) -> None:
@@ -301,7 +304,12 @@ CHANGES = [
         "update execution clients/client-x509 (requirement",
     ),
     (required_attribute, "update profile attributes (phone: "),
-    (default_action, "update required-action TERMS_AND_CONDITIONS (defaultAction: True"),
+    (
+        enabled_action("TERMS_AND_CONDITIONS", defaultAction=True),
+        "update required-action TERMS_AND_CONDITIONS (defaultAction: True",
+    ),
+    (enabled_action("UPDATE_EMAIL"), "update required-action UPDATE_EMAIL (enabled: True"),
+    (enabled_action("delete_account"), "update required-action delete_account (enabled: True"),
     (account_off, "update client-account users-service (enabled: False"),
     (composite("member"), "delete composite member/realm-management:realm-admin"),
     (composite("service"), "delete composite service/realm-management:realm-admin"),

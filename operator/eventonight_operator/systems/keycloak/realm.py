@@ -56,6 +56,8 @@ NESTED = {
 }
 # Of a mapper's fields.
 NOT_SETTINGS = ("protocolMapper", "path")
+# They would change an address or end an account where no service hears of it.
+BYPASSING_ACTIONS = ("UPDATE_EMAIL", "delete_account")
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - a word for people
 
 
@@ -159,6 +161,8 @@ def with_needed(wanted: Identity, desired: Objects, observed: Objects) -> Object
             needed[kind, name] = {"enabled": True}
         elif kind == "lost-scope":
             needed["realm-scope", name] = {"protocol": "openid-connect"}
+        elif kind == "required-action" and name in BYPASSING_ACTIONS:
+            needed[kind, name] = {"enabled": False, "defaultAction": False}
         elif kind == "required-action" and (kind, name) not in desired:
             # Whoever registers would have a step before them that nobody asked for.
             needed[kind, name] = {"defaultAction": False}

@@ -80,7 +80,7 @@ def _moving(observed: Objects) -> Iterator[Action]:
 def _listening(
     desired: Objects, observed: Objects, surplus: Collection[Action]
 ) -> Iterator[Action]:
-    """Yield a line about each binding by which others read what is published here.
+    """Yield a line about each binding by which others read messages or bring some in.
 
     A queue that nobody empties grows until the broker's disk is full.
     """
@@ -89,8 +89,9 @@ def _listening(
         if key[0] != "binding" or key in desired or key[1] in removed:
             continue
         if ("exchange", fields["source"]) in desired:
-            words = ("is not declared and takes a copy of messages",)
-            yield Action(NAME, "advice", *key, words)
+            yield Action(NAME, "advice", *key, ("is not declared and takes a copy of messages",))
+        elif (fields["destination_type"], fields["destination"]) in desired:
+            yield Action(NAME, "advice", *key, ("is not declared and brings messages in",))
 
 
 def _is_half_created(observed: Objects, key: Key) -> bool:
