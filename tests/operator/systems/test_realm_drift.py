@@ -1,6 +1,7 @@
 """Whatever gives rights in the realm and is changed by hand is repaired, or told of."""
 
 import base64
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import suppress
 from types import SimpleNamespace
@@ -769,6 +770,7 @@ async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
     identity = servers.setup.resource.spec.identity
     for policy, words in (("sparkle(8)", "Password policy not found"), ("length(x)", "length")):
         await client_field(implicitFlowEnabled=True)(realm)
+        await realm.a_update_realm(identity.realm.name, {"accessTokenLifespan": 86_400})
         wrong = msgspec.structs.replace(
             identity, realm=msgspec.structs.replace(identity.realm, password_policy=policy)
         )
@@ -776,6 +778,6 @@ async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
             Keycloak(wrong, servers.setup.site.secrets), Terms(InMemoryInventory(), OWNER)
         )
         assert outcome.reason == "InvalidReference"
-        assert "realm eventonight (passwordPolicy:" in outcome.message
+        assert re.search(r"realm eventonight \(.*passwordPolicy:", outcome.message)
         assert words in outcome.message
         assert await told(servers) == []

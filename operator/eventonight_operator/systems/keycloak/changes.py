@@ -79,9 +79,15 @@ class Changes:
         body = nested_realm(action.fields)
         if action.verb == "create":
             await self._admin.a_create_realm({"realm": self._wanted.realm.name, **body})
-        else:
-            body[ATTRIBUTES] = await self._attributes(action.fields) | body[ATTRIBUTES]
+            return
+        body[ATTRIBUTES] = await self._attributes(action.fields) | body[ATTRIBUTES]
+        try:
             await self._admin.a_update_realm(self._name, body)
+        except SystemFaultError as error:
+            # Only Keycloak can tell a bad password policy, and it refuses all settings with it.
+            if error.reason == "InvalidReference" and body.pop("passwordPolicy", None):
+                await self._admin.a_update_realm(self._name, body)
+            raise
 
     async def _attributes(self, changed: Fields) -> dict[str, object]:
         """Return the realm's present attributes but for those that change; a PUT is of all."""
