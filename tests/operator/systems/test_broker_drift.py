@@ -309,19 +309,21 @@ async def test_rights_of_people_that_nobody_declared_are_told_of(
 ) -> None:
     await by_hand(broker, "PUT", "users/mallory", {"password": "m", "tags": "administrator"})
     await by_hand(broker, "PUT", "users/eve", {"password": "m", "tags": ""})
+    await by_hand(broker, "PUT", "users/spy", {"password": "m", "tags": "monitoring"})
     await by_hand(broker, "PUT", "permissions/eventonight/eve", CONFIGURES)
     try:
         lines = sorted(await told(servers))
         assert lines == [
             "rabbitmq: advice user eve (is not declared; may use vhost eventonight: configure .*)",
             "rabbitmq: advice user mallory (is not declared; administers the whole broker)",
+            "rabbitmq: advice user spy (is not declared; sees the connections of the whole broker)",
         ]
         outcome = await passed(servers)
         assert outcome.ready
         assert outcome.done == ()
     finally:
-        await by_hand(broker, "DELETE", "users/mallory")
-        await by_hand(broker, "DELETE", "users/eve")
+        for name in ("mallory", "eve", "spy"):
+            await by_hand(broker, "DELETE", f"users/{name}")
     assert await told(servers) == []
 
 

@@ -15,7 +15,11 @@ from eventonight_operator.systems.rabbitmq.topology import NAME
 
 # Rights of a declared user that the resource never gives.
 UNDECLARED = ("user-limit", "topic-permission", "permission-elsewhere")
-ADMINISTRATOR = "administrator"
+# Tags that count in every vhost, also without permissions there; the first includes the second.
+BROKER_TAGS = {
+    "administrator": "administers the whole broker",
+    "monitoring": "sees the connections of the whole broker",
+}
 OUTSIDER = "outsider"
 RIGHTS = ("configure", "write", "read")
 # An empty expression allows nothing but objects without a name.
@@ -43,7 +47,7 @@ async def undeclared(client: httpx.AsyncClient, wanted: Messaging) -> dict[Key, 
 def outsiders(
     users: Sequence[Row], permissions: Sequence[Row], known: Collection[str]
 ) -> dict[Key, Fields]:
-    """Return who is not known and may administer the broker, or use the vhost.
+    """Return who is not known and may administer or watch the broker, or use the vhost.
 
     Args:
         users: all of the broker's.
@@ -52,12 +56,9 @@ def outsiders(
     """
     held = {one["user"]: one for one in permissions}
     return {
-        (OUTSIDER, one["name"]): {
-            "administrator": ADMINISTRATOR in tags_of(one),
-            "permissions": held.get(one["name"], {}),
-        }
+        (OUTSIDER, one["name"]): {"tags": tags_of(one), "permissions": held.get(one["name"], {})}
         for one in users
-        if one["name"] not in known and (ADMINISTRATOR in tags_of(one) or one["name"] in held)
+        if one["name"] not in known and (BROKER_TAGS.keys() & tags_of(one) or one["name"] in held)
     }
 
 
@@ -66,7 +67,7 @@ def advice(observed: Objects, vhost: str) -> Iterator[Action]:
     for (kind, name), fields in observed.items():
         if kind != OUTSIDER:
             continue
-        rights = ["administers the whole broker"] if fields["administrator"] else []
+        rights = [words for tag, words in BROKER_TAGS.items() if tag in fields["tags"]][:1]
         held = fields["permissions"]
         if held:
             allowed = [f"{do} {held[do]}" for do in RIGHTS if held[do] not in NOTHING]
