@@ -215,6 +215,7 @@ REFUSED = [
     ({"redis__memoryMB": 300}, "redis.memoryMB is not below"),
     ({"gateway__trustedProxies": ["abc"]}, "trustedProxies"),
     ({"gateway__trustedProxies": ["300.1.1.1/99"]}, "trustedProxies"),
+    ({"map__tiles": "https://u:pw@t.example/1"}, "map.tiles must not hold a user or password"),
     ({"keycloak__heap": "-Xms64m -Xmx4g"}, "keycloak.heap is not below"),
     (
         {"portal__resources__requests__memory": "1Gi"},

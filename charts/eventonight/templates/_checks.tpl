@@ -24,6 +24,9 @@
 {{- if and (eq $v.payments.provider "stripe") (not $v.secrets.payments) -}}
 {{- fail "payments.provider is stripe: name secrets.payments, a Secret with secretKey and webhookSecret" -}}
 {{- end -}}
+{{- if regexMatch "^[^/]*//[^/]*@" ($v.map.tiles | default "") -}}
+{{- fail "map.tiles must not hold a user or password: every browser is told this address" -}}
+{{- end -}}
 {{- if and $v.secrets.mail (or (not $v.mail.host) (eq $v.mail.encryption "None")) -}}
 {{- fail "secrets.mail is named: set mail.host, and mail.encryption to StartTLS or TLS" -}}
 {{- end -}}
