@@ -15,6 +15,7 @@ from benchmarks.measuring.http_client import connections
 from benchmarks.measuring.http_client import request as http_request
 from client import Person, eventually
 from faults.harness import report
+from faults.harness.checker import SETTLED_SECONDS, Checker
 from faults.harness.load_clients import Crowd
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
@@ -27,6 +28,7 @@ SALES, WORKERS, BUYERS = (120 if SHORT else 500), 8, 12
 PARTS = ("ticketing", "mongod", "payments", "rabbitmq")
 SHORT_PARTS = ("ticketing", "mongod", "payments")
 RUSH, PLACES, RUNS = 1_000, 100, (3 if SHORT else 20)
+NOTIFIED_SECONDS = 15
 DONE = {201, 409}
 
 pytestmark = pytest.mark.faults
@@ -153,7 +155,7 @@ async def _confirmed(database: Mongo, event_id: str) -> int:
 
 
 async def test_a_rush_sells_every_place_once_and_answers_everybody(
-    stack: FaultStack, crowd: Crowd, shop: Shop
+    stack: FaultStack, crowd: Crowd, checker: Checker, shop: Shop
 ) -> None:
     buyers = [await crowd.register("member") for _ in range(BUYERS)]
     ports = [stack.supervisor.parts[name].port for name in stack.replicas["ticketing"]]
@@ -165,6 +167,8 @@ async def test_a_rush_sells_every_place_once_and_answers_everybody(
         answers = await asyncio.gather(*(_status(port, request) for _, port, request in turns))
         assert Counter(answers) == {201: PLACES, 409: RUSH - PLACES}
     assert (await shop.accounts()).problems == []
+    # Places are sold faster than buyers are notified, and the next test begins with empty queues.
+    assert await checker.settle(seconds=SETTLED_SECONDS + RUNS * NOTIFIED_SECONDS) == []
 
 
 async def _status(port: int, request: bytes) -> int:

@@ -68,7 +68,7 @@ class Checker:
             *await self._dead_letters(),
         ]
 
-    async def settle(self, *, intents: bool = True) -> list[str]:
+    async def settle(self, *, intents: bool = True, seconds: float = SETTLED_SECONDS) -> list[str]:
         """Wait until outboxes, queues and intents are empty; name what is not in time."""
 
         async def quiet() -> bool:
@@ -76,9 +76,9 @@ class Checker:
             return not any(n for what, n in found.items() if intents or "intents" not in what)
 
         try:
-            await eventually(quiet, seconds=SETTLED_SECONDS, every=0.2)
+            await eventually(quiet, seconds=seconds, every=0.2)
         except AssertionError:
-            return [f"not settled within {SETTLED_SECONDS} s: {await self._under_way()}"]
+            return [f"not settled within {seconds} s: {await self._under_way()}"]
         return []
 
     async def _under_way(self) -> dict[str, int]:
