@@ -97,6 +97,6 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
 
 
 @subscriptions.on(OrderRefunded, grouped=True)
-async def _refunded(use_cases: UseCases, message: OrderRefunded, _: Delivery) -> None:
+async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
-        await use_cases.attendance.refunded(message.event_id, message.user_id)
+        await use_cases.attendance.refunded(message.event_id, message.user_id, delivery.occurred_at)

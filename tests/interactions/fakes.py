@@ -22,6 +22,7 @@ class Relation:
     def __init__(self, database: Database, targets: Replica[Any], counter: str = "") -> None:
         self._rows: Table[tuple[str, str, datetime, bool]] = Table(database)
         self._revisions: Table[int] = Table(database)
+        self._renewed: Table[datetime] = Table(database)
         self._targets = targets
         self._counter = counter
 
@@ -41,9 +42,19 @@ class Relation:
     async def touch(self, target: str) -> int | None:
         return await self._count(target, 0)
 
-    async def remove(self, target: str, user_id: str) -> int | None:
-        if self._rows.pop(f"{target}:{user_id}", None) is None:
+    async def renew(self, target: str, user_id: str, at: datetime) -> bool:
+        key = f"{target}:{user_id}"
+        if key in self._rows:
+            self._renewed[key] = max(at, self._renewed.get(key, at))
+        return key in self._rows
+
+    async def remove(self, target: str, user_id: str, at: datetime | None = None) -> int | None:
+        key = f"{target}:{user_id}"
+        if key not in self._rows or (
+            at and max(self._rows[key][2], self._renewed.get(key, at)) > at
+        ):
             return None
+        del self._rows[key]
         return await self._count(target, -1)
 
     async def _count(self, target: str, by: int, *, early: bool = False) -> int | None:

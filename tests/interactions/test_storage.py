@@ -318,6 +318,19 @@ async def test_tickets_count_for_a_creator_who_is_told_of_later(
     assert await counted_days(one) == []
 
 
+@pytest.mark.parametrize("arrivals", [(0, 1, 2), (0, 2, 1), (2, 0, 1)])
+async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
+    replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
+) -> None:
+    attendance, stored = AttendanceUseCases(**replicas[0]), replicas[0]["attendance"]
+    for second in arrivals:
+        told = attendance.refunded if second == 1 else attendance.confirmed
+        await told("e", "u1", f"2026-05-01T20:00:0{second}Z")
+    assert await stored.exists("e", "u1")
+    await attendance.refunded("e", "u1", "2026-05-01T20:00:03Z")
+    assert not await stored.exists("e", "u1")
+
+
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
     likes, follows, attendance = (

@@ -51,11 +51,11 @@ class AttendanceUseCases(Ports):
     async def confirmed(self, event_id: str, user_id: str, at: str) -> None:
         """Note that somebody has a ticket; their second one changes nothing."""
         gone = await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
-        if gone or await self.attendance.exists(event_id, user_id):
+        when = parse_instant(at)
+        if gone or await self.attendance.renew(event_id, user_id, when):
             return
         user = await self.users.get(user_id)
         hidden = user is not None and user.hides_attendance
-        when = parse_instant(at)
         revision = await self.attendance.add(event_id, user_id, when, hidden=hidden, early=True)
         event = await self.events.get(event_id)
         if user is None or hidden or revision is None:
@@ -71,9 +71,9 @@ class AttendanceUseCases(Ports):
         )
         await self.outbox.append(told, key=event_id, version=revision)
 
-    async def refunded(self, event_id: str, user_id: str) -> None:
-        """Note that somebody has no ticket any more."""
-        await self.attendance.remove(event_id, user_id)
+    async def refunded(self, event_id: str, user_id: str, at: str) -> None:
+        """Note that somebody has no ticket any more, unless a later order has overtaken this."""
+        await self.attendance.remove(event_id, user_id, parse_instant(at))
 
     async def of_event(self, visitor: Identity | None, event_id: str, asked: Window) -> People:
         """Return who was or will be at an event, those whom the visitor follows first.

@@ -38,8 +38,15 @@ class Relation(Protocol):
         """Raise a target's revision and return it: whatever else changes it meanwhile waits."""
         ...
 
-    async def remove(self, target: str, user_id: str) -> int | None:
-        """Remove a pair and return the target's revision, ``None`` where there was none."""
+    async def renew(self, target: str, user_id: str, at: datetime) -> bool:
+        """Note that a pair was made once more; tell whether there is one."""
+        ...
+
+    async def remove(self, target: str, user_id: str, at: datetime | None = None) -> int | None:
+        """Remove a pair and return the target's revision, ``None`` where there was none.
+
+        `at`: when it ended; one that was made or renewed later stays.
+        """
         ...
 
     async def users(
