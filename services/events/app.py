@@ -39,9 +39,10 @@ def build(settings: Settings) -> Service:
     data = UserData(MongoUserEvents(database), use_cases, feed, calendars)
     erasure = context.erasure(data)
     background = BackgroundChanges(events, context.outbox, database.transaction)
+    handled = messaging.UseCases(background, feed, erasure)
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, messaging.UseCases(background, feed, erasure)),
+        context.consumers(messaging.subscriptions, handled, commits),
         export=data.export,
         dependencies={
             "events": use_cases,

@@ -46,7 +46,8 @@ class UseCases(NamedTuple):
     erasure: Erasure
 
 
-subscriptions = Subscriptions[UseCases]("events-service-queue", owner="events")
+# On busy processors one reader is hardly faster than what comes in, and a backlog would last.
+subscriptions = Subscriptions[UseCases]("events-service-queue", owner="events", partitions=4)
 
 
 @subscriptions.on(UserCreated, UserUpdated)
@@ -97,20 +98,25 @@ async def _unliked(use_cases: UseCases, message: LikeDeleted, delivery: Delivery
     await use_cases.feed.keep(tie, delivery.version)
 
 
-@subscriptions.on(OrderConfirmed)
+@subscriptions.on(OrderConfirmed, grouped=True)
 async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
     at = delivery.occurred_at
     await use_cases.background.add_popularity(message.event_id, at, ORDER_WEIGHT)
     tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id)
-    await use_cases.feed.keep(tie, delivery.version)
+    await use_cases.feed.keep(tie, _version_across_orders(delivery))
 
 
-@subscriptions.on(OrderRefunded)
+@subscriptions.on(OrderRefunded, grouped=True)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
         until = parse_instant(delivery.occurred_at)
         tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id, until)
-        await use_cases.feed.keep(tie, delivery.version)
+        await use_cases.feed.keep(tie, _version_across_orders(delivery))
+
+
+def _version_across_orders(delivery: Delivery) -> int:
+    """Return the message's time in milliseconds: each order of a buyer counts its own versions."""
+    return round(parse_instant(delivery.occurred_at).timestamp() * 1_000)
 
 
 @subscriptions.on(FollowCreated, FollowDeleted)

@@ -22,6 +22,7 @@ from services.contracts.messages import (
     LikeCreated,
     LikeDeleted,
     OrderConfirmed,
+    OrderRefunded,
     PrivacyUpdated,
     UserDeleted,
 )
@@ -216,6 +217,22 @@ async def test_friends_who_hide_are_not_named_even_in_a_feed_of_before(context: 
     assert why(await feed(context)) == {event_id: ["FOLLOWED_ORGANIZATION"]}
     context.clock.advance(minutes=2)
     assert why(await feed(context)) == {event_id: ["FOLLOWED_ORGANIZATION"]}
+
+
+@pytest.mark.parametrize("arrivals", [(0, 1, 2), (0, 2, 1), (2, 0, 1)])
+async def test_who_was_paid_back_and_buys_again_goes(
+    context: Context, arrivals: tuple[int, ...]
+) -> None:
+    ids: Any = {"event_id": await context.create(), "user_id": "band"}
+    await context.handle(follow("anna", "band"))
+    told = [
+        (OrderConfirmed(order_id="first", **ids), 2),
+        (OrderRefunded(order_id="first", keeps_tickets=False, **ids), 3),
+        (OrderConfirmed(order_id="second", **ids), 2),
+    ]
+    for second in arrivals:
+        await context.handle(*told[second], second=second)
+    assert "FRIENDS_GOING" in why(await feed(context))[ids["event_id"]]
 
 
 async def test_friends_go_to_a_night_until_it_ends_also_after_it_was_postponed(

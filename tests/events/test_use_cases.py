@@ -145,11 +145,11 @@ class Context:
             {POSTER: self.use_cases.poster.recover, ERASURE: self.erasure.recover}
         )
 
-    async def handle(self, message: Message, version: int = 1) -> None:
+    async def handle(self, message: Message, version: int = 1, *, second: int = 0) -> None:
         """Handle a message as the consumer does, in one transaction."""
         use_cases = messaging.UseCases(self.background, self.feed, self.erasure)
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
-        delivery = Delivery("m", "k", version, "2026-05-01T20:00:00Z")
+        delivery = Delivery("m", "k", version, f"2026-05-01T20:00:{second:02}Z")
         await self.database.transaction(lambda: handler(message, delivery))
 
 

@@ -132,12 +132,12 @@ def test_every_part_runs_and_a_second_up_changes_nothing(running: Command) -> No
 def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: Command) -> None:
     assert running("diff") == (0, "Nothing differs.\n")
     assert running.broker("DELETE", "queues/eventonight/media_queue").is_success
-    binding = "bindings/eventonight/e/eventonight/q/events-service-queue/user.deleted"
+    binding = "bindings/eventonight/e/eventonight/q/chat_queue/user.deleted"
     assert running.broker("DELETE", binding).is_success
     code, said = running("diff")
     assert code == 1
     assert sorted(said.splitlines()) == [
-        "rabbitmq: create binding eventonight -> events-service-queue [user.deleted]",
+        "rabbitmq: create binding eventonight -> chat_queue [user.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [chat.message.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [event.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [user.deleted]",

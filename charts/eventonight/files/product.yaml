@@ -42,7 +42,7 @@ messaging:
       strategy: at-least-once
   - name: events-service-queue
     owner: events
-    partitions: 1
+    partitions: 4
     deliveryLimit: 10
     deadLetter:
       exchange: eventonight.dlx

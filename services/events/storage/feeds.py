@@ -103,9 +103,8 @@ class MongoFeeds:
 
     async def outdate_all(self, now: datetime) -> None:
         """Have the next first page be of a new feed, for whoever's was made before."""
-        await self._feeds.update_one(
-            {"_id": OLDEST}, {"$max": {"madeAt": now}}, upsert=True, session=mongo.session()
-        )
+        # In no transaction: those of all partitions would be rivals, and twice does no harm.
+        await self._feeds.update_one({"_id": OLDEST}, {"$max": {"madeAt": now}}, upsert=True)
 
     async def forget(self, user_id: str) -> None:
         """Delete a user's feeds, and those that name the user."""
