@@ -17,6 +17,7 @@ from services.kit.runtime.health import Health
 from services.kit.web import http
 from services.kit.web.error_responses import problem
 from services.kit.web.http import BEARER, Api, Caller
+from services.ticketing.http.tickets import OrderController, TicketController, UserController
 
 CALLER = Identity("s", "u1", frozenset(), "web", 7_200.0, "session", issued_at=1_000.0)
 
@@ -156,14 +157,21 @@ def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
         "changed",
         Api(
             summary="",
-            routes=[read, remove, CalendarController],
+            routes=[
+                read,
+                remove,
+                CalendarController,
+                OrderController,
+                TicketController,
+                UserController,
+            ],
             error_format=problem,
             parameters={},
         ),
         verifier=Verdict(),
         sessions=sessions,
         health=Health("changed", {}),
-        dependencies={"calendars": None, "events": None},
+        dependencies=dict.fromkeys(("calendars", "events", "tickets", "refunds")),
     )
     with TestClient(app) as opened:
         yield opened
@@ -179,8 +187,16 @@ def test_whoever_was_signed_out_reads_on_and_changes_nothing(
     assert client.delete("/", headers=headers).status_code == 401
 
 
-def test_whoever_was_signed_out_is_not_told_the_secret_address_of_a_calendar(
-    client: TestClient[Litestar], realm: Realm
+@pytest.mark.parametrize(
+    "path",
+    [
+        "/calendar",
+        *("/orders/o/pdf", "/tickets/t", "/tickets/t/pdf", "/tickets/t/pkpass"),
+        *("/users/u/tickets", "/users/u/events/e/pdf"),
+    ],
+)
+def test_whoever_was_signed_out_is_told_no_secret_that_outlives_the_token(
+    client: TestClient[Litestar], realm: Realm, path: str
 ) -> None:
     realm.ended.add("token")
-    assert client.get("/calendar", headers={"Authorization": "Bearer token"}).status_code == 401
+    assert client.get(path, headers={"Authorization": "Bearer token"}).status_code == 401

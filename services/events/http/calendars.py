@@ -72,7 +72,7 @@ class CalendarController(Controller):
     @get(
         "/calendar",
         security=BEARER,
-        opt={REVEALS_CREDENTIAL: True},
+        opt=REVEALS_CREDENTIAL,
         responses=documented(401, 403, 404, 503),
         summary="The address of your calendar",
     )

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from http import HTTPStatus
 from importlib import metadata
+from types import MappingProxyType
 from typing import Any, Protocol
 
 import msgspec
@@ -42,7 +43,7 @@ JSON_BYTES = 1_000_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
 # The `opt` of a route that only reads, but whose response opens something for longer than a token.
-REVEALS_CREDENTIAL = "reveals_credential"
+REVEALS_CREDENTIAL = MappingProxyType({"reveals_credential": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -59,7 +60,7 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
     """
     if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
         caller = await _identity(connection)
-        if not handler.http_methods <= SAFE_METHODS or REVEALS_CREDENTIAL in handler.opt:
+        if not handler.http_methods <= SAFE_METHODS or handler.opt.get("reveals_credential"):
             sessions: SessionCheck = connection.app.state.sessions
             await sessions.check(caller, _bearer(connection))
         connection.scope["auth"] = caller

@@ -11,7 +11,7 @@ from litestar.response import Redirect
 from services.contracts.errors import InvalidError, RefusedError
 from services.kit.runtime import logs
 from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, check_names
+from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, check_names
 from services.kit.web.paging import counted
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.refunds import RefundUseCases
@@ -122,6 +122,7 @@ class OrderController(Controller):
     tags = ("orders",)
     guards = (check_names,)
     security = BEARER
+    opt = REVEALS_CREDENTIAL
 
     @get("/", responses=documented(401, 403, 404, 503), summary="An order")
     async def order(self, order_id: FromPath[str], caller: Caller, tickets: Tickets) -> OrderView:
@@ -161,6 +162,7 @@ class TicketController(Controller):
     tags = ("tickets",)
     guards = (check_names,)
     security = BEARER
+    opt = REVEALS_CREDENTIAL
 
     @get("/", responses=documented(401, 403, 404, 503), summary="A ticket")
     async def ticket(
@@ -234,6 +236,7 @@ class UserController(Controller):
     tags = ("tickets",)
     guards = (check_names,)
     security = BEARER
+    opt = REVEALS_CREDENTIAL
 
     @get("/tickets", responses=documented(400, 401, 403, 503), summary="Tickets of a user")
     async def tickets(
