@@ -678,3 +678,11 @@ def test_every_field_of_the_realm_is_a_value_and_no_other() -> None:
     schema = json.loads((ROOT / "charts/eventonight/values.schema.json").read_text())
     known = schema["properties"]["realm"]["propertyNames"]["enum"]
     assert known == [one.encode_name for one in msgspec.structs.fields(Realm)]
+
+
+@pytest.mark.parametrize("limit", ["memory=100M", "cpu=10m"])
+def test_the_operators_limit_is_not_below_its_request(limit: str) -> None:
+    chart = str(helm.ROOT / "charts/eventonight-operator")
+    words = ("template", "one", chart, "--kube-version", helm.KUBERNETES, "--set")
+    assert helm.helm(*words, "resources.limits.cpu=1").returncode == 0
+    assert "is above limits" in helm.helm(*words, f"resources.limits.{limit}").stderr

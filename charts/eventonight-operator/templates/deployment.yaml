@@ -1,3 +1,4 @@
+{{- include "operator.checks" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

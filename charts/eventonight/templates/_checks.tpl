@@ -24,7 +24,7 @@
 {{- if and (eq $v.payments.provider "stripe") (not $v.secrets.payments) -}}
 {{- fail "payments.provider is stripe: name secrets.payments, a Secret with secretKey and webhookSecret" -}}
 {{- end -}}
-{{- if regexMatch "^[^/]*//[^/]*@" ($v.map.tiles | default "") -}}
+{{- if include "etn.hasUserInfo" $v.map.tiles -}}
 {{- fail "map.tiles must not hold a user or password: every browser is told this address" -}}
 {{- end -}}
 {{- if and $v.secrets.mail (or (not $v.mail.host) (eq $v.mail.encryption "None")) -}}
@@ -42,6 +42,11 @@
 {{- include "etn.checks.monitoring" . -}}
 {{- include "etn.checks.sizes" . -}}
 {{- include "etn.checks.pods" . -}}
+{{- end }}
+
+{{/* Anything, if an address holds a user or a password. */}}
+{{- define "etn.hasUserInfo" -}}
+{{- regexFind "^[^/]*//[^/]*@" (toString .) -}}
 {{- end }}
 
 {{/* A number of cores or bytes. */}}
@@ -88,7 +93,7 @@
 {{- end -}}
 {{- range $part, $secret := dict "rabbitmq" "rabbitmqAdmin" "keycloak" "keycloakAdmin" "s3" "s3" "redis" "redis" -}}
 {{- range $key, $address := (get $v $part).external -}}
-{{- if regexMatch "^[a-z]+://[^/]*@" $address -}}
+{{- if include "etn.hasUserInfo" $address -}}
 {{- fail (printf "%s.external.%s must not hold a user or password: name their Secret in secrets.%s" $part $key $secret) -}}
 {{- end -}}
 {{- end -}}
