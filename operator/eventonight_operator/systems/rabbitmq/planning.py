@@ -58,7 +58,7 @@ def plan(
         *accounts.advice(observed, wanted.vhost),
         *policies.advice(desired, observed),
         *_moving(observed),
-        *_listening(desired, observed, surplus),
+        *_foreign_bindings(desired, observed, surplus),
     ]
     # Limits go first: they may forbid what is to be made.
     return [*_undeclared(observed), *kept, *_growth(sizes, observed), *surplus, *told]
@@ -77,7 +77,7 @@ def _moving(observed: Objects) -> Iterator[Action]:
             yield Action(NAME, "advice", kind, name, ("is not declared and may move messages",))
 
 
-def _listening(
+def _foreign_bindings(
     desired: Objects, observed: Objects, surplus: Collection[Action]
 ) -> Iterator[Action]:
     """Yield a line about each binding by which others read messages or bring some in.
