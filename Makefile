@@ -54,7 +54,7 @@ $(VENV)/.stamp: requirements-dev.lock requirements-uv.lock pyproject.toml
 
 venv: $(VENV)/.stamp ## install the Python environment from the hashed lock
 
-lock: ## resolve the newest versions anew into the hashed locks
+lock: ## resolve the newest versions anew into the hashed locks (needs micromamba)
 	@$(PYTHON) -m venv .cache/lock && .cache/lock/bin/pip install --quiet uv
 	@$(COMPILE) pyproject.toml --output-file requirements.lock
 	@$(COMPILE) pyproject.toml --group dev --output-file requirements-dev.lock
@@ -62,6 +62,7 @@ lock: ## resolve the newest versions anew into the hashed locks
 	@echo uv | $(COMPILE) - --output-file requirements-uv.lock
 	@echo hatchling | $(COMPILE) - --output-file requirements-build.lock
 	@cd web && npm run --silent lock
+	@scripts/lock-programs > .cache/programs.lock && mv .cache/programs.lock local/programs.lock
 
 web/node_modules/.stamp: web/package-lock.json web/package.json
 	@echo "installing the packages of web/package-lock.json (20 s the first time)"

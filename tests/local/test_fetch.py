@@ -1,6 +1,7 @@
 """Programs are fetched once, however many commands want them at the same moment."""
 
 import fcntl
+import re
 import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -35,6 +36,24 @@ def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
         first.result(20)
         second.result(20)
     assert fetched == [fetch.KEYCLOAK]
+
+
+def test_conda_forge_is_asked_where_micromamba_is_and_no_program_is_yet(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert "mongod (wheel" in str(fetch.missing())
+    (tmp_path / "micromamba").touch(0o755)
+    assert "conda-forge" in str(fetch.missing())
+    for wheel in fetch.WHEELS:
+        fetch.program(wheel.program).mkdir(parents=True)
+    assert "mongod" not in str(fetch.missing())
+
+
+def test_every_package_of_conda_forge_is_pinned_by_its_digest() -> None:
+    for line in fetch.CONDA_LOCK.read_text().splitlines():
+        assert re.fullmatch(r"[\w-]+=[\w.]+=\w+\[sha256=[0-9a-f]{64}]", line)
 
 
 def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_path: Path) -> None:
