@@ -25,7 +25,7 @@ from local.configuration import ROOT, STATE, Setup
 from local.monitoring import prometheus
 from local.payments import provider
 from local.portal import tonight
-from local.stack import ENDED, Stack, infrastructure, read_at_start, services, state_file
+from local.stack import ENDED, Stack, infrastructure, provision, read_at_start, services, state_file
 from local.supervisor import orphans
 
 UP_SECONDS = 600.0
@@ -258,10 +258,7 @@ def reconcile(_: argparse.Namespace) -> int:
         NothingRunsError: there is nothing to repair.
     """
     setup = _provisioned()
-    site = setup.site
-    outcomes = asyncio.run(
-        operator.reconcile(setup.resource, site.secrets, inventory=site.inventory)
-    )
+    outcomes = asyncio.run(provision(setup, console.print))
     for one in outcomes:
         for action in one.done:
             console.print(f"done: {action}")

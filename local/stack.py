@@ -4,12 +4,14 @@ import asyncio
 import json
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import msgspec
 
 from eventonight_operator.reconcile import Outcome, reconcile
+from eventonight_operator.status import losses
 from local import environment, fetch
 from local.configuration import ROOT, Setup
 from local.gateway import traefik
@@ -80,10 +82,11 @@ class Stack:
     async def _up(self) -> None:
         await self.supervisor.start(list(self.supervisor.parts))
         self._enter("provisioning")
-        for outcome in await provision(self.setup):
+        for outcome in await provision(self.setup, self._note):
             self._note(_words(outcome))
             if not outcome.ready:
                 raise PartFailedError(f"{outcome.system}: {outcome.reason} {outcome.message}")
+        await make_bucket(self.setup)
         self._enter("starting services")
         names = []
         for part in services(self.setup):
@@ -252,10 +255,15 @@ def gateway_part(setup: Setup) -> Part:
     )
 
 
-async def provision(setup: Setup) -> list[Outcome]:
-    """Bring databases, broker and realm to what the resource says, and make the bucket."""
-    outcomes = await reconcile(setup.resource, setup.site.secrets, inventory=setup.site.inventory)
-    await make_bucket(setup)
+async def provision(setup: Setup, warn: Callable[[str], None]) -> list[Outcome]:
+    """Bring databases, broker and realm to what the resource says; warn of data that were gone."""
+    site = setup.site
+    own = await site.inventory.entries()
+    outcomes = await reconcile(setup.resource, site.secrets, inventory=site.inventory)
+    anew = [step for one in outcomes for step in one.done if losses.makes_anew(step, own)]
+    if anew:
+        lost = losses.noted(anew, time.strftime("%X"), "")
+        warn(f"DATA LOST: {lost}. The other parts do not fill it again; make reset starts afresh.")
     return outcomes
 
 

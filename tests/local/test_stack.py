@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import socket
@@ -18,6 +19,7 @@ from typing import Any
 
 import httpx
 import pytest
+from pymongo import MongoClient
 
 from eventonight_operator.runtime import authorities
 from local import commands, configuration, ports, stack, supervisor
@@ -148,6 +150,20 @@ def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: C
     assert "create queue media_queue" in said
     assert running("diff") == (0, "Nothing differs.\n")
     assert running("reconcile") == (0, "Nothing to repair.\n")
+
+
+def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> None:
+    keys, port = running.setup.site.secret("mongodb-admin"), running.ports["mongod"]
+    login: Any = {"username": keys["username"], "password": keys["password"]}
+    restarts = running.part("chat")["restarts"]
+    with MongoClient[Any]("127.0.0.1", port, directConnection=True, **login) as client:
+        (name,) = [one for one in client.list_database_names() if "chat" in one]
+        client.drop_database(name)
+    code, said = running("reconcile")
+    assert code == 0
+    assert re.search(rf"DATA LOST: database \S+/{name} was lost", said), said
+    waited(lambda: running.part("chat")["restarts"] > restarts)
+    waited(lambda: running.part("chat")["state"] == "running")
 
 
 @pytest.mark.parametrize("name", ["users", "redis", "mongod", "rabbitmq", "gateway", "s3"])

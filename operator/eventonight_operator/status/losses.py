@@ -19,14 +19,13 @@ def among(done: Iterable[Action], own: Collection[str]) -> list[Action]:
 
     A single database is not told from one that was just declared.
     """
-    return [
-        one
-        for one in done
-        if one.verb == "create"
-        and one.kind in LOSSES
-        and one.kind != "database"
-        and any(f"{entry}/".startswith(_place(one)) for entry in own)
-    ]
+    return [one for one in done if one.kind != "database" and makes_anew(one, own)]
+
+
+def makes_anew(step: Action, own: Collection[str]) -> bool:
+    """Tell whether a step makes what holds data and is in the inventory already."""
+    is_own = any(f"{entry}/".startswith(_place(step)) for entry in own)
+    return step.verb == "create" and step.kind in LOSSES and is_own
 
 
 def _place(made: Action) -> str:
