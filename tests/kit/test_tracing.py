@@ -100,10 +100,11 @@ async def environment(
     (queue,) = [one for one in catalogue.queues() if one.owner == name]
     body = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
     async with await servers.rabbitmq() as admin:
-        (await admin.put(f"queues/{place}/{queue.name}", json=body)).raise_for_status()
+        for part in queue.physical_names:
+            (await admin.put(f"queues/{place}/{part}", json=body)).raise_for_status()
         for event in queue.messages:
             bound = {"routing_key": event.routing_key}
-            await admin.post(f"bindings/{place}/e/eventonight/q/{queue.name}", json=bound)
+            await admin.post(f"bindings/{place}/e/eventonight/q/{part}", json=bound)
     return {
         **servers.environment(name),
         "LOG_EVERY": "1",

@@ -158,6 +158,19 @@ async def test_what_held_data_and_is_made_twice_is_told_of_as_lost(
     assert store.status.data_loss == loss
 
 
+@pytest.mark.parametrize("settled", [True, False])
+async def test_a_dropped_database_that_its_service_brought_back_is_told_of_as_lost(
+    *, settled: bool
+) -> None:
+    outcome = Outcome("mongodb", done=(Action("mongodb", "create", "owner", "database/rs0/chat"),))
+    store: Any = SimpleNamespace(status=Status())
+    now: Any = SimpleNamespace(generation=1, interval=30.0)
+    own = frozenset({"mongodb/database/rs0/chat"})
+    work = Run(1, settled, reporting=False, task=AsyncMock(), own=own)
+    await SystemRuns(lambda: 0.0, AsyncMock())._record(work, outcome, now, store, fresh=False)
+    assert ("database rs0/chat was lost" in store.status.data_loss) is settled
+
+
 @pytest.mark.parametrize(
     ("system", "kind", "name", "own"),
     [

@@ -175,7 +175,12 @@ class SystemRuns:
         if work.settled:
             # What differs as before was not corrected; the condition tells of it.
             done = [one for one in outcome.done if one not in outcome.left]
-            repairs = [one for one in done if status_fields.is_repair(one, secret_changed=fresh)]
+            repairs = [
+                one
+                for one in done
+                if status_fields.is_repair(one, secret_changed=fresh)
+                or losses.makes_anew(one, work.own)
+            ]
             await self._repaired(store, repairs)
         else:
             # Whatever else was changed meanwhile, nobody wished for data to be gone.

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Final
 
+from eventonight_operator.engine import ownership
 from eventonight_operator.engine.plan import Action
 
 # What holds people's data, by kind: the system, and what is said when it had to be made anew.
@@ -19,19 +20,29 @@ def among(done: Iterable[Action], own: Collection[str]) -> list[Action]:
 
     A single database is not told from one that was just declared.
     """
-    return [one for one in done if one.kind != "database" and makes_anew(one, own)]
+    return [one for one in done if _made(one)[0] != "database" and makes_anew(one, own)]
 
 
 def makes_anew(step: Action, own: Collection[str]) -> bool:
     """Tell whether a step makes what holds data and is in the inventory already."""
     is_own = any(f"{entry}/".startswith(_place(step)) for entry in own)
-    return step.verb == "create" and step.kind in LOSSES and is_own
+    return step.verb == "create" and _made(step)[0] in LOSSES and is_own
 
 
-def _place(made: Action) -> str:
+def _made(step: Action) -> tuple[str, str]:
+    """Return kind and name of what a step makes.
+
+    A dropped database is back with its service's next write: only its missing mark tells of that.
+    """
+    kind, _, name = step.name.partition("/")
+    is_mark = (step.kind, kind) == (ownership.KIND, "database")
+    return (kind, name) if is_mark else (step.kind, step.name)
+
+
+def _place(step: Action) -> str:
     """Return with what entries of an object begin; a replica set is known by its databases."""
-    kind = "database" if made.kind == "replica-set" else made.kind
-    return f"{made.system}/{kind}/{made.name}/"
+    kind, name = _made(step)
+    return f"{step.system}/{'database' if kind == 'replica-set' else kind}/{name}/"
 
 
 def noted(repairs: Sequence[Action], now: str, old: str) -> str:
@@ -42,7 +53,7 @@ def noted(repairs: Sequence[Action], now: str, old: str) -> str:
         now: the time.
         old: what is known to have been lost before; the same again takes its place.
     """
-    made = [(one.kind, one.name) for one in repairs if one.verb == "create" and one.kind in LOSSES]
+    made = [_made(one) for one in repairs if one.verb == "create" and _made(one)[0] in LOSSES]
     lost = [
         LOSSES[kind][1].format(name)
         for kind, name in made
