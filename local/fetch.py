@@ -1,7 +1,7 @@
 """Where the real parts come from: the machine's own, its packages, or package registries.
 
 Downloads are pinned by digest and kept outside the checkout, so that a second clone is quick.
-Programs that Debian lacks are conda-forge's builds where micromamba is on the PATH; see ADR 41.
+mongod and Traefik are conda-forge's builds where micromamba is on the PATH; see ADR 41.
 """
 
 import fcntl
@@ -26,6 +26,7 @@ Report = Callable[[str], None]
 KEYCLOAK = "26.7.3"
 KEYCLOAK_SHA256 = "27a6535553c3cdcd083872ba40629efafb3475e3b758e0c6f691395561dd0f1f"
 KEYCLOAK_OPTIONS = ("--db=postgres", "--health-enabled=true", "--metrics-enabled=true")
+CONDA_PROGRAMS = ("mongod", "traefik")
 CONDA_LOCK = Path(__file__).with_name("programs.lock")
 DOWNLOAD_SECONDS = 900
 # A fresh machine is often busy with updates of its own, and apt-get would give up at once.
@@ -38,7 +39,7 @@ class FetchError(Exception):
 
 @dataclass(frozen=True)
 class Wheel:
-    """A program that a Python wheel carries, for machines without micromamba."""
+    """A program that a Python wheel carries."""
 
     program: str
     requirement: str
@@ -109,15 +110,10 @@ def cache() -> Path:
 
 def program(name: str) -> Path:
     """Return the path of mongod, weed or traefik: conda-forge's build, or else the wheel's."""
-    if has_conda_builds():
+    if name in CONDA_PROGRAMS and _conda_stamp().exists():
         return _conda_prefix() / "bin" / name
     wheel = next(wheel for wheel in WHEELS if wheel.program == name)
     return cache() / wheel.requirement.replace("==", "-") / name
-
-
-def has_conda_builds() -> bool:
-    """Tell whether the programs are those of conda-forge."""
-    return _conda_stamp().exists()
 
 
 def _conda_prefix() -> Path:
@@ -135,7 +131,8 @@ def _missing_wheels() -> list[Wheel]:
 
 def _wants_conda() -> bool:
     """Tell whether conda-forge is asked; programs that are here stay, as data may be of theirs."""
-    return bool(_missing_wheels()) and shutil.which("micromamba") is not None
+    is_needed = any(not program(name).exists() for name in CONDA_PROGRAMS)
+    return is_needed and shutil.which("micromamba") is not None
 
 
 def keycloak_home() -> Path:
@@ -147,10 +144,11 @@ def missing() -> list[str]:
     """Return what has to be fetched, in words with sizes."""
     packages = [package.name for package in PACKAGES if not package.provides()]
     words = [f"packages {', '.join(packages)} (apt, up to 150 MB)"] if packages else []
+    wheels = _missing_wheels()
     if _wants_conda():
-        words.append("mongod, weed and traefik (conda-forge, 250 MB)")
-    else:
-        words += [f"{wheel.program} (wheel, {wheel.megabytes} MB)" for wheel in _missing_wheels()]
+        words.append(f"{' and '.join(CONDA_PROGRAMS)} (conda-forge, 175 MB)")
+        wheels = [wheel for wheel in wheels if wheel.program not in CONDA_PROGRAMS]
+    words += [f"{wheel.program} (wheel, {wheel.megabytes} MB)" for wheel in wheels]
     if not keycloak_home().exists():
         words.append(f"Keycloak {KEYCLOAK} (Maven artifact, 177 MB)")
     return words
@@ -165,7 +163,7 @@ def fetch_all(report: Report) -> None:
     with _one_at_a_time(report):
         install_packages(PACKAGES, report)
         if _wants_conda():
-            _timed(report, "mongod, weed and traefik", _fetch_from_conda_forge)
+            _timed(report, " and ".join(CONDA_PROGRAMS), _fetch_from_conda_forge)
         for wheel in _missing_wheels():
             _timed(report, wheel.program, partial(_fetch_wheel, wheel))
         if not keycloak_home().exists():

@@ -49,8 +49,6 @@ def _s3_options(site: Site, config: Path) -> dict[str, str | int]:
         "dir": str(site.state / "s3"),
         "ip": LOOPBACK,
         "ip.bind": LOOPBACK,
-        # Or the only master waits for an election after each restart: 22 s instead of 3.
-        "master.peers": "none",
         "master.port": ports["s3_master"],
         "master.port.grpc": ports["s3_master_grpc"],
         "master.volumeSizeLimitMB": 256,
@@ -63,7 +61,6 @@ def _s3_options(site: Site, config: Path) -> dict[str, str | int]:
         "s3.port": ports["s3"],
         "s3.port.grpc": ports["s3_grpc"],
         "s3.port.iceberg": 0,
-        # The build of conda-forge has no such server yet, and refuses the option.
-        **({} if fetch.has_conda_builds() else {"s3.port.lance": 0}),
+        "s3.port.lance": 0,
         "s3.config": str(config),
     }

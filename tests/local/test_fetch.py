@@ -28,6 +28,7 @@ def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(fetch, "PACKAGES", ())
     monkeypatch.setattr(fetch, "WHEELS", ())
+    monkeypatch.setattr(fetch, "CONDA_PROGRAMS", ())
     monkeypatch.setattr(fetch, "_fetch_keycloak", fetch_keycloak)
     with ThreadPoolExecutor(2) as commands:
         first = commands.submit(fetch.fetch_all, lambda _: None)
