@@ -7,6 +7,7 @@ test fail until the words here follow.
 import asyncio
 import json
 import shutil
+import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -161,7 +162,10 @@ GUARDS: dict[str, Guard] = {
     "signature": Guard(
         *("media", TOKENS, "jws.deserialize_compact(token, key, algorithms=[ALGORITHM])"),
         "jws.extract_compact(token.encode())",
-        upload_as(lambda stage: claiming(stage.owner.access, user_id="somebody-else")),
+        # Dated now: of a token older than a minute Keycloak is asked, and sees the forgery, too.
+        upload_as(
+            lambda stage: claiming(stage.owner.access, user_id="other", iat=int(time.time()))
+        ),
         *(401, 403),
     ),
     "size of a body": Guard(
