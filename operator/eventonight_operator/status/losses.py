@@ -25,8 +25,10 @@ def among(done: Iterable[Action], own: Collection[str]) -> list[Action]:
 
 def makes_anew(step: Action, own: Collection[str]) -> bool:
     """Tell whether a step makes what holds data and is in the inventory already."""
-    is_own = any(f"{entry}/".startswith(_place(step)) for entry in own)
-    return step.verb == "create" and _made(step)[0] in LOSSES and is_own
+    if step.verb != "create" or _made(step)[0] not in LOSSES:
+        return False
+    place = _place(step)
+    return any(f"{entry}/".startswith(place) for entry in own)
 
 
 def _made(step: Action) -> tuple[str, str]:
