@@ -62,7 +62,7 @@ lock: ## resolve the newest versions anew into the hashed locks (needs micromamb
 	@echo uv | $(COMPILE) - --output-file requirements-uv.lock
 	@echo hatchling | $(COMPILE) - --output-file requirements-build.lock
 	@cd web && npm run --silent lock
-	@scripts/lock-programs > .cache/programs.lock && mv .cache/programs.lock local/programs.lock
+	@scripts/lock-conda-forge > .cache/conda-forge.lock && mv .cache/conda-forge.lock local/conda-forge.lock
 
 web/node_modules/.stamp: web/package-lock.json web/package.json
 	@echo "installing the packages of web/package-lock.json (20 s the first time)"

@@ -27,7 +27,7 @@ KEYCLOAK = "26.7.3"
 KEYCLOAK_SHA256 = "27a6535553c3cdcd083872ba40629efafb3475e3b758e0c6f691395561dd0f1f"
 KEYCLOAK_OPTIONS = ("--db=postgres", "--health-enabled=true", "--metrics-enabled=true")
 CONDA_PROGRAMS = ("mongod", "traefik")
-CONDA_LOCK = Path(__file__).with_name("programs.lock")
+CONDA_LOCK = Path(__file__).with_name("conda-forge.lock")
 DOWNLOAD_SECONDS = 900
 # A fresh machine is often busy with updates of its own, and apt-get would give up at once.
 _WAIT_FOR_LOCK = "--option=DPkg::Lock::Timeout=600"
