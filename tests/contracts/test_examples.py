@@ -4,6 +4,8 @@ import json
 import uuid
 from typing import Any
 
+import pytest
+
 from client import Client
 from services import catalogue
 
@@ -47,3 +49,26 @@ async def test_offered_bodies_are_taken(product: Client) -> None:
     event = json.loads(offered("events", "post", "/")["event"])
     answer = await product.post_event(organizer, **{**event, "creatorId": organizer.id})
     assert answer.status_code == 201, answer.text
+
+
+@pytest.mark.parametrize("service", catalogue.CONTEXTS)
+def test_no_document_forbids_the_empty_field_of_a_form(service: str) -> None:
+    """Services read an optional text without a value as one that is not given."""
+    forbidding = [
+        parameter["name"]
+        for operations in json.loads(catalogue.openapi(service))["paths"].values()
+        for operation in operations.values()
+        for parameter in operation.get("parameters", ())
+        if parameter["in"] == "query"
+        and not parameter.get("required")
+        and _forbids_empty(parameter["schema"])
+    ]
+    assert forbidding == []
+
+
+def _forbids_empty(schema: dict[str, Any]) -> bool:
+    return schema.get("type") == "string" and (
+        schema.get("format") in {"uuid", "date", "date-time", "email", "uri"}
+        or schema.get("minLength", 0) > 0
+        or "" not in schema.get("enum", [""])
+    )

@@ -18,7 +18,9 @@ PARAMETERS: Parameters = {
     "other_id": described("The id of the other user.", PERSON, format="uuid"),
     "organization_id": described("The organization's id.", PERSON, format="uuid"),
     "organizationId": described(
-        "Only events that this organization made or collaborated on.", PERSON, format="uuid"
+        "Only events that this organization made or collaborated on; empty is as without it.",
+        PERSON,
+        format="id of a user",
     ),
     "from": described("The first UTC day.", "2026-05-01", format="date"),
     "to": described("The last UTC day, at most two years later.", "2026-05-31", format="date"),
