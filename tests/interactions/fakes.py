@@ -22,7 +22,6 @@ class Relation:
     def __init__(self, database: Database, targets: Replica[Any], counter: str = "") -> None:
         self._rows: Table[tuple[str, str, datetime, bool]] = Table(database)
         self._revisions: Table[int] = Table(database)
-        self._renewed: Table[datetime] = Table(database)
         self._targets = targets
         self._counter = counter
 
@@ -42,17 +41,9 @@ class Relation:
     async def touch(self, target: str) -> int | None:
         return await self._count(target, 0)
 
-    async def renew(self, target: str, user_id: str, at: datetime) -> bool:
+    async def remove(self, target: str, user_id: str) -> int | None:
         key = f"{target}:{user_id}"
-        if key in self._rows:
-            self._renewed[key] = max(at, self._renewed.get(key, at))
-        return key in self._rows
-
-    async def remove(self, target: str, user_id: str, at: datetime | None = None) -> int | None:
-        key = f"{target}:{user_id}"
-        if key not in self._rows or (
-            at and max(self._rows[key][2], self._renewed.get(key, at)) > at
-        ):
+        if key not in self._rows:
             return None
         del self._rows[key]
         return await self._count(target, -1)
@@ -223,6 +214,26 @@ class Insights:
 
     async def forget_organization(self, organization_id: str) -> int:
         return len(await self.days(organization_id, date.min, date.max))
+
+
+class Orders:
+    """The newest confirmation or refund of each buyer and event; a refund wins a tie."""
+
+    def __init__(self, database: Database) -> None:
+        self._rows: Table[tuple[datetime, bool]] = Table(database)
+
+    async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
+        key = f"{event_id}:{user_id}"
+        self._rows[key] = max((at, refund), self._rows.get(key, (at, refund)))
+        return not self._rows[key][1]
+
+    async def forget_user(self, user_id: str) -> None:
+        for key in [key for key in self._rows if key.endswith(f":{user_id}")]:
+            del self._rows[key]
+
+    async def forget_event(self, event_id: str) -> None:
+        for key in [key for key in self._rows if key.startswith(f"{event_id}:")]:
+            del self._rows[key]
 
 
 class Privacy:

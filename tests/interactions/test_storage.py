@@ -5,6 +5,8 @@ import random
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from datetime import UTC, date, datetime, timedelta
+from functools import partial
+from itertools import permutations
 from typing import Any
 
 import pymongo.monitoring
@@ -23,7 +25,7 @@ from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases, Words
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
-from services.interactions.storage import relations, reviews
+from services.interactions.storage import orders, relations, reviews
 from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
@@ -54,6 +56,7 @@ def ports(database: Mongo) -> dict[str, Any]:
         "privacy": MongoPrivacy(database),
         "likes": MongoRelation(database, "likes", of=EVENTS, counter="likes"),
         "attendance": MongoRelation(database, "attendance", of=EVENTS, counter="participants"),
+        "orders": orders.MongoOrders(database),
         "follows": MongoRelation(database, "follows", of=USERS, counter="followers"),
         "blocks": MongoRelation(database, "blocks", of=USERS, counter="blockers"),
         "outbox": Outbox(database),
@@ -71,7 +74,9 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     """The ports of two processes on one database that knows an event and some people."""
     other = database.reopened()
     found = [ports(database), ports(other)]
-    await database.ensure_indexes({**context.INDEXES, **relations.INDEXES, **reviews.INDEXES})
+    await database.ensure_indexes(
+        {**context.INDEXES, **orders.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+    )
     for name in (*PEOPLE, "club", "band"):
         await found[0]["users"].put(name, User(role="member", name=name), 1)
     event = Event(creator_id="club", collaborator_ids=("band",), status="COMPLETED", name="Notte")
@@ -318,7 +323,7 @@ async def test_tickets_count_for_a_creator_who_is_told_of_later(
     assert await counted_days(one) == []
 
 
-@pytest.mark.parametrize("arrivals", [(0, 1, 2), (0, 2, 1), (2, 0, 1)])
+@pytest.mark.parametrize("arrivals", list(permutations(range(3))))
 async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
     replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
 ) -> None:
@@ -329,6 +334,40 @@ async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
     assert await stored.exists("e", "u1")
     await attendance.refunded("e", "u1", "2026-05-01T20:00:03Z")
     assert not await stored.exists("e", "u1")
+
+
+@pytest.mark.parametrize("arrivals", list(permutations(range(3))))
+async def test_an_order_that_the_last_refund_has_overtaken_makes_no_guest(
+    replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
+) -> None:
+    attendance = AttendanceUseCases(**replicas[0])
+    for second in arrivals:
+        told = attendance.refunded if second == 2 else attendance.confirmed
+        await told("e", "u1", f"2026-05-01T20:00:0{second}Z")
+    assert not await replicas[0]["attendance"].exists("e", "u1")
+    assert (await replicas[0]["events"].get("e")).participants == 0
+
+
+async def test_an_order_and_its_refund_at_once_on_two_replicas_make_no_guest(
+    replicas: list[dict[str, Any]],
+) -> None:
+    one, other = (AttendanceUseCases(**stores) for stores in replicas)
+    for name in PEOPLE[:8]:
+        await asyncio.gather(
+            one.transaction(partial(one.confirmed, "e", name, "2026-05-01T20:00:00Z")),
+            other.transaction(partial(other.refunded, "e", name, "2026-05-01T20:00:01Z")),
+        )
+    assert await one.attendance.users("e", ALL) == []
+
+
+async def test_nothing_of_an_erased_buyers_orders_is_kept(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    attendance = AttendanceUseCases(**replicas[0])
+    await attendance.confirmed("e", "u1", "2026-05-01T20:00:00Z")
+    await database.transaction(lambda: UserData(**replicas[0]).erase("u1"))
+    await attendance.refunded("e", "u1", "2026-05-01T20:00:01Z")
+    assert await database["orders"].count_documents({}) == 0
 
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:

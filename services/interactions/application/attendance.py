@@ -49,10 +49,16 @@ class AttendanceUseCases(Ports):
     """The use cases, on ports."""
 
     async def confirmed(self, event_id: str, user_id: str, at: str) -> None:
-        """Note that somebody has a ticket; their second one changes nothing."""
-        gone = await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
+        """Note that somebody has a ticket, unless a later refund has overtaken this.
+
+        Their second ticket changes nothing.
+        """
         when = parse_instant(at)
-        if gone or await self.attendance.renew(event_id, user_id, when):
+        if (
+            await self._is_gone(event_id, user_id)
+            or not await self.orders.note(event_id, user_id, when, refund=False)
+            or await self.attendance.exists(event_id, user_id)
+        ):
             return
         user = await self.users.get(user_id)
         hidden = user is not None and user.hides_attendance
@@ -73,7 +79,13 @@ class AttendanceUseCases(Ports):
 
     async def refunded(self, event_id: str, user_id: str, at: str) -> None:
         """Note that somebody has no ticket any more, unless a later order has overtaken this."""
-        await self.attendance.remove(event_id, user_id, parse_instant(at))
+        if await self._is_gone(event_id, user_id):
+            return
+        if not await self.orders.note(event_id, user_id, parse_instant(at), refund=True):
+            await self.attendance.remove(event_id, user_id)
+
+    async def _is_gone(self, event_id: str, user_id: str) -> bool:
+        return await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
 
     async def of_event(self, visitor: Identity | None, event_id: str, asked: Window) -> People:
         """Return who was or will be at an event, those whom the visitor follows first.

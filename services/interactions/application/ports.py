@@ -38,15 +38,8 @@ class Relation(Protocol):
         """Raise a target's revision and return it: whatever else changes it meanwhile waits."""
         ...
 
-    async def renew(self, target: str, user_id: str, at: datetime) -> bool:
-        """Note that a pair was made once more; tell whether there is one."""
-        ...
-
-    async def remove(self, target: str, user_id: str, at: datetime | None = None) -> int | None:
-        """Remove a pair and return the target's revision, ``None`` where there was none.
-
-        `at`: when it ended; one that was made or renewed later stays.
-        """
+    async def remove(self, target: str, user_id: str) -> int | None:
+        """Remove a pair and return the target's revision, ``None`` where there was none."""
         ...
 
     async def users(
@@ -139,6 +132,17 @@ class Insights(Protocol):
         ...
 
 
+class Orders(Protocol):
+    """When each buyer's last order for an event was confirmed, and when their last ticket went."""
+
+    async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
+        """Store the time of a confirmation or refund; tell whether the newest is a confirmation."""
+        ...
+
+    async def forget_user(self, user_id: str) -> None: ...
+    async def forget_event(self, event_id: str) -> None: ...
+
+
 class Privacy(Protocol):
     """What users hide."""
 
@@ -162,6 +166,7 @@ class Ports:
     privacy: Privacy
     likes: Relation
     attendance: Relation
+    orders: Orders
     follows: Relation
     blocks: Relation
     outbox: Outbox

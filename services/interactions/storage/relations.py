@@ -74,17 +74,9 @@ class MongoRelation:
                 raise ConflictError("this is so already") from error
         return revision
 
-    async def renew(self, target: str, user_id: str, at: datetime) -> bool:
-        """Note that a pair was made once more; tell whether there is one."""
-        query, change = {"_id": _id(target, user_id)}, {"$max": {"renewedAt": at}}
-        done = await self._rows.update_one(query, change, session=mongo.session())
-        return done.matched_count > 0
-
-    async def remove(self, target: str, user_id: str, at: datetime | None = None) -> int | None:
-        """Remove a pair that is not newer than `at`; return the target's revision, if it went."""
-        query: Document = {"_id": _id(target, user_id)}
-        if at is not None:
-            query["$nor"] = [{"createdAt": {"$gt": at}}, {"renewedAt": {"$gt": at}}]
+    async def remove(self, target: str, user_id: str) -> int | None:
+        """Remove a pair and return the target's revision, ``None`` where there was none."""
+        query = {"_id": _id(target, user_id)}
         row = await self._rows.find_one_and_delete(query, session=mongo.session())
         return None if row is None else await self._count(target, -1, row["createdAt"])
 
