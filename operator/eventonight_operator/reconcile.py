@@ -309,7 +309,7 @@ class _Attempt:
         """Return the steps that a conflict does not hold up, and what may be adopted beside it.
 
         In the cluster each object names its own owner. One that is somebody else's therefore holds
-        up only what has its name, and nothing is adopted before that is settled.
+        up only the making of what has its name, and nothing is adopted before that is settled.
         """
         system = self.system
         found = adoption.conflicts(self._terms.policy, steps, foreign, system.root)
@@ -320,7 +320,12 @@ class _Attempt:
             Action(system.name, "blocked", *key_of(claim), (words,), reason="AdoptionConflict")
             for claim, words in found.items()
         ]
-        return [*refused, *(one for one in steps if one.name not in names)], frozenset()
+        free = [
+            one
+            for one in steps
+            if system.root(one) not in foreign and (one.verb != "create" or one.name not in names)
+        ]
+        return [*refused, *free], frozenset()
 
     async def _wait_for_others(self, claim: str) -> None:
         """Adopt nothing before every system can be seen, and none is in conflict."""

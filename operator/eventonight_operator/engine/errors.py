@@ -42,8 +42,8 @@ class ObjectRefusedError(SystemFaultError):
 
 
 class OtherAccountError(ObjectRefusedError):
-    """A Secret names another account than the resource, as after a renaming; pods use that one."""
+    """A Secret names another account than a step was planned for; pods use that one."""
 
-    def __init__(self, secret: str, key: str, *, expected: str, found: str) -> None:
-        super().__init__("SecretInvalid", f"secret {secret}: {key} must be {expected}")
+    def __init__(self, reason: Reason, message: str, *, found: str) -> None:
+        super().__init__(reason, message)
         self.found = found

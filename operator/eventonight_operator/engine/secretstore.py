@@ -222,10 +222,14 @@ async def account_password(store: SecretStore, secret: str, name: str) -> str:
         if error.reason not in UNUSABLE:
             raise
         raise ObjectRefusedError(error.reason, error.message) from error
-    if username != name:
-        declared = name.removesuffix(SECOND)
-        raise OtherAccountError(secret, "username", expected=declared, found=username)
-    return password
+    if username == name:
+        return password
+    declared = name.removesuffix(SECOND)
+    if username in logins(declared):
+        words = f"secret {secret} was rotated meanwhile"
+        raise OtherAccountError("Progressing", words, found=username)
+    words = f"secret {secret}: username must be {declared}"
+    raise OtherAccountError("SecretInvalid", words, found=username)
 
 
 def problem(data: Mapping[str, str], key: str) -> str:

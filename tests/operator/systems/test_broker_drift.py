@@ -327,6 +327,18 @@ async def test_rights_of_people_that_nobody_declared_are_told_of(
     assert await told(servers) == []
 
 
+async def test_a_second_account_that_no_rotation_made_is_told_of(
+    servers: Servers, broker: httpx.AsyncClient
+) -> None:
+    await by_hand(broker, "PUT", "users/chat~2", {"password": "m", "tags": "administrator"})
+    try:
+        assert await told(servers) == [
+            "rabbitmq: advice user chat~2 (is not declared; administers the whole broker)"
+        ]
+    finally:
+        await by_hand(broker, "DELETE", "users/chat~2")
+
+
 @pytest.mark.parametrize(("kind", "target"), [("q", "spy"), ("e", "amq.fanout")])
 async def test_broker_bindings_that_copy_messages_away_are_told_of(
     servers: Servers, broker: httpx.AsyncClient, kind: str, target: str

@@ -233,10 +233,13 @@ def enabled_action(alias: str, **fields: Any) -> Callable[[Admin], Awaitable[Non
     return change
 
 
-async def account_off(realm: Admin) -> None:
-    account = await realm.read(f"{await client(realm, 'users-service')}/service-account-user")
-    assert account
-    await realm.call("PUT", f"users/{account['id']}", {**account, "enabled": False})
+def account_field(**fields: Any) -> Callable[[Admin], Awaitable[None]]:
+    async def change(realm: Admin) -> None:
+        account = await realm.read(f"{await client(realm, 'users-service')}/service-account-user")
+        assert account
+        await realm.call("PUT", f"users/{account['id']}", {**account, **fields})
+
+    return change
 
 
 def own_client(name: str, **fields: Any) -> Callable[[Admin], Awaitable[None]]:
@@ -311,7 +314,11 @@ CHANGES = [
     ),
     (enabled_action("UPDATE_EMAIL"), "update required-action UPDATE_EMAIL (enabled: True"),
     (enabled_action("delete_account"), "update required-action delete_account (enabled: True"),
-    (account_off, "update client-account users-service (enabled: False"),
+    (account_field(enabled=False), "update client-account users-service (enabled: False"),
+    (
+        account_field(attributes={"custom_user_id": ["alice"]}),
+        "update client-account users-service (attributes: {'custom_user_id': ['alice']}",
+    ),
     (composite("member"), "delete composite member/realm-management:realm-admin"),
     (composite("service"), "delete composite service/realm-management:realm-admin"),
     (

@@ -13,6 +13,7 @@ from eventonight_operator.engine.errors import SystemFaultError, about
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Action
+from eventonight_operator.engine.secretstore import account_password
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.runtime import unreachable
 from eventonight_operator.spec import EvenToNight, decode
@@ -196,6 +197,26 @@ async def test_the_administrator_is_no_service_even_after_a_rotation(login: str)
     with pytest.raises(SystemFaultError, match="users is the broker's administrator") as caught:
         await RabbitMQ(spec.messaging, spec.unsafe, Rotated()).desired()
     assert caught.value.reason == "InvalidReference"
+
+
+@pytest.mark.parametrize(
+    ("planned", "named", "reason"),
+    [
+        ("users", "users~2", "Progressing"),
+        ("users~2", "users", "Progressing"),
+        ("users~2", "events", "SecretInvalid"),
+    ],
+)
+async def test_a_rotation_amid_an_attempt_makes_no_secret_invalid(
+    planned: str, named: str, reason: str
+) -> None:
+    class Rotated(Secrets):
+        async def get(self, name: str) -> dict[str, str]:
+            return {"username": named, "password": name}
+
+    with pytest.raises(SystemFaultError) as caught:
+        await account_password(Rotated(), "users-rabbitmq", planned)
+    assert caught.value.reason == reason
 
 
 async def test_unknown_hosts_are_named() -> None:

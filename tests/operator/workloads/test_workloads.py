@@ -330,6 +330,15 @@ async def test_a_name_that_is_taken_holds_up_no_other(place: Place) -> None:
     assert (found["spec"]["ports"][0]["port"], "ownerReferences" in found["metadata"]) == (1, False)
 
 
+async def test_a_deployment_in_conflict_holds_up_no_repair_of_its_service(place: Place) -> None:
+    orphaned = {"metadata": {"ownerReferences": None}, "spec": {"replicas": 7}}
+    await place.patch("deployments", "users", orphaned)
+    await place.patch("services", "users", {"spec": {"externalIPs": ["10.9.9.9"]}})
+    assert (await place.attempt()).reason == "AdoptionConflict"
+    assert "externalIPs" not in (await place.get("services", "users"))["spec"]
+    assert (await place.get("deployments", "users"))["spec"]["replicas"] == 7
+
+
 async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
     """Neither by us, nor by Kubernetes with the resource that owns it."""
     labels = {**selector("dev"), "app.kubernetes.io/name": "shop"}

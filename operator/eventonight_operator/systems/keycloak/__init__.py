@@ -260,7 +260,7 @@ class Keycloak:
     async def _observe_account(
         self, admin: Admin, rights: Rights, present: dict[str, Any]
     ) -> dict[Key, Fields]:
-        """Return the roles and groups of a client's service account."""
+        """Return the attributes, roles and groups of a client's service account."""
         name = present["clientId"]
         if not present.get("serviceAccountsEnabled"):
             return {}  # Keycloak refuses to look for one.
@@ -274,7 +274,8 @@ class Keycloak:
             for one in held.get("clientMappings", {}).values()
         ]
         usual = f"default-roles-{self._wanted.realm.name.lower()}"
-        found: dict[Key, Fields] = {("client-account", name): {"enabled": account["enabled"]}}
+        fields = {"enabled": account["enabled"], "attributes": account.get("attributes") or {}}
+        found: dict[Key, Fields] = {("client-account", name): fields}
         for prefix, roles in mapped:
             for role in roles:
                 if prefix or role["name"] != usual:

@@ -77,7 +77,8 @@ class ClientSecrets:
             raise ObjectRefusedError(error.reason, error.message) from error
         if name != client.client_id:
             secret = client.secret_ref.name
-            raise OtherAccountError(secret, "clientId", expected=client.client_id, found=name)
+            words = f"secret {secret}: clientId must be {client.client_id}"
+            raise OtherAccountError("SecretInvalid", words, found=name)
         if self._own is None or self._pods is None:
             return Rotation(declared, declared)
         kept = await self._own.get(accepted_secret(client.secret_ref.name)) or {}

@@ -158,7 +158,8 @@ def with_needed(wanted: Identity, desired: Objects, observed: Objects) -> Object
         needed |= built_in.needed(wanted.realm.name, observed) | executions.needed(observed)
     for kind, name in observed:
         if kind == "client-account":
-            needed[kind, name] = {"enabled": True}
+            # Mappers make claims of attributes: one of them says whom a token speaks for.
+            needed[kind, name] = {"enabled": True, "attributes": {}}
         elif kind == "lost-scope":
             needed["realm-scope", name] = {"protocol": "openid-connect"}
         elif kind == "required-action" and name in BYPASSING_ACTIONS:

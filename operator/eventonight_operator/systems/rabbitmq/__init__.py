@@ -109,7 +109,7 @@ class RabbitMQ:
                 found["vhost", self._wanted.vhost] = vhosts[self._wanted.vhost]
                 objects = await self._vhost_objects(client)
             administrator, _ = await self._admin()
-            known = {administrator, *self._accounts()}
+            known = {administrator, *(one.name for one in self._wanted.users)}
             found |= accounts.outsiders(users, objects.get("permission", []), known)
             for kind, listed in objects.items():
                 found |= {(kind, _name_of(kind, one)): one for one in listed}

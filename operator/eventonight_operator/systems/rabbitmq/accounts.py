@@ -52,7 +52,7 @@ def outsiders(
     Args:
         users: all of the broker's.
         permissions: all of the vhost's.
-        known: the declared users and the administrator.
+        known: the administrator, and of each declared user the account in force.
     """
     held = {one["user"]: one for one in permissions}
     return {
@@ -62,10 +62,11 @@ def outsiders(
     }
 
 
-def advice(observed: Objects, vhost: str) -> Iterator[Action]:
-    """Yield a line about each outsider: whoever made them may have had reasons."""
+def advice(observed: Objects, vhost: str, surplus: Collection[Action]) -> Iterator[Action]:
+    """Yield a line about each outsider that stays: whoever made them may have had reasons."""
+    going = {one.name for one in surplus if one.kind == "user"}
     for (kind, name), fields in observed.items():
-        if kind != OUTSIDER:
+        if kind != OUTSIDER or name in going:
             continue
         rights = [words for tag, words in BROKER_TAGS.items() if tag in fields["tags"]][:1]
         held = fields["permissions"]

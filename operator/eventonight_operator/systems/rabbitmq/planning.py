@@ -55,7 +55,7 @@ def plan(
     kept = [_careful(action, unsafe, sizes, observed) for action in steps]
     surplus = list(_surplus(wanted, unsafe, outranking, observed, owned))
     told = [
-        *accounts.advice(observed, wanted.vhost),
+        *accounts.advice(observed, wanted.vhost, surplus),
         *policies.advice(desired, observed),
         *_moving(observed),
         *_foreign_bindings(desired, observed, surplus),
