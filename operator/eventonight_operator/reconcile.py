@@ -10,7 +10,6 @@ import msgspec
 from eventonight_operator.engine import adoption
 from eventonight_operator.engine.errors import (
     ObjectRefusedError,
-    OtherAccountError,
     SystemFaultError,
 )
 from eventonight_operator.engine.health import SystemHealth
@@ -22,9 +21,10 @@ from eventonight_operator.engine.inventory import (
     of_system,
 )
 from eventonight_operator.engine.ownership import Ownership, Rights
-from eventonight_operator.engine.plan import Action, Key, Objects
+from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import SecretStore, ensure_secrets
 from eventonight_operator.engine.system import System
+from eventonight_operator.refusals import Refusals
 from eventonight_operator.spec import AdoptionPolicy, EvenToNight
 from eventonight_operator.spec.status import Reason
 from eventonight_operator.systems.keycloak import Keycloak
@@ -221,7 +221,7 @@ class _Attempt:
         self._terms = terms
         self._inventory = terms.inventory
         self._ownership = terms.ownership
-        self._refused: dict[Key, ObjectRefusedError] = {}
+        self._refusals = Refusals(system)
         self.done: list[Action] = []
         self.left: list[Action] = []
         self.adopted: list[str] = []
@@ -249,7 +249,7 @@ class _Attempt:
         for number in range(ROUNDS):
             observed = await self.system.observe()
             made = await self._made(observed)
-            self.left = self._without_refused(self.system.removal(observed, made))
+            self.left = self._refusals.applied_to(self.system.removal(observed, made))
             if number + 1 == ROUNDS or not any(one.doable for one in self.left):
                 break
             await self._apply([one for one in self.left if one.doable])
@@ -296,11 +296,11 @@ class _Attempt:
         else:
             steps, foreign = self._without_conflicts(steps, foreign)
         kept = adopted | self._kept | foreign | (rights.found - rights.made)
-        marks = await self._ownership.marking(system, observed, kept)
+        marks = await self._ownership.marking(system, observed, held, kept)
         units = system.marks(observed)
         makes = [one for one in steps if entry(system.name, one.kind, one.name) in units]
         rest = [one for one in steps if one not in makes]
-        self.left = self._without_refused([*makes, *marks, *rest])
+        self.left = self._refusals.applied_to([*makes, *marks, *rest])
         return foreign, rights
 
     def _without_conflicts(
@@ -369,44 +369,20 @@ class _Attempt:
                 await self.system.check(action)
             except ObjectRefusedError as error:
                 if error.reason != "SecretMissing":
-                    self._refused[action.kind, action.name] = error
-        self.left = self._without_refused(self.left)
+                    self._refusals.note(action, error)
+        self.left = self._refusals.applied_to(self.left)
 
     async def _apply(self, todo: Sequence[Action]) -> None:
         """Take steps; one that is refused holds up no other."""
-        for action in filterfalse(self._locks_out, todo):
+        for action in filterfalse(self._refusals.holds_up, todo):
             try:
-                await self.system.apply(action)
+                with self._refusals.following():
+                    await self.system.apply(action)
             except ObjectRefusedError as error:
-                self._refused[action.kind, action.name] = error
-                self._terms.tell(_blocked(action, error))
+                self._terms.tell(self._refusals.note(action, error))
             else:
                 self.done.append(action)
                 self._terms.tell(action)
-
-    def _without_refused(self, plan: Sequence[Action]) -> list[Action]:
-        """Return the plan, in which steps that were refused are not taken again."""
-        refused = self._refused
-        return [
-            _blocked(one, refused[one.kind, one.name])
-            if one.doable and (one.kind, one.name) in refused
-            else one
-            for one in filterfalse(self._locks_out, plan)
-        ]
-
-    def _locks_out(self, action: Action) -> bool:
-        """Tell whether a step deletes the account that the Secret of a refused one still names."""
-        return action.verb == "delete" and any(
-            (kind, error.found) == (action.kind, action.name.rpartition("/")[2])
-            for (kind, _), error in self._refused.items()
-            if isinstance(error, OtherAccountError)
-        )
-
-
-def _blocked(action: Action, error: ObjectRefusedError) -> Action:
-    return Action(
-        action.system, "blocked", action.kind, action.name, (error.message,), reason=error.reason
-    )
 
 
 def _verdict(left: Sequence[Action]) -> tuple[Reason, str]:

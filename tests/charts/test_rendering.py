@@ -651,9 +651,10 @@ def test_dashboards_come_with_monitoring_and_lead_to_pages() -> None:
 
 def test_no_service_can_have_the_name_of_a_part() -> None:
     tunnel: dict[str, Any] = {"cloudflared__enabled": True, "cloudflared__tokenSecret": "mine"}
-    pods = helm.pods(helm.render("dev", prometheus__enabled=True, **tunnel))
-    names = {pod["metadata"]["labels"]["app.kubernetes.io/name"] for _, pod in pods}
-    assert names <= set(TAKEN_NAMES)
+    objects = helm.render("dev", prometheus__enabled=True, **tunnel)
+    names = {pod["metadata"]["labels"]["app.kubernetes.io/name"] for _, pod in helm.pods(objects)}
+    names |= {one["metadata"]["name"] for one in helm.of(objects, "Service")}
+    assert {name for name in names if not name.endswith("-metrics")} <= set(TAKEN_NAMES)
 
 
 def test_every_measured_port_exists() -> None:

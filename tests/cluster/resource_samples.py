@@ -182,6 +182,8 @@ WRONG: list[tuple[str, Any, str]] = [
     ],
     ("spec/identity/realm/passwordPolicy", "maxLength(9) and length(10)", "not be above maxLength"),
     ("spec/services/0/name", "redis", "services cannot be named"),
+    ("spec/services/0/name", "chat-metrics", "must not end in -metrics"),
+    ("spec/identity/clients/1/clientId", "Users-Service", "case of their ids"),
     ("spec/services/0/resources", {"requests": {"memory": "1Gi"}}, "requests must not be above"),
     ("spec/services/0/resources", {"limits": {"cpu": "10m"}}, "requests must not be above"),
     (

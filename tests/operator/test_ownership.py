@@ -9,6 +9,7 @@ import pytest
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
 from eventonight_operator.engine import declared, ownership
+from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import InMemoryInventory, entry, key_of
 from eventonight_operator.engine.ownership import Census, Mark, Neighbour, Ownership
@@ -127,6 +128,7 @@ async def tried(
 
 
 FIRST = Mark("ns/first", "1", "c", made=True)
+LEFT = Mark("ns/second", "old", "c", made=True, inside=("x/thing/t",))
 
 
 @pytest.mark.parametrize("policy", ["Never", "IfMatching", "Always"])
@@ -150,7 +152,7 @@ async def test_what_was_made_is_marked_so_and_goes_with_its_owner() -> None:
     world, who = World(), owner()
     outcome, store = await tried(world, who)
     assert outcome.ready, outcome
-    assert world.objects["owner", "box/a"] == Mark("ns/second", "2", "c", made=True).document()
+    assert world.objects["owner", "box/a"] == msgspec.structs.replace(LEFT, uid="2").document()
     assert await store.entries() == frozenset(CLAIMS)
     assert await store.adopted() == frozenset()
     await removal(cast("System", world), Terms(store, who), 5)
@@ -199,13 +201,72 @@ async def test_marks_that_are_gone_are_put_back_and_are_no_drift() -> None:
 
 
 async def test_our_own_leftovers_are_taken_up_though_they_differ() -> None:
-    world = boxed(Mark("ns/second", "old", "c", made=True), size=7)
+    world = boxed(LEFT, size=7)
     outcome, store = await tried(world, owner(), policy="Never")
     assert outcome.ready, outcome
     assert set(outcome.adopted) == set(CLAIMS)
     assert world.objects["box", "a"]["size"] == 1
     assert await store.adopted() == frozenset()
     assert world.objects["owner", "box/a"]["uid"] == "2"
+
+
+@pytest.mark.parametrize("declared_before", [True, False])
+async def test_what_was_found_in_something_made_outlives_a_reinstallation(
+    *,
+    declared_before: bool,
+) -> None:
+    world, before = World(), Ownership("ns/second", "old", neighbourhood=Neighbours())
+    _, store = await tried(world, before)
+    world.objects["thing", "theirs"] = world.declared["thing", "theirs"] = {}
+    if declared_before:
+        assert (await tried(world, before, store))[0].adopted == ("x/thing/theirs",)
+    _, store = await tried(world, owner())
+    assert await store.adopted() == {"x/thing/theirs"}
+    del world.declared["thing", "theirs"], world.declared["thing", "t"]
+    assert (await tried(world, owner(), store))[0].ready
+    assert [name for kind, name in world.objects if kind == "thing"] == ["theirs"]
+
+
+async def test_a_name_that_was_ours_once_is_not_when_others_make_it_anew() -> None:
+    world, before = World(), Ownership("ns/second", "old", neighbourhood=Neighbours())
+    _, store = await tried(world, before)
+    del world.declared["thing", "t"]
+    await tried(world, before, store)
+    world.objects["thing", "t"] = {}
+    await tried(world, before, store)
+    world.declared["thing", "t"] = {}
+    _, store = await tried(world, owner())
+    assert await store.adopted() == {"x/thing/t"}
+
+
+async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replace() -> None:
+    class Refusing(World):
+        def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
+            rights = [
+                Action("x", "delete", *key, revokes=True) for key in observed if "right" in key
+            ]
+            return [*super().plan(desired, observed, owned), *rights]
+
+        async def apply(self, action: Action) -> None:
+            if action.name == "bad":
+                raise ObjectRefusedError("InvalidReference", "never")
+            if action.name == "needs-bad":
+                raise SystemFaultError("Progressing", "not found")
+            await super().apply(action)
+
+    world, who = Refusing(), owner()
+    _, store = await tried(world, who)
+    del world.declared["thing", "t"]
+    world.declared |= {("thing", name): {} for name in ("bad", "needs-bad", "good")}
+    world.objects |= {("box", "a"): {"size": 7}, ("right", "r"): {}}
+    outcome, _ = await tried(world, who, store)
+    assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
+    assert [(one.verb, one.name) for one in outcome.left] == [
+        ("blocked", "bad"),
+        ("blocked", "needs-bad"),
+    ]
+    assert {name for _, name in world.objects} == {"a", "box/a", "t", "good"}
+    assert world.objects["box", "a"] == {"size": 1}
 
 
 async def test_leftovers_of_what_we_had_adopted_stay_adopted() -> None:
@@ -231,7 +292,7 @@ async def test_leftovers_of_what_we_had_adopted_stay_adopted() -> None:
 async def test_who_cannot_be_looked_up_is_taken_to_live_until_somebody_knows_better(
     mark: Mark, neighbours: Neighbours | None, words: str
 ) -> None:
-    mark = msgspec.structs.replace(mark, made=True)
+    mark = msgspec.structs.replace(mark, made=True, inside=LEFT.inside)
     world, key = boxed(mark, size=7), mark.uid or mark.name
     who = owner(neighbours) if neighbours else Ownership("ns/second")
     before = dict(world.objects)

@@ -1093,6 +1093,8 @@ spec:
                     !self.clients.exists_one(b, b.secretRef.name == a.secretRef.name)).map(a, a.secretRef.name)])'
                 - rule: self.realm.name == oldSelf.realm.name
                   message: realm.name is immutable
+                - rule: self.clients.all(c, self.clients.exists_one(d, d.clientId.lowerAscii() == c.clientId.lowerAscii()))
+                  message: clients must not differ in the case of their ids only
                 - rule: '!self.roles.exists(x, x in [''offline_access'', ''uma_authorization''] || x.startsWith(''default-roles-''))'
                   message: roles of Keycloak itself must not be declared
                   messageExpression: '''roles of Keycloak itself must not be declared: %s''.format([self.roles.filter(x,
@@ -1622,16 +1624,22 @@ spec:
                 s.name)])'
             - rule: self.services.all(s, !(s.name in ['amqp', 'keycloak', 'mongo', 'redis', 'auth', 'mail',
                 'payments', 'alertmanager', 'cloudflared', 'eventonight-operator', 'gateway', 'mongodb',
-                'portal', 'postgres', 'prometheus', 'rabbitmq', 's3', 'seed']))
+                'portal', 'postgres', 'prometheus', 'rabbitmq', 'rabbitmq-nodes', 's3', 'seed']))
               message: services cannot be named amqp, keycloak, mongo, redis, auth, mail, payments, alertmanager,
                 cloudflared, eventonight-operator, gateway, mongodb, portal, postgres, prometheus, rabbitmq,
-                s3, seed
+                rabbitmq-nodes, s3, seed
               messageExpression: '''services cannot be named amqp, keycloak, mongo, redis, auth, mail,
                 payments, alertmanager, cloudflared, eventonight-operator, gateway, mongodb, portal, postgres,
-                prometheus, rabbitmq, s3, seed: %s''.format([self.services.filter(s, !(!(s.name in [''amqp'',
-                ''keycloak'', ''mongo'', ''redis'', ''auth'', ''mail'', ''payments'', ''alertmanager'',
+                prometheus, rabbitmq, rabbitmq-nodes, s3, seed: %s''.format([self.services.filter(s, !(!(s.name
+                in [''amqp'', ''keycloak'', ''mongo'', ''redis'', ''auth'', ''mail'', ''payments'', ''alertmanager'',
                 ''cloudflared'', ''eventonight-operator'', ''gateway'', ''mongodb'', ''portal'', ''postgres'',
-                ''prometheus'', ''rabbitmq'', ''s3'', ''seed'']))).map(s, s.name)])'
+                ''prometheus'', ''rabbitmq'', ''rabbitmq-nodes'', ''s3'', ''seed'']))).map(s, s.name)])'
+            - rule: self.services.all(s, !s.name.endsWith('-metrics'))
+              message: names of services must not end in -metrics, as do the Services that Prometheus
+                asks
+              messageExpression: '''names of services must not end in -metrics, as do the Services that
+                Prometheus asks: %s''.format([self.services.filter(s, !(!s.name.endsWith(''-metrics''))).map(s,
+                s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'queueDepth')) || self.messaging.queues.exists(q, q.owner == s.name && q.partitions
                 > 1))

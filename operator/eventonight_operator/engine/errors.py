@@ -25,16 +25,15 @@ class SystemFaultError(Exception):
 def about(action: Action) -> Iterator[None]:
     """Put a step's subject before the message of a fault that only another resource mends.
 
-    A refused update holds up no other step. A refused creation does: later ones need its object,
-    or delete what that was to replace.
+    Raises:
+        ObjectRefusedError: with that message, so that the step holds up no other.
     """
     try:
         yield
     except SystemFaultError as error:
         if error.reason != "InvalidReference":
             raise
-        kind = ObjectRefusedError if action.verb == "update" else SystemFaultError
-        raise kind(error.reason, f"{action.subject}: {error.message}") from error
+        raise ObjectRefusedError(error.reason, f"{action.subject}: {error.message}") from error
 
 
 class ObjectRefusedError(SystemFaultError):

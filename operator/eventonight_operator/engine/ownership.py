@@ -29,12 +29,14 @@ class Mark(msgspec.Struct, frozen=True):
         cluster: identity of the cluster that the resource is in, empty where it is not known: then
             nobody can tell whether the resource still exists.
         made: whether the owner made the object, and did not find it.
+        inside: the inventory's entries of what the owner made in it; all else there was found.
     """
 
     name: str
     uid: str = ""
     cluster: str = ""
     made: bool = False
+    inside: tuple[str, ...] = ()
 
     @property
     def owner(self) -> str:
@@ -217,20 +219,21 @@ class Ownership:
             ),
             unseen=tuple(sorted({one.unseen for one in verdicts.values()} - {""})),
             made=frozenset(held) - frozenset(adopted)
-            | {one for one in found if _was_made(marks[system.unit(one)])},
+            | {one for one in found if _was_made(one, system.unit(one), marks)},
             found=found,
             disowned=frozenset(disowned),
         )
 
     async def marking(
-        self, system: Marked, observed: Objects, adopted: Collection[str]
+        self, system: Marked, observed: Objects, held: Collection[str], adopted: Collection[str]
     ) -> list[Action]:
         """Return the steps that mark what is ours, and whether it was made or adopted."""
-        steps = []
+        steps, made = [], sorted(system.claims().union(held).difference(adopted))
         for unit, mark in system.marks(observed).items() if system.marked else ():
-            desired = await self._mark(mark, made=unit not in adopted)
-            if mark != desired:
-                change = f"{KIND}: {mark.name if mark else None} -> {desired.name}"
+            inside = tuple(one for one in made if system.unit(one) == unit != one)
+            desired = await self._mark(mark, inside, made=unit not in adopted)
+            change = _change(mark, desired, observed)
+            if change:
                 verb: Literal["create", "update"] = "update" if mark else "create"
                 name = "/".join(key_of(unit))
                 fields = desired.document()
@@ -245,12 +248,12 @@ class Ownership:
             if mark is not None and self._is_mine(mark)
         ]
 
-    async def _mark(self, known: Mark | None, *, made: bool) -> Mark:
+    async def _mark(self, known: Mark | None, inside: tuple[str, ...], *, made: bool) -> Mark:
         """Return our mark; a cluster that was known once is not forgotten."""
         cluster = await self._neighbourhood.cluster()
         if not cluster and known is not None and self._is_mine(known):
             cluster = known.cluster
-        return Mark(self._name, self._uid, cluster, made)
+        return Mark(self._name, self._uid, cluster, made, inside)
 
     def _is_mine(self, mark: Mark) -> bool:
         return (mark.name, mark.uid) == (self._name, self._uid)
@@ -333,8 +336,18 @@ def _elsewhere(theirs: str, ours: str) -> str:
     return "another namespace" if theirs == ours else "another cluster"
 
 
-def _was_made(mark: Mark | None) -> bool:
-    return mark is not None and mark.made
+def _was_made(claim: str, unit: str, marks: Mapping[str, Mark | None]) -> bool:
+    mark = marks[unit]
+    return mark is not None and (mark.made if claim == unit else claim in mark.inside)
+
+
+def _change(mark: Mark | None, desired: Mark, observed: Objects) -> str:
+    """Return what is wrong with a mark, empty if nothing; to name what is gone does no harm."""
+    if mark is None or msgspec.structs.replace(mark, inside=desired.inside) != desired:
+        return f"{KIND}: {mark.name if mark else None} -> {desired.name}"
+    listed, made = set(mark.inside), set(desired.inside)
+    is_wrong = made - listed or any(key_of(one) in observed for one in listed - made)
+    return "what was made in it" if is_wrong else ""
 
 
 def _namespace(name: str) -> str:

@@ -34,6 +34,7 @@ class Action(msgspec.Struct, frozen=True):
         changes: ``field: old -> new`` per differing field, secrets hidden.
         fields: the desired fields, whole.
         reason: why it is blocked or waiting.
+        revokes: whether it takes back a right that nobody declared, for which nothing else comes.
     """
 
     system: str
@@ -43,6 +44,7 @@ class Action(msgspec.Struct, frozen=True):
     changes: tuple[str, ...] = ()
     fields: Fields = {}
     reason: Reason = "Progressing"
+    revokes: bool = False
 
     @property
     def doable(self) -> bool:

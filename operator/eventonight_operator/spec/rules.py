@@ -363,6 +363,15 @@ RULES: tuple[Rule, ...] = (
         ),
     ),
     Rule(
+        path="spec.identity",
+        cel="self.clients.all(c, "
+        "self.clients.exists_one(d, d.clientId.lowerAscii() == c.clientId.lowerAscii()))",
+        message="clients must not differ in the case of their ids only",
+        check=lambda node: (
+            len({one["clientId"].lower() for one in node["clients"]}) == len(node["clients"])
+        ),
+    ),
+    Rule(
         path="spec.mongodb",
         cel="self.replicaSets.all(r, !has(r.statefulSet) || self.replicaSets.exists_one(o, "
         "has(o.statefulSet) && o.statefulSet.name == r.statefulSet.name))",

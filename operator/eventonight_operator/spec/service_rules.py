@@ -18,7 +18,7 @@ TAKEN_NAMES = (
     *("auth", "mail", "payments"),
     # Parts of the charts: their Services and network policies would select its pods.
     *("alertmanager", "cloudflared", "eventonight-operator", "gateway", "mongodb", "portal"),
-    *("postgres", "prometheus", "rabbitmq", "s3", "seed"),
+    *("postgres", "prometheus", "rabbitmq", "rabbitmq-nodes", "s3", "seed"),
 )
 
 
@@ -175,6 +175,11 @@ SERVICE_RULES: tuple[Rule, ...] = (
         f"!(s.name in {list(TAKEN_NAMES)})",
         f"services cannot be named {', '.join(TAKEN_NAMES)}",
         lambda _, service: service["name"] not in TAKEN_NAMES,
+    ),
+    _of_each(
+        "!s.name.endsWith('-metrics')",
+        "names of services must not end in -metrics, as do the Services that Prometheus asks",
+        lambda _, service: not service["name"].endswith("-metrics"),
     ),
     *SCALING_RULES,
 )

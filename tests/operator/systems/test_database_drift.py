@@ -74,6 +74,28 @@ async def test_a_database_that_was_dropped_is_made_anew_as_a_loss(
     await client[gone.name].command("dropUser", events.user)
 
 
+async def test_a_database_that_cannot_be_made_holds_up_no_repair(
+    servers: Servers, client: Client
+) -> None:
+    wanted, secrets = servers.setup.resource.spec.mongodb, servers.setup.site.secrets
+    (replica_set,) = wanted.replica_sets
+    theirs = f"theirs_{uuid.uuid4().hex[:8]}"
+    await client[theirs].create_collection("things")
+    twin = msgspec.structs.replace(replica_set.databases[0], name=theirs.upper())
+    more = msgspec.structs.replace(replica_set, databases=[twin, *replica_set.databases])
+    system = Mongo(msgspec.structs.replace(wanted, replica_sets=[more]), secrets)
+    await client[DATABASE].command("updateUser", "events", roles=["dbOwner"])
+    terms, words = Terms(InMemoryInventory(), OWNER), f"has {theirs}, and case makes no other"
+    foreseen = await attempt(system, terms, apply=False)
+    assert any(one.verb == "blocked" and words in str(one) for one in foreseen.left)
+    outcome = await attempt(system, terms)
+    await client[twin.name].command("dropAllUsersFromDatabase")
+    await client.drop_database(theirs)
+    assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
+    assert words in outcome.message
+    assert (await passed(servers)).done == ()
+
+
 async def test_a_set_that_calls_itself_otherwise_is_no_reference(servers: Servers) -> None:
     """By another name its databases would look like nobody's, and go with whoever declared them."""
     wanted, secrets = servers.setup.resource.spec.mongodb, servers.setup.site.secrets

@@ -658,6 +658,36 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
         await realm.call("DELETE", await client(realm, "till"))
 
 
+async def test_a_client_that_cannot_be_made_holds_up_no_repair(
+    servers: Servers, realm: Admin
+) -> None:
+    identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    await secrets.put("twin-client", {"clientId": "Events-Service", "clientSecret": "x" * 30})
+    twin = Client(client_id="Events-Service", secret_ref=SecretRef(name="twin-client"))
+    wanted = msgspec.structs.replace(identity, clients=[twin, *identity.clients])
+    await composite("member")(realm)
+    terms = Terms(InMemoryInventory(), OWNER)
+    outcome = await attempt(Keycloak(wanted, secrets), terms)
+    assert (await attempt(system(servers), terms)).settled
+    assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
+    assert "composite member/realm-management:realm-admin" in [one.subject for one in outcome.done]
+
+
+async def test_a_role_that_was_adopted_outlives_a_reinstallation(
+    servers: Servers, realm: Admin
+) -> None:
+    identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    await make(realm, "roles", {"name": "legacy"})
+    wanted = msgspec.structs.replace(identity, roles=[*identity.roles, "legacy", "ours"])
+    for _ in ("installed", "installed again"):
+        terms = Terms(InMemoryInventory(), OWNER)
+        assert (await attempt(Keycloak(wanted, secrets), terms)).settled
+    assert (await attempt(system(servers), terms)).settled
+    roles = {one["name"] for one in await realm.a_get_realm_roles()}
+    assert roles & {"legacy", "ours"} == {"legacy"}
+    await realm.call("DELETE", "roles/legacy")
+
+
 async def test_realm_superusers_beside_ours_are_told_of(servers: Servers, realm: Admin) -> None:
     master = realm.of_realm("master")
     await make(master, "users", {"username": "mallory", "enabled": True})

@@ -120,7 +120,7 @@ class Keycloak:
             if key[0] == "client-role" and key not in desired and key[1].split("/")[0] in declared
         ]
         gone = [key for key in _made(observed, owned) if key not in desired]
-        removed = [Action(NAME, "delete", *key) for key in [*extra, *gone]]
+        removed = [Action(NAME, "delete", *key, revokes=key in extra) for key in [*extra, *gone]]
         undeclared = removals(desired, observed)
         told = [*advice(observed), *role_holders.advice(observed)]
         return [*steps, *removed, *undeclared, *_rotations(observed), *told]

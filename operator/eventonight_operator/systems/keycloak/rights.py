@@ -158,7 +158,7 @@ def removals(desired: Objects, observed: Objects) -> Iterator[Action]:
         unusual = kind == "client-scope" and not fields["usual"]
         undeclared = key not in desired and (kind in {"claim", "scope-mapper"} or unusual)
         if undeclared or kind in REMOVABLE:
-            yield Action(NAME, "delete", kind, name, (), fields)
+            yield Action(NAME, "delete", kind, name, (), fields, revokes=True)
 
 
 def advice(observed: Objects) -> Iterator[Action]:

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Collection, Mapping
 
 from eventonight_operator.engine import adoption, ownership
-from eventonight_operator.engine.errors import SystemFaultError
+from eventonight_operator.engine.errors import SystemFaultError, about
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of, names
 from eventonight_operator.engine.ownership import Mark
@@ -171,7 +171,7 @@ class Mongo:
         )
 
     async def check(self, action: Action) -> None:
-        """Refuse a step whose account has a Secret that cannot be used.
+        """Refuse a step whose account has an unusable Secret, or whose database cannot be made.
 
         Raises:
             ObjectRefusedError: as `apply` would.
@@ -179,6 +179,10 @@ class Mongo:
         name, _, rest = action.name.partition("/")
         if action.kind == "user" and action.verb != "delete":
             await self._sets[name].password(rest)
+        elif (action.kind, action.verb) == (ownership.KIND, "create"):
+            name, _, database = rest.partition("/")
+            with about(action), faults():
+                await self._sets[name].check_database(database)
 
     async def apply(self, action: Action) -> None:
         """Do one step; doing it again changes nothing.
@@ -190,7 +194,7 @@ class Mongo:
         if action.kind == ownership.KIND:
             place = place.removeprefix("database/")
         name, _, rest = place.partition("/")
-        with faults():
+        with about(action), faults():
             await self._sets[name].apply(action, rest)
 
 

@@ -1,5 +1,6 @@
 """Connections to replica sets: as the administrator, as a member, or as nobody yet."""
 
+import re
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from typing import Any
@@ -17,6 +18,7 @@ TIMEOUT_MS = 5_000
 ELECTION_MS = 20_000
 REACH_MS = 5_000
 UNKNOWN_HOST = "[Errno -2] Name or service not known"
+REFUSED = re.compile(r"\[Errno 111\] .*")
 MAX_REASON = 300
 AUTHENTICATION_FAILED = 18
 UNAUTHORIZED = 13
@@ -28,6 +30,7 @@ REASONS: Mapping[int, Reason] = {
     9: "InvalidReference",  # FailedToParse
     31: "InvalidReference",  # RoleNotFound
     73: "InvalidReference",  # InvalidNamespace
+    13297: "InvalidReference",  # DatabaseDifferCase
 }
 
 Connection = AsyncMongoClient[dict[str, Any]]
@@ -147,7 +150,8 @@ class faults:  # noqa: N801 - reads as a statement
     def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
         if isinstance(error, OperationFailure):
             reason = REASONS.get(error.code or 0, "Progressing")
-            raise SystemFaultError(reason, str(error)[:300]) from error
+            words = str(error).partition(", full error: ")[0]
+            raise SystemFaultError(reason, words[:MAX_REASON]) from error
         if isinstance(error, PyMongoError):
             raise SystemFaultError("DatabaseUnreachable", str(error)[:300]) from error
 
@@ -156,5 +160,8 @@ def reason(error: PyMongoError) -> str:
     """Return why a server does not answer, without what the driver was set to."""
     words = str(error).partition(" (configured timeouts")[0].partition(", Timeout: ")[0]
     words = words.replace(UNKNOWN_HOST, "the host name is not known")
+    words = REFUSED.sub("nothing listens there (connection refused)", words)
+    if words.startswith("SSL handshake failed") and words.endswith(": "):
+        words += "the connection ends; does the server speak TLS?"
     untrusted = "certificate is not trusted: " if "CERTIFICATE_VERIFY_FAILED" in words else ""
     return f"{untrusted}{words}"[:MAX_REASON]

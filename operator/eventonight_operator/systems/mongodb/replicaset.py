@@ -224,6 +224,18 @@ class ReplicaSetClient:
         database = self._database_of(rest)
         return await account_password(self._secrets, database.secret_ref.name, database.user)
 
+    async def check_database(self, name: str) -> None:
+        """Check that a database can be made.
+
+        Raises:
+            SystemFaultError: the name of another differs in case only.
+        """
+        async with self._primary(await self._accounts.admin_login()) as client:
+            for other in await client.list_database_names():
+                if other != name and other.lower() == name.lower():
+                    words = f"{self.wanted.name} has {other}, and case makes no other database"
+                    raise SystemFaultError("InvalidReference", words)
+
     def _database_of(self, rest: str) -> Database:
         return next(d for d in self.wanted.databases if f"{d.name}/{d.user}" == rest)
 
@@ -256,6 +268,7 @@ class ReplicaSetClient:
             await client.drop_database(name)
 
     async def _put_mark(self, name: str, mark: Fields) -> None:
+        await self.check_database(name)
         async with self._primary(await self._accounts.admin_login()) as client:
             permit(NAME)
             await client[name][MARKS].replace_one({"_id": ownership.KIND}, dict(mark), upsert=True)

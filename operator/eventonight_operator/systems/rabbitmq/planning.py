@@ -67,7 +67,9 @@ def plan(
 def _undeclared(observed: Objects) -> Iterator[Action]:
     """Yield what takes back rights and limits that no resource declares."""
     kinds = (*accounts.UNDECLARED, "vhost-limit")
-    return (_delete(key, fields) for key, fields in observed.items() if key[0] in kinds)
+    for key, fields in observed.items():
+        if key[0] in kinds:
+            yield Action(NAME, "delete", *key, (), fields, revokes=True)
 
 
 def _moving(observed: Objects) -> Iterator[Action]:
