@@ -254,6 +254,10 @@ class _Attempt:
                 break
             await self._apply([one for one in self.left if one.doable])
         if not self.left:
+            for unit in sorted(made.intersection(self.system.marks(observed))):
+                if key_of(unit) in observed:
+                    words = ("stays, as it holds what was not made here",)
+                    self._terms.tell(Action(self.system.name, "advice", *key_of(unit), words))
             await self._terms.forget(made)
             await self._apply(self._ownership.release(self.system, observed))
             await self._write(frozenset(), frozenset())

@@ -232,6 +232,8 @@ def log_step(action: Action) -> None:
     """Log a step at once: whoever reads the log sees how far an attempt is."""
     if action.verb == "blocked":
         log.warning("refused", system=action.system, action=str(action))
+    elif action.verb == "advice":
+        log.warning("left", system=action.system, action=str(action))
     else:
         log.info("applied", system=action.system, action=str(action))
 

@@ -12,7 +12,7 @@ from eventonight_operator import spec
 from eventonight_operator.controller import deletion
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.inventory import InMemoryInventory, entry
+from eventonight_operator.engine.inventory import InMemoryInventory, entry, key_of
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Fields, Key
 from eventonight_operator.engine.pods import Pods
@@ -338,3 +338,13 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     assert set(progress.orphans) == mongo.claims()
     assert set(cluster.secrets) == set(ACCOUNTS)
     assert await store.entries() == mongo.claims()
+
+
+@pytest.mark.parametrize("adopted", [("role", "member"), ("client", "users-service")])
+def test_a_realm_that_holds_something_adopted_stays(adopted: Key) -> None:
+    system = Keycloak(RESOURCE.spec.identity, Nothing())
+    observed: dict[Key, Fields] = {key_of(one): {} for one in system.claims()}
+    assert [one.kind for one in system.removal(observed, system.claims())] == ["realm"]
+    steps = system.removal(observed, system.claims() - {entry("keycloak", *adopted)})
+    kept = set(observed) - {(one.kind, one.name) for one in steps}
+    assert kept == {adopted, ("realm", RESOURCE.spec.identity.realm.name)}

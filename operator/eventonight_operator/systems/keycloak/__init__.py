@@ -126,9 +126,12 @@ class Keycloak:
         return [*steps, *removed, *undeclared, *_rotations(observed), *told]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
-        """Return the steps that remove the realm, or what we made in somebody else's; pure."""
+        """Return the steps that remove the realm, or what we made in one that stays; pure.
+
+        A realm stays if it was adopted, or a client or role in it was.
+        """
         key = ("realm", self._wanted.realm.name)
-        whole = key in observed and entry(NAME, *key) in owned
+        whole = key in observed and not self.foreign(observed, owned) and entry(NAME, *key) in owned
         gone = [key] if whole else _made(observed, owned)
         return [Action(NAME, "delete", *one) for one in gone]
 
