@@ -34,7 +34,8 @@ class MongoOrders:
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
-        confirmed, refunded = row.get("confirmedAt"), row.get("refundedAt")
+        times = row or {}
+        confirmed, refunded = times.get("confirmedAt"), times.get("refundedAt")
         return confirmed is not None and (refunded is None or confirmed > refunded)
 
     async def forget_user(self, user_id: str) -> None:
