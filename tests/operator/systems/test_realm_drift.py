@@ -638,24 +638,24 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
     servers: Servers, realm: Admin
 ) -> None:
     identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
-    await secrets.put("broken", {"clientId": "kiosk"})
+    await secrets.put("broken", {"clientId": "stall"})
     wrong, right = (
         Client(client_id=name, secret_ref=SecretRef(name=secret))
-        for name, secret in (("kiosk", "broken"), ("till", "till-client"))
+        for name, secret in (("stall", "broken"), ("booth", "booth-client"))
     )
-    await secrets.put("till-client", {"clientId": "till", "clientSecret": "x" * 30})
+    await secrets.put("booth-client", {"clientId": "booth", "clientSecret": "x" * 30})
     wanted = msgspec.structs.replace(identity, clients=[*identity.clients, wrong, right])
     terms = Terms(InMemoryInventory(), OWNER)
     foreseen = await attempt(Keycloak(wanted, secrets), terms, apply=False)
     verbs = {one.name: one.verb for one in foreseen.left if one.kind == "client"}
-    assert verbs == {"kiosk": "blocked", "till": "create"}
+    assert verbs == {"stall": "blocked", "booth": "create"}
     outcome = await attempt(Keycloak(wanted, secrets), terms)
     try:
         assert (outcome.reason, outcome.fault) == ("SecretInvalid", False)
-        assert "client kiosk" in outcome.message
-        assert await realm.client("till")
+        assert "client stall" in outcome.message
+        assert await realm.client("booth")
     finally:
-        await realm.call("DELETE", await client(realm, "till"))
+        await realm.call("DELETE", await client(realm, "booth"))
 
 
 async def test_a_client_that_cannot_be_made_holds_up_no_repair(
