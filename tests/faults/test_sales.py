@@ -108,24 +108,30 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
 
         await crowd.until_told(paid)
 
+    parts = list(SHORT_PARTS if SHORT else PARTS)
+    seeded.shuffle(parts)
+    # Each kill has its share of the sales: else they would all be over while one part comes back.
+    begun = [asyncio.Event() for _ in parts]
+
     async def work() -> None:
         nonlocal served
-        for _ in left:
+        for number in left:
+            await begun[number * len(parts) // SALES].wait()
             await buy(next(turns))
             served += 1
 
-    parts = list(SHORT_PARTS if SHORT else PARTS)
-    seeded.shuffle(parts)
     running = asyncio.gather(*(work() for _ in range(WORKERS)))
     for place, part in enumerate(parts):
-        wanted = int(SALES * (place + seeded.random()) / (len(parts) + 1))
+        begun[place].set()
+        wanted = 1 + int(SALES * (place + seeded.random() / 2) / len(parts))
 
         async def reached(wanted: int = wanted) -> bool:
             return served >= wanted
 
         await eventually(reached, seconds=120, every=0.02)
-        await stack.kill(part)
+        assert served < SALES
         report.note(f"killed {part} after {served} of {SALES} sales")
+        await stack.kill(part)
     await running
     found = await shop.accounts()
     assert found.problems == []
