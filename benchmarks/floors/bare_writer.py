@@ -1,6 +1,7 @@
 """The least that could store an event with its outbox row: the driver's own calls in a loop.
 
-They are those of the product: one read, that the account still stands, and a transaction.
+They are those of the product: one read, that the account still stands, and a transaction. Here
+one follows the other; the product reads while it writes.
 
 ``MONGO_URL`` says where. Each line of input, ``COUNT LINES``, is answered with the seconds that so
 many transactions took on so many lines at a time.

@@ -213,11 +213,15 @@ async def test_create_refuses_and_leaves_nothing(
     assert context.intents.open_kinds == []
 
 
-async def test_create_with_the_token_of_a_deleted_account_is_refused(context: Context) -> None:
+@pytest.mark.parametrize(("draft", "poster"), [(NIGHT, PICTURE), (DRAFT, None)])
+async def test_create_with_the_token_of_a_deleted_account_is_refused(
+    context: Context, draft: Draft, poster: bytes | None
+) -> None:
     await context.handle(UserDeleted(id="club"))
+    told = context.outbox.types
     with pytest.raises(ForbiddenError, match="this account is gone"):
-        await context.create()
-    assert context.posters.stored == {}
+        await context.use_cases.create(CLUB, "club", draft, poster)
+    assert (context.posters.stored, context.outbox.types) == ({}, told)
 
 
 async def test_create_without_media_stores_the_event_and_tells_of_its_poster(

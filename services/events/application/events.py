@@ -1,6 +1,8 @@
 """Creating, reading, changing and deleting events, and their posters."""
 
+import asyncio
 import uuid
+from collections.abc import Awaitable
 from dataclasses import dataclass
 from functools import cached_property, partial
 
@@ -90,16 +92,23 @@ class EventUseCases:
         if draft.status not in {Status.DRAFT, Status.PUBLISHED}:
             raise InvalidError("status: a new event is DRAFT or PUBLISHED", field="status")
         await self._check_collaborators(draft)
-        if await self.profiles.is_deleted(creator_id):
-            raise ForbiddenError("creatorId: this account is gone")
         event, poster_error = self._new(creator_id, draft), None
+        # Asked while the event is written: one after the other took a tenth longer.
+        account_checked = asyncio.create_task(self._check_account(creator_id))
+        # In an outage both fail, and asyncio would log the failure that nobody waited for.
+        account_checked.add_done_callback(lambda task: task.cancelled() or task.exception())
         if poster:
+            await account_checked
             try:
                 event = replace(event, poster=await self.poster.store_first(event.id, poster))
             except UnavailableError as error:
                 poster_error = error.message
-        await self._insert(event)
+        await self._insert(event, account_checked)
         return Created(event.id, poster_error)
+
+    async def _check_account(self, creator_id: str) -> None:
+        if await self.profiles.is_deleted(creator_id):
+            raise ForbiddenError("creatorId: this account is gone")
 
     def _new(self, creator_id: str, draft: Draft) -> Event:
         now = self.clock()
@@ -129,7 +138,7 @@ class EventUseCases:
             words = f"collaboratorIds: not organizations: {', '.join(unknown[:5])}"
             raise InvalidError(words, field="collaboratorIds")
 
-    async def _insert(self, event: Event) -> None:
+    async def _insert(self, event: Event, account_checked: Awaitable[None]) -> None:
         async def work() -> None:
             await self.events.insert(event, first_popularity(event.created_at))
             outgoing = [
@@ -139,6 +148,7 @@ class EventUseCases:
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
             if event.poster is not None:
                 await self.poster.finish(event.id)
+            await account_checked
 
         await self.group_commit(work)
 
