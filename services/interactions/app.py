@@ -10,7 +10,7 @@ from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
 from services.interactions.http.api import API
-from services.interactions.storage import orders, relations, reviews
+from services.interactions.storage import purchase_times, relations, reviews
 from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
@@ -35,7 +35,7 @@ def build(settings: Settings) -> Service:
         privacy=MongoPrivacy(database),
         likes=MongoRelation(database, "likes", of=EVENTS, counter="likes"),
         attendance=MongoRelation(database, "attendance", of=EVENTS, counter="participants"),
-        orders=orders.MongoOrders(database),
+        purchase_times=purchase_times.MongoPurchaseTimes(database),
         follows=MongoRelation(database, "follows", of=USERS, counter="followers"),
         blocks=MongoRelation(database, "blocks", of=USERS, counter="blockers"),
         outbox=ports["outbox"],
@@ -59,5 +59,5 @@ def build(settings: Settings) -> Service:
             "privacy": PrivacyUseCases(**stores),
             "insights": insights,
         },
-        indexes={**orders.INDEXES, **relations.INDEXES, **reviews.INDEXES},
+        indexes={**purchase_times.INDEXES, **relations.INDEXES, **reviews.INDEXES},
     )

@@ -216,7 +216,7 @@ class Insights:
         return len(await self.days(organization_id, date.min, date.max))
 
 
-class Orders:
+class PurchaseTimes:
     """The newest confirmation or refund of each buyer and event; a refund wins a tie."""
 
     def __init__(self, database: Database) -> None:

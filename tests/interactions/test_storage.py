@@ -25,7 +25,7 @@ from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases, Words
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
-from services.interactions.storage import orders, relations, reviews
+from services.interactions.storage import purchase_times, relations, reviews
 from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
@@ -56,7 +56,7 @@ def ports(database: Mongo) -> dict[str, Any]:
         "privacy": MongoPrivacy(database),
         "likes": MongoRelation(database, "likes", of=EVENTS, counter="likes"),
         "attendance": MongoRelation(database, "attendance", of=EVENTS, counter="participants"),
-        "orders": orders.MongoOrders(database),
+        "purchase_times": purchase_times.MongoPurchaseTimes(database),
         "follows": MongoRelation(database, "follows", of=USERS, counter="followers"),
         "blocks": MongoRelation(database, "blocks", of=USERS, counter="blockers"),
         "outbox": Outbox(database),
@@ -75,7 +75,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     other = database.reopened()
     found = [ports(database), ports(other)]
     await database.ensure_indexes(
-        {**context.INDEXES, **orders.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+        {**context.INDEXES, **purchase_times.INDEXES, **relations.INDEXES, **reviews.INDEXES}
     )
     for name in (*PEOPLE, "club", "band"):
         await found[0]["users"].put(name, User(role="member", name=name), 1)

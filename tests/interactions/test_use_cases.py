@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from fakes import Clock, Database, Intents, Outbox, Replica
-from interactions.fakes import Insights, Orders, Privacy, Relation, Reviews
+from interactions.fakes import Insights, Privacy, PurchaseTimes, Relation, Reviews
 from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
@@ -79,7 +79,7 @@ class Context:
             "privacy": Privacy(users),
             "likes": likes,
             "attendance": attendance,
-            "orders": Orders(self.database),
+            "purchase_times": PurchaseTimes(self.database),
             "follows": follows,
             "blocks": Relation(self.database, users),
             "outbox": self.outbox,

@@ -56,7 +56,7 @@ class AttendanceUseCases(Ports):
         when = parse_instant(at)
         if (
             await self._is_gone(event_id, user_id)
-            or not await self.orders.note(event_id, user_id, when, refund=False)
+            or not await self.purchase_times.note(event_id, user_id, when, refund=False)
             or await self.attendance.exists(event_id, user_id)
         ):
             return
@@ -81,7 +81,7 @@ class AttendanceUseCases(Ports):
         """Note that somebody has no ticket any more, unless a later order has overtaken this."""
         if await self._is_gone(event_id, user_id):
             return
-        if not await self.orders.note(event_id, user_id, parse_instant(at), refund=True):
+        if not await self.purchase_times.note(event_id, user_id, parse_instant(at), refund=True):
             await self.attendance.remove(event_id, user_id)
 
     async def _is_gone(self, event_id: str, user_id: str) -> bool:

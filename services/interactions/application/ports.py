@@ -132,7 +132,7 @@ class Insights(Protocol):
         ...
 
 
-class Orders(Protocol):
+class PurchaseTimes(Protocol):
     """When each buyer's last order for an event was confirmed, and when their last ticket went."""
 
     async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
@@ -166,7 +166,7 @@ class Ports:
     privacy: Privacy
     likes: Relation
     attendance: Relation
-    orders: Orders
+    purchase_times: PurchaseTimes
     follows: Relation
     blocks: Relation
     outbox: Outbox

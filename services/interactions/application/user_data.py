@@ -39,7 +39,7 @@ class UserData(Ports):
             "answers": await self.reviews.forget_answers(user_id),
             "days": await self.insights.forget_organization(user_id),
         }
-        await self.orders.forget_user(user_id)
+        await self.purchase_times.forget_user(user_id)
         kept = await self.reviews.clear_maker(user_id)
         removed["profile copies"] = await self.users.delete(user_id)
         return Erased(
@@ -53,7 +53,7 @@ class UserData(Ports):
         await self.reviews.forget_event(event_id)
         await self.likes.forget_target(event_id)
         await self.attendance.forget_target(event_id)
-        await self.orders.forget_event(event_id)
+        await self.purchase_times.forget_event(event_id)
         await self.events.delete(event_id)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:

@@ -11,16 +11,18 @@ from pymongo import IndexModel, ReturnDocument
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
+# Named before its module; what installations have stored stays where it is.
+COLLECTION = "orders"
 INDEXES: mongo.Indexes = {
-    "orders": [IndexModel("userId", name="of_user"), IndexModel("eventId", name="of_event")]
+    COLLECTION: [IndexModel("userId", name="of_user"), IndexModel("eventId", name="of_event")]
 }
 
 
-class MongoOrders:
+class MongoPurchaseTimes:
     """A document for each buyer and event."""
 
     def __init__(self, database: Mongo) -> None:
-        self._rows = database["orders"]
+        self._rows = database[COLLECTION]
 
     async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
         """Store the time of a confirmation or refund; tell whether the newest is a confirmation."""
