@@ -1090,7 +1090,7 @@ spec:
                     !self.clients.exists_one(b, b.secretRef.name == a.secretRef.name)).map(a, a.secretRef.name)])'
                 - rule: self.realm.name == oldSelf.realm.name
                   message: realm.name is immutable
-                - rule: self.clients.all(c, self.clients.exists_one(d, d.clientId.lowerAscii() == c.clientId.lowerAscii()))
+                - rule: self.clients.all(a, self.clients.exists_one(b, b.clientId.lowerAscii() == a.clientId.lowerAscii()))
                   message: clients must not differ in the case of their ids only
                 - rule: '!self.roles.exists(x, x in [''offline_access'', ''uma_authorization''] || x.startsWith(''default-roles-''))'
                   message: roles of Keycloak itself must not be declared
@@ -1273,8 +1273,8 @@ spec:
                         messageExpression: '''two databases share a Secret: %s''.format([self.databases.filter(a,
                           !self.databases.exists_one(b, b.secretRef.name == a.secretRef.name)).map(a,
                           a.secretRef.name)])'
-                      - rule: self.databases.all(d, self.databases.exists_one(e, e.name.lowerAscii() ==
-                          d.name.lowerAscii()))
+                      - rule: self.databases.all(a, self.databases.exists_one(b, b.name.lowerAscii() ==
+                          a.name.lowerAscii()))
                         message: databases must not differ in the case of their names only
                       - rule: '!self.databases.exists(x, x.name.lowerAscii() in [''admin'', ''config'',
                           ''local''])'

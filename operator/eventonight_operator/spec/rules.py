@@ -51,6 +51,19 @@ def _own_secrets(path: str, accounts: str) -> Rule:
     )
 
 
+def _unlike_in_any_case(path: str, items: str, message: str, key: str = "") -> Rule:
+    """Return the rule that no two items, or their keys, differ in case only."""
+    name = f".{key}.lowerAscii()" if key else ".lowerAscii()"
+    return Rule(
+        path=path,
+        cel=f"self.{items}.all(a, self.{items}.exists_one(b, b{name} == a{name}))",
+        message=message,
+        check=lambda node: _are_unlike(
+            (one[key] if key else one).lower() for one in node.get(items, [])
+        ),
+    )
+
+
 def _without_user_info(path: str, field: str, reference: str = "") -> Rule:
     """Return the rule that an address has no user and password in it.
 
@@ -146,13 +159,10 @@ RULES: tuple[Rule, ...] = (
         message="hosts must be empty or name every member",
         check=lambda node: len(node.get("hosts", [])) in {0, node.get("members", 3)},
     ),
-    Rule(
-        path="spec.mongodb.replicaSets[]",
-        cel="self.hosts.all(a, self.hosts.exists_one(b, b.lowerAscii() == a.lowerAscii()))",
-        message="hosts names a member twice: case makes no other host",
-        check=lambda node: (
-            len({one.lower() for one in node.get("hosts", [])}) == len(node.get("hosts", []))
-        ),
+    _unlike_in_any_case(
+        "spec.mongodb.replicaSets[]",
+        "hosts",
+        "hosts names a member twice: case makes no other host",
     ),
     Rule(
         path="spec.mongodb.replicaSets[]",
@@ -353,23 +363,17 @@ RULES: tuple[Rule, ...] = (
         message="bucket must not look like an IP address",
         check=lambda node: not re.search(r"^[0-9]+([.][0-9]+){3}$", node.get("bucket", "")),
     ),
-    Rule(
-        path="spec.mongodb.replicaSets[]",
-        cel="self.databases.all(d, "
-        "self.databases.exists_one(e, e.name.lowerAscii() == d.name.lowerAscii()))",
-        message="databases must not differ in the case of their names only",
-        check=lambda node: (
-            len({one["name"].lower() for one in node["databases"]}) == len(node["databases"])
-        ),
+    _unlike_in_any_case(
+        "spec.mongodb.replicaSets[]",
+        "databases",
+        "databases must not differ in the case of their names only",
+        key="name",
     ),
-    Rule(
-        path="spec.identity",
-        cel="self.clients.all(c, "
-        "self.clients.exists_one(d, d.clientId.lowerAscii() == c.clientId.lowerAscii()))",
-        message="clients must not differ in the case of their ids only",
-        check=lambda node: (
-            len({one["clientId"].lower() for one in node["clients"]}) == len(node["clients"])
-        ),
+    _unlike_in_any_case(
+        "spec.identity",
+        "clients",
+        "clients must not differ in the case of their ids only",
+        key="clientId",
     ),
     Rule(
         path="spec.mongodb",
