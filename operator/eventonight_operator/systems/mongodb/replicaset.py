@@ -170,6 +170,8 @@ class ReplicaSetClient:
         elif action.kind == "pods":
             await self._scale(int(action.fields["replicas"]))
         elif action.kind == ownership.KIND:
+            if action.verb == "create":
+                await self.check_database(rest)
             await self._put_mark(rest, action.fields)
         else:
             steps = {
@@ -268,7 +270,6 @@ class ReplicaSetClient:
             await client.drop_database(name)
 
     async def _put_mark(self, name: str, mark: Fields) -> None:
-        await self.check_database(name)
         async with self._primary(await self._accounts.admin_login()) as client:
             permit(NAME)
             await client[name][MARKS].replace_one({"_id": ownership.KIND}, dict(mark), upsert=True)
