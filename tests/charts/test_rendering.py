@@ -153,6 +153,7 @@ REFUSED = [
     ({"secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
     ({"mail__host": "smtp.example", "secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
     ({"gateway__requestsPerSecond": 300}, "requestsPerSecond (300) is above gateway.burst (200)"),
+    ({"monitoring__runbooks": "https://anna:secret@git.example/"}, "runbooks"),
     ({"gateway__service__nodePort": 30080}, "nodePort needs gateway.service.type NodePort"),
     ({"gateway__service__externalTrafficPolicy": "Local"}, "externalTrafficPolicy needs"),
     ({"ingress__enabled": True, "ingress__tlsSecret": "tls"}, "scheme to https"),

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import msgspec
 import pytest
 
 from client import eventually
@@ -383,3 +384,19 @@ async def test_description_of_the_vhost_outlives_a_repair(
     assert vhost["tracing"] is False
     assert (vhost["description"], vhost["tags"]) == ("of the nights", ["a", "b"])
     await by_hand(broker, "PUT", "vhosts/eventonight", {"description": ""})
+
+
+async def test_a_user_called_like_the_administrator_holds_up_no_repair(
+    servers: Servers, broker: httpx.AsyncClient
+) -> None:
+    spec, site = servers.setup.resource.spec, servers.setup.site
+    name = site.secret("rabbitmq-admin")["username"]
+    namesake = msgspec.structs.replace(spec.messaging.users[0], name=name)
+    wanted = msgspec.structs.replace(spec.messaging, users=[namesake, *spec.messaging.users])
+    await by_hand(broker, "PUT", "permissions/eventonight/events", EVERYTHING)
+    terms = Terms(InMemoryInventory(), OWNER)
+    outcome = await attempt(RabbitMQ(wanted, spec.unsafe, site.secrets), terms)
+    assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
+    assert f"user {name}" in outcome.message
+    assert [(one.kind, one.name) for one in outcome.done] == [("permission", "events")]
+    assert (await broker.get("whoami")).json()["tags"] == ["administrator"]

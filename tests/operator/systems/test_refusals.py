@@ -6,19 +6,21 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 import httpx
+import msgspec
 import pytest
 
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator.engine.errors import SystemFaultError, about
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.engine.plan import Action
+from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import account_password
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.runtime import unreachable
 from eventonight_operator.spec import EvenToNight, decode
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.api import Admin, Connection, if_any
+from eventonight_operator.systems.mongodb import Mongo
 from eventonight_operator.systems.rabbitmq import RabbitMQ, api
 
 OWNER = Ownership("default/local")
@@ -194,9 +196,13 @@ async def test_the_administrator_is_no_service_even_after_a_rotation(login: str)
             return {"username": "users" if admin else login, "password": name}
 
     spec = resource(BROKER).spec
-    with pytest.raises(SystemFaultError, match="users is the broker's administrator") as caught:
-        await RabbitMQ(spec.messaging, spec.unsafe, Rotated()).desired()
-    assert caught.value.reason == "InvalidReference"
+    system = RabbitMQ(spec.messaging, spec.unsafe, Rotated())
+    desired, made = await system.desired(), {"rabbitmq/user/users", "rabbitmq/user/users~2"}
+    observed: Objects = {("user", "users"): {}, ("user", "users~2"): {}}
+    steps = system.plan(desired, observed, made)
+    about_it = [(one.verb, one.reason) for one in steps if (one.kind, one.name) in observed]
+    assert about_it == [("blocked", "InvalidReference")]
+    assert system.removal(observed, made) == []
 
 
 @pytest.mark.parametrize(
@@ -224,6 +230,22 @@ async def test_unknown_hosts_are_named() -> None:
     for outcome in await both(url):
         assert outcome.reason in {"BrokerUnreachable", "KeycloakUnreachable"}
         assert outcome.message == f"{url}: the host name no-such-host.invalid is not known"
+
+
+@pytest.mark.parametrize(
+    ("host", "words"),
+    [
+        ("no-such-host.invalid:27017", "the host name is not known"),
+        ("127.0.0.1:1", "nothing listens there (connection refused)"),
+    ],
+)
+async def test_why_a_database_does_not_answer_is_told(host: str, words: str) -> None:
+    mongodb = resource(BROKER).spec.mongodb
+    sets = [msgspec.structs.replace(mongodb.replica_sets[0], hosts=[host])]
+    system = Mongo(msgspec.structs.replace(mongodb, replica_sets=sets), Secrets())
+    outcome = await attempt(system, Terms(InMemoryInventory(), OWNER), apply=False)
+    assert outcome.reason == "DatabaseUnreachable"
+    assert outcome.message.endswith(f"{host}: {words}")
 
 
 async def test_ports_where_nothing_listens_are_named() -> None:

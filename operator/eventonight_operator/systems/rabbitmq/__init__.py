@@ -10,7 +10,7 @@ import httpx
 import msgspec
 
 from eventonight_operator.engine import adoption, ownership
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError, about
+from eventonight_operator.engine.errors import ObjectRefusedError, about
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of
 from eventonight_operator.engine.ownership import Mark
@@ -25,6 +25,7 @@ from eventonight_operator.engine.secretstore import (
     other_login,
 )
 from eventonight_operator.spec import Messaging, Unsafe
+from eventonight_operator.spec.messaging import BrokerUser
 from eventonight_operator.systems.rabbitmq import accounts, marks, paths, planning, topology
 from eventonight_operator.systems.rabbitmq.api import (
     administration,
@@ -69,8 +70,10 @@ class RabbitMQ:
         pods: Pods | None = None,
     ) -> None:
         self._declared = wanted
-        # The same, users being called like their accounts in force.
+        # The same, users being called like their accounts in force, and without namesakes.
         self._wanted = wanted
+        # Declared users of whom an account would be the administrator's; nothing is done for them.
+        self._namesakes: list[str] = []
         self._pods = pods
         self._unsafe = unsafe
         self._secrets = secrets
@@ -84,9 +87,6 @@ class RabbitMQ:
         """Return every object that should be there."""
         await self._name_accounts()
         administrator, _ = await self._admin()
-        if administrator in self._accounts():
-            words = f"messaging.users: {administrator} is the broker's administrator"
-            raise SystemFaultError("InvalidReference", words)
         return topology.desired(self._wanted, administrator)
 
     async def observe(self) -> Objects:
@@ -119,11 +119,22 @@ class RabbitMQ:
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
-        return planning.plan(self._wanted, self._unsafe, desired, observed, owned)
+        words = ("is called like the broker's administrator: expected another name",)
+        refused = [
+            Action(NAME, "blocked", "user", name, words, reason="InvalidReference")
+            for name in self._namesakes
+        ]
+        deletable = self._deletable(owned)
+        return [*refused, *planning.plan(self._wanted, self._unsafe, desired, observed, deletable)]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps that remove what is ours; pure."""
-        return planning.removal(self._wanted, self._unsafe, observed, owned)
+        return planning.removal(self._wanted, self._unsafe, observed, self._deletable(owned))
+
+    def _deletable(self, owned: Collection[str]) -> set[str]:
+        """Return what is ours but for namesakes, which may have been made before they were."""
+        spared = [login for name in self._namesakes for login in logins(name)]
+        return set(owned).difference(entry(NAME, "user", one) for one in spared)
 
     def claims(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
@@ -288,23 +299,26 @@ class RabbitMQ:
             }
         return found
 
-    def _accounts(self) -> set[str]:
-        """Return both accounts of every declared user, in force or not."""
-        return {login for one in self._declared.users for login in logins(one.name)}
+    def _users_to_make(self) -> list[BrokerUser]:
+        return [one for one in self._declared.users if one.name not in self._namesakes]
 
     async def _name_accounts(self) -> None:
+        administrator, _ = await self._admin()
+        self._namesakes = [
+            one.name for one in self._declared.users if administrator in logins(one.name)
+        ]
         users = [
             msgspec.structs.replace(
                 one, name=await login_in_force(self._secrets, one.secret_ref.name, one.name)
             )
-            for one in self._declared.users
+            for one in self._users_to_make()
         ]
         self._wanted = msgspec.structs.replace(self._declared, users=users)
 
     async def _retired(self, present: Collection[str]) -> dict[Key, Fields]:
         """Return the accounts of before a rotation, and whether some pod still has them."""
         found: dict[Key, Fields] = {}
-        for user, one in zip(self._declared.users, self._wanted.users, strict=True):
+        for user, one in zip(self._users_to_make(), self._wanted.users, strict=True):
             name = other_login(user.name, one.name)
             if name in present:
                 secret = user.secret_ref.name
