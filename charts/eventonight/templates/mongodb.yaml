@@ -41,6 +41,12 @@ spec:
           # mongod insists that the key is its own and nobody else's to read.
           umask 077
           cp /run/secrets/mongodb/key /tmp/key
+          # mongod looks for itself among the members once, by a name that DNS learns after the pod's start.
+          for _ in $(seq 90); do
+            address=$(getent hosts "$HOSTNAME.mongodb.{{ .Release.Namespace }}.svc" | cut -d' ' -f1)
+            if [ -n "$address" ] && grep -qwF "$address" /etc/hosts; then break; fi
+            sleep 1
+          done
           # What a client that died left open must not hold up others for a minute.
           exec mongod --dbpath=/data/db --bind_ip_all --port=27017 --nounixsocket \
             --replSet=rs0 --auth --keyFile=/tmp/key \

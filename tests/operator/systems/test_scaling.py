@@ -58,7 +58,7 @@ class Pods5:
             await asyncio.to_thread(process.wait, 30)
         del self.running[replicas:]
 
-    def _start(self, number: int) -> None:
+    def _start(self, number: int, *options: str) -> None:
         home = self.folder / str(number)
         home.mkdir(exist_ok=True)
         keyfile = home / "key"
@@ -71,7 +71,14 @@ class Pods5:
         words += ["--oplogSize", "50", "--setParameter", "diagnosticDataCollectionEnabled=false"]
         words += ["--setParameter", "enableTestCommands=1"]
         log = (self.folder / f"{number}.log").open("ab")
-        self.running.append(subprocess.Popen(words, stdout=log, stderr=log))
+        self.running.append(subprocess.Popen([*words, *options], stdout=log, stderr=log))
+
+    def restart_unnamed(self) -> None:
+        """Start all members anew so that none knows its own name, as while DNS lags."""
+        self.stop()
+        count, self.running = len(self.running), []
+        for number in range(count):
+            self._start(number, "--setParameter", 'failpoint.failIsSelfCheck={"mode":"alwaysOn"}')
 
     def stop(self) -> None:
         for process in self.running:
@@ -250,3 +257,34 @@ async def test_a_member_whose_address_was_changed_by_hand_has_it_again(
         assert "update member rs0/127.0.0.1" in done[0]
         config = (await client.admin.command("replSetGetConfig"))["config"]
         assert [one["host"] for one in config["members"]] == pods.hosts[:members]
+
+
+@pytest.mark.parametrize("members", [1, 3])
+async def test_members_that_did_not_find_themselves_go_on_with_their_data(
+    pods: Pods5, members: int
+) -> None:
+    """They answer like new servers; to make the set anew would tell of a loss, and never work."""
+    store = Secrets(pods.key)
+    await reach(pods, store, members)
+    async with admin(pods) as client:
+        await (
+            client["d"]
+            .get_collection("rows", write_concern=WriteConcern("majority"))
+            .insert_one({})
+        )
+    pods.restart_unnamed()
+
+    async def is_foreseen() -> bool:
+        terms = Terms(InMemoryInventory(), OWNER)
+        outcome = await attempt(system(pods, store, members), terms, apply=False)
+        return [one.kind for one in outcome.left] == ["configuration"]
+
+    await eventually(is_foreseen, seconds=60, every=0.5)
+    only: Any = {**ADMIN, "directConnection": True}
+    for host in pods.hosts[:members]:
+        async with AsyncMongoClient[dict[str, Any]](host, **only) as client:
+            await client.admin.command("configureFailPoint", "failIsSelfCheck", mode="off")
+    outcomes = await reach(pods, store, members)
+    assert {one.kind for outcome in outcomes for one in outcome.done} == {"configuration"}
+    async with admin(pods) as client:
+        assert await client["d"]["rows"].count_documents({}) == 1

@@ -17,7 +17,16 @@ from eventonight_operator.systems.mongodb.connection import faults
 from eventonight_operator.systems.mongodb.members import NAME, ReplicaSetView
 from eventonight_operator.systems.mongodb.replicaset import ReplicaSetClient, Scaler, desired
 
-ORDER = ("replica-set", "administrator", "database", "user", "primary", "member", "pods")
+ORDER = (
+    "replica-set",
+    "configuration",
+    "administrator",
+    "database",
+    "user",
+    "primary",
+    "member",
+    "pods",
+)
 
 
 class Mongo:
@@ -112,7 +121,8 @@ class Mongo:
         """
         for name in self._sets:
             ours = [one for one in owned if key_of(one)[1].partition("/")[0] == name]
-            if ours and view(observed, name) == ReplicaSetView(pods=view(observed, name).pods):
+            seen = view(observed, name)
+            if ours and (seen.stranded or seen == ReplicaSetView(pods=seen.pods)):
                 raise SystemFaultError("DatabaseUnreachable", f"{name}: no member runs")
         return [
             _delete(kind, name)

@@ -25,6 +25,9 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
             primary some time after it is in step, and until then no majority is made with it.
         renamed: declared hosts that are members under another address, which is the value.
         blocked: what ends it that an administrator has the set refuse all writes, else empty.
+        stranded: where no host is a member, the one that has stored the newest configuration, else
+            empty. A server that starts while its name is not known does not find itself in it.
+        configured: the members of that configuration.
     """
 
     states: dict[str, str] = {}
@@ -33,6 +36,8 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
     learners: int = 0
     renamed: dict[str, str] = {}
     blocked: str = ""
+    stranded: str = ""
+    configured: tuple[str, ...] = ()
 
     @property
     def primary(self) -> str | None:
@@ -68,6 +73,8 @@ def not_yet(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Acti
 
     A set that was made before must not be made twice because the members that know of it are away.
     """
+    if seen.stranded:
+        return [_reload(name, seen)]
     pods = seen.pods
     if pods is not None and pods.desired == 0:
         return [_pods(name, pods, 1)]
@@ -80,10 +87,21 @@ def not_yet(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Acti
     return []
 
 
+def _reload(name: str, seen: ReplicaSetView) -> Action:
+    """Have the members look for themselves again, once none can hold a newer configuration."""
+    away = [host for host in seen.configured if host not in seen.reachable]
+    if away:
+        words = f"until it answers: the configuration that {seen.stranded} has stored names it"
+        return _wait(name, away[0], "NoPrimary", words)
+    words = "it did not find itself among the members when it started"
+    place = f"{name}/{seen.stranded}"
+    return Action(NAME, "update", "configuration", place, (words,), reason="NoPrimary")
+
+
 def health(wanted: int, seen: ReplicaSetView) -> SystemHealth:
     """Return how a replica set fares."""
     healthy = seen.healthy()
-    if not seen.states:
+    if not seen.states and not seen.stranded:
         return SystemHealth(0, wanted, "Progressing", "the replica set is not initiated yet")
     if seen.primary is None:
         return SystemHealth(len(healthy), wanted, "NoPrimary", "no member takes writes")

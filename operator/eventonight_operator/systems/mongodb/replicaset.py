@@ -27,7 +27,9 @@ from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, MARKS, A
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 from eventonight_operator.systems.mongodb.members import NAME, ReplicaSetView
 
-ALREADY_INITIALIZED = 23
+ALREADY_INITIALIZED, NOT_YET_INITIALIZED = 23, 94
+# How a server that never was a member refuses to show its configuration: it has no accounts either.
+UNCONFIGURED = {NOT_YET_INITIALIZED, connection.AUTHENTICATION_FAILED}
 WRITES_BLOCKED = 2
 STEP_DOWN_SECONDS = 60
 CATCH_UP_SECONDS = 10
@@ -119,7 +121,7 @@ class ReplicaSetClient:
         outside = tuple(host for host, answer in heard.items() if not answer.get("setName"))
         inside = [host for host in heard if host not in outside]
         if not inside:
-            return {("view", name): {"view": ReplicaSetView({}, outside, pods)}}
+            return {("view", name): {"view": await self._without_members(outside, pods)}}
         self._check_name(heard[inside[0]])
         best = max(inside, key=lambda host: _usefulness(heard[host]))
         found: dict[Key, Fields] = {("replica-set", name): {}}
@@ -138,6 +140,28 @@ class ReplicaSetClient:
         self._known = list(seen.states)
         self._best = best
         return found | {("view", name): {"view": seen}}
+
+    async def _without_members(self, hosts: tuple[str, ...], pods: Pods | None) -> ReplicaSetView:
+        """Tell new servers from stranded members, whose ``hello`` is the same."""
+        stored = {host: config for host in hosts if (config := await self._stored_config(host))}
+        if not stored:
+            return ReplicaSetView({}, hosts, pods)
+        host = max(stored, key=lambda one: (stored[one]["version"], stored[one].get("term", -1)))
+        self._check_name({"setName": stored[host]["_id"]})
+        configured = tuple(member["host"] for member in stored[host]["members"])
+        return ReplicaSetView({}, hosts, pods, stranded=host, configured=configured)
+
+    async def _stored_config(self, host: str) -> dict[str, Any] | None:
+        async with self._connector.one(host, await self._strongest_login()) as client:
+            try:
+                return await _config(client)
+            except OperationFailure as error:
+                if error.code not in UNCONFIGURED:
+                    raise
+        return None
+
+    async def _strongest_login(self) -> Login:
+        return await self._accounts.member_login() or await self._accounts.admin_login()
 
     def _check_name(self, hello: Mapping[str, Any]) -> None:
         """Check that a set is called as declared: what is whose is told by its name."""
@@ -176,6 +200,7 @@ class ReplicaSetClient:
         else:
             steps = {
                 "replica-set": self._initiate,
+                "configuration": self._reload,
                 "administrator": self._put_administrator,
                 "database": self._make_database,
                 "user": self._put_user,
@@ -205,6 +230,16 @@ class ReplicaSetClient:
                 if error.code != ALREADY_INITIALIZED:
                     raise
         self._known = [host]
+
+    async def _reload(self, host: str) -> None:
+        """Give a server its own configuration again; without a primary that takes force."""
+        async with self._connector.one(host, await self._strongest_login()) as client:
+            config = await _config(client)
+            # It looks for itself only in one that differs; a millisecond does no harm.
+            config["settings"]["electionTimeoutMillis"] ^= 1
+            permit(NAME)
+            await client.admin.command("replSetReconfig", config, force=True)
+        self._known = [member["host"] for member in config["members"]]
 
     async def _put_administrator(self, _: str) -> None:
         login = await self._accounts.admin_login()
