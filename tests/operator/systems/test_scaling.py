@@ -275,7 +275,9 @@ async def test_members_that_did_not_find_themselves_go_on_with_their_data(
     pods.restart_unnamed()
 
     async def is_foreseen() -> bool:
-        terms = Terms(InMemoryInventory(), OWNER)
+        inventory = InMemoryInventory()
+        await inventory.replace("mongodb", frozenset({"mongodb/database/rs0/d"}), frozenset())
+        terms = Terms(inventory, OWNER)
         outcome = await attempt(system(pods, store, members), terms, apply=False)
         return [one.kind for one in outcome.left] == ["configuration"]
 

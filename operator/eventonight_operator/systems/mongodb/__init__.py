@@ -84,6 +84,11 @@ class Mongo:
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
         steps = differences(NAME, desired, observed)
+        steps += [
+            Action(NAME, "create", "database", one)
+            for one in sorted(names(owned, NAME, "database"))
+            if self._is_declared(one) and ("database", one) not in observed
+        ]
         for name, one in self._sets.items():
             seen = view(observed, name)
             steps += members.next_step(name, one.addresses, seen)
@@ -91,11 +96,6 @@ class Mongo:
                 held = members.not_yet(name, one.addresses, seen)
                 own = [step for step in steps if step.name.partition("/")[0] == name]
                 steps = [step for step in steps if step not in own] + (held or own)
-        steps += [
-            Action(NAME, "create", "database", one)
-            for one in sorted(names(owned, NAME, "database"))
-            if self._is_declared(one) and ("database", one) not in observed
-        ]
         gone = names(owned, NAME, "user") - {name for kind, name in desired if kind == "user"}
         steps += [
             _retirement(one, observed["user", one])
