@@ -464,13 +464,13 @@ async def test_a_line_on_which_nobody_says_who_they_are_is_closed(
     cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(live, "SWEEP_SECONDS", 0.1)
-    monkeypatch.setattr(live, "STRANGER_SECONDS", 0.5)
+    monkeypatch.setattr(live, "STRANGER_SECONDS", 2.0)  # anna has no longer to say it
     async with (
         replicas(Journal(), cache, 1) as (only,),
         phone(only.url, token="anna") as known,
         line(only) as stranger,
     ):
-        async with asyncio.timeout(5):
+        async with asyncio.timeout(2 + 5):
             assert (await stranger.receive()).type is aiohttp.WSMsgType.CLOSE
         assert known.connections == 1
 

@@ -188,8 +188,10 @@ async def _cut_off(out: asyncio.StreamWriter) -> None:
     out.write(b"HTTP/1.1 200 OK\r\nContent-Length: 9999\r\n\r\n" + personal_data.encode(SECTION))
 
 
-async def _silent(_: asyncio.StreamWriter) -> None:
-    await asyncio.sleep(5)
+async def _too_late(out: asyncio.StreamWriter) -> None:
+    # The real timeout: it holds for every service, and a sound one may miss a shorter.
+    await asyncio.sleep(personal_data_sources.CALL_SECONDS + 5)
+    await answered(*WHOLE)(out)
 
 
 SECTION, ITEM = Section("likes", "What you like."), Item({"eventId": "e"})
@@ -206,7 +208,7 @@ FAULTS: dict[str, Answer] = {
     "an error": answered(head=b"500 Oh"),
     "nothing of the kind": answered(head=b"404 No"),
     "cut off": _cut_off,
-    "silent": _silent,
+    "too late": _too_late,
 }
 
 
@@ -284,13 +286,8 @@ async def test_a_later_service_needs_its_address_only(
 
 @pytest.mark.parametrize("fault", FAULTS)
 async def test_a_service_at_fault_fails_the_export(
-    builder: Builder,
-    known: Known,
-    peer: Callable[[Answer], Any],
-    monkeypatch: pytest.MonkeyPatch,
-    fault: str,
+    builder: Builder, known: Known, peer: Callable[[Answer], Any], fault: str
 ) -> None:
-    monkeypatch.setattr(personal_data_sources, "CALL_SECONDS", 0.5 if fault == "silent" else 8.0)
     exports = builder.exports(interactions=await peer(FAULTS[fault]))
     with pytest.raises(UnavailableError, match=r"interactions|a service"):
         await exports.make(as_person(known.person), known.person.id)
