@@ -331,7 +331,7 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     await store.replace("mongodb", mongo.claims(), frozenset())
     place = cast("Installation", Leaving(mongo, credentials(cluster)))
     progress = await deletion.advance(place, store, 1.0)
-    assert "no member runs" in progress.waiting
+    assert "no member is in the set" in progress.waiting
     assert progress.parts["mongodb"].startswith("waits")
     progress = await deletion.advance(place, store, deletion.GIVE_UP_SECONDS + 1)
     assert progress.done

@@ -117,13 +117,13 @@ class Mongo:
         """Return the steps that remove the users and databases that we made; pure.
 
         Raises:
-            SystemFaultError: no member of a set runs, so that it cannot be seen what it holds.
+            SystemFaultError: no member is in a set, so that it cannot be seen what it holds.
         """
         for name in self._sets:
             ours = [one for one in owned if key_of(one)[1].partition("/")[0] == name]
             seen = view(observed, name)
             if ours and (seen.stranded or seen == ReplicaSetView(pods=seen.pods)):
-                raise SystemFaultError("DatabaseUnreachable", f"{name}: no member runs")
+                raise SystemFaultError("DatabaseUnreachable", f"{name}: no member is in the set")
         return [
             _delete(kind, name)
             for kind in ("database", "user")

@@ -122,7 +122,7 @@ class ReplicaSetClient:
         inside = [host for host in heard if host not in outside]
         if not inside:
             return {("view", name): {"view": await self._without_members(outside, pods)}}
-        self._check_name(heard[inside[0]])
+        self._check_name(heard[inside[0]]["setName"])
         best = max(inside, key=lambda host: _usefulness(heard[host]))
         found: dict[Key, Fields] = {("replica-set", name): {}}
         seen = ReplicaSetView({best: "UNKNOWN"}, outside, pods)
@@ -147,7 +147,7 @@ class ReplicaSetClient:
         if not stored:
             return ReplicaSetView({}, hosts, pods)
         host = max(stored, key=lambda one: (stored[one]["version"], stored[one].get("term", -1)))
-        self._check_name({"setName": stored[host]["_id"]})
+        self._check_name(stored[host]["_id"])
         configured = tuple(member["host"] for member in stored[host]["members"])
         return ReplicaSetView({}, hosts, pods, stranded=host, configured=configured)
 
@@ -163,9 +163,8 @@ class ReplicaSetClient:
     async def _strongest_login(self) -> Login:
         return await self._accounts.member_login() or await self._accounts.admin_login()
 
-    def _check_name(self, hello: Mapping[str, Any]) -> None:
+    def _check_name(self, called: str) -> None:
         """Check that a set is called as declared: what is whose is told by its name."""
-        called = hello["setName"]
         if called != self.wanted.name:
             words = f"mongodb.replicaSets: {self.wanted.name} calls itself {called}"
             raise SystemFaultError("InvalidReference", words)
