@@ -144,6 +144,7 @@ REFUSED = [
     ({"services__users": {"replicas": 2, "autoscaling": {"maxReplicas": 3}}}, "/services/users"),
     ({"services__nobody": {"replicas": 2}}, "no such service; there are: users, events, media"),
     ({"host": "https://x"}, "/host"),
+    ({"realm__name": "master"}, "realm.name: master belongs to"),
     ({"images__product": "eventonight"}, "/images/product"),
     ({"gateway__service__nodePort": 80}, "/gateway/service/nodePort"),
     ({"mongodb__resources__limits__memory": "1 GB"}, "/mongodb/resources/limits/memory"),
@@ -264,6 +265,18 @@ def test_every_container_says_what_it_runs_and_what_it_takes(rendered: list[Obje
             assert "memory" in container["resources"]["limits"], where
             assert container["imagePullPolicy"] == "IfNotPresent", where
             assert container["securityContext"]["readOnlyRootFilesystem"], where
+
+
+def test_mongod_waits_until_its_name_leads_to_its_own_pod(tmp_path: Path) -> None:
+    """DNS first knows nothing, then the address of the pod before, then one of /etc/hosts."""
+    pod = helm.one(helm.render(), "StatefulSet", "mongodb")["spec"]["template"]["spec"]
+    (script,) = pod["containers"][0]["args"]
+    waiting = script[script.index("for _ in") : script.index("exec mongod")]
+    answers = tmp_path / "answers"
+    answers.write_text("\n192.0.2.1 before\n127.0.0.1 own\nnot asked for\n")
+    dns = f"getent() {{ head -1 {answers}; sed -i 1d {answers}; }}; sleep() {{ :; }}"
+    subprocess.run(["/bin/sh", "-ec", f"{dns}\n{waiting}"], check=True, timeout=30)
+    assert answers.read_text() == "not asked for\n"
 
 
 def test_every_lasting_container_has_probes(rendered: list[Object]) -> None:

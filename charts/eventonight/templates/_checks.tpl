@@ -6,6 +6,7 @@
 {{- range $name, $_ := $v.services -}}
 {{- if not (has $name $known) }}{{ fail (printf "services.%s: no such service; there are: %s" $name (join ", " $known)) }}{{ end -}}
 {{- end -}}
+{{- if eq ($v.realm.name | default "" | toString) "master" }}{{ fail "realm.name: master belongs to Keycloak's administrators; expected another name" }}{{ end -}}
 {{- if not (or $v.mongodb.enabled (and $v.mongodb.external.hosts $v.secrets.mongodbAdmin)) -}}
 {{- fail "mongodb.enabled is false: name mongodb.external.hosts and secrets.mongodbAdmin" -}}
 {{- end -}}
