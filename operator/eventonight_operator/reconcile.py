@@ -254,10 +254,9 @@ class _Attempt:
                 break
             await self._apply([one for one in self.left if one.doable])
         if not self.left:
-            for unit in sorted(made.intersection(self.system.marks(observed))):
-                if key_of(unit) in observed:
-                    words = ("stays, as it holds what was not made here",)
-                    self._terms.tell(Action(self.system.name, "advice", *key_of(unit), words))
+            units = map(key_of, sorted(made.intersection(self.system.marks(observed))))
+            name, words = self.system.name, ("stays, as it holds what was not made here",)
+            self.left = [Action(name, "advice", *key, words) for key in units if key in observed]
             await self._terms.forget(made)
             await self._apply(self._ownership.release(self.system, observed))
             await self._write(frozenset(), frozenset())

@@ -26,12 +26,14 @@ class Progress(msgspec.Struct, frozen=True):
         waiting: what it waits for by itself.
         orphans: entries of what could not be removed and is left behind.
         parts: per system that was looked at, what became of it, for people.
+        retained: what was made here and stays all the same, and why; only this step knows it.
     """
 
     blocked: str = ""
     waiting: str = ""
     orphans: tuple[str, ...] = ()
     parts: Mapping[str, str] = {}
+    retained: tuple[str, ...] = ()
 
     @property
     def done(self) -> bool:
@@ -63,7 +65,8 @@ async def advance(
     )
     progress = await _classify(list(outcomes), inventory, patient=patient, hurry=hurry)
     parts = _parts(installation, [services, *outcomes])
-    return msgspec.structs.replace(progress, parts=parts)
+    retained = tuple(action.subject for one in outcomes if one.settled for action in one.left)
+    return msgspec.structs.replace(progress, parts=parts, retained=retained)
 
 
 async def _remove(installation: Installation, system: System, inventory: Inventory) -> Outcome:

@@ -189,6 +189,9 @@ class Reconciler:
         elapsed = age(str(now.resource.metadata.deletion_timestamp))
         hurry = await namespace_ends(self._kube)
         progress = await deletion.advance(now, store, elapsed, hurry=hurry)
+        for note in progress.retained:
+            log.warning(note, reason="Retained")
+            await self._record_event("Warning", "Retained", note)
         if progress.done:
             await self._release(store, progress)
         else:

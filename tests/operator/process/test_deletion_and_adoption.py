@@ -74,6 +74,28 @@ async def test_what_is_to_go_goes_whole(installation: Installation) -> None:
     assert f"{installation.mark}-users" not in users
 
 
+async def test_a_realm_that_stays_for_an_adopted_role_is_told_of(
+    installation: Installation,
+) -> None:
+    await ready(installation)
+    role = {"name": "theirs"}
+    async with installation.keycloak() as realms:
+        (
+            await realms.post(f"/admin/realms/{installation.mark}/roles", json=role)
+        ).raise_for_status()
+    roles = [*installation.document["spec"]["identity"]["roles"], role["name"]]
+    await installation.edit({"identity": {"roles": roles}})
+
+    async def adopted() -> bool:
+        return "Adopted" in await installation.reasons()
+
+    await eventually(adopted, seconds=40)
+    await installation.delete("eventonights", NAME)
+    await gone(installation, 60)
+    assert await realm_status(installation) == 200
+    assert "Retained" in await installation.reasons()
+
+
 async def test_each_part_may_have_its_own_policy(installation: Installation) -> None:
     spec = installation.document["spec"]
     spec["deletionPolicy"] = "Retain"
