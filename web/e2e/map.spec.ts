@@ -64,6 +64,33 @@ test("on a phone the map comes when it is asked for, and is in the address", asy
   await expect(places(page).first()).toBeVisible();
 });
 
+test.describe("on the narrowest screen", () => {
+  test.use({ viewport: { width: 320, height: 640 } });
+
+  async function isOnMap(page: Page, place: Locator): Promise<boolean> {
+    const map = await page.getByRole("region", { name: "Map" }).boundingBox();
+    const box = await place.boundingBox();
+    if (!map || !box) return false;
+    return box.x >= map.x && box.x + box.width <= map.x + map.width && box.y >= map.y;
+  }
+
+  test("every place is on the map, and so is the one that a keyboard comes to", async ({
+    page,
+  }) => {
+    await page.goto("/en/explore");
+    await page.getByRole("link", { name: "Map" }).click();
+    await expect(places(page).first()).toBeVisible();
+    for (const place of await places(page).all()) expect(await isOnMap(page, place)).toBe(true);
+    const map = page.getByRole("region", { name: "Map" });
+    while (await isOnMap(page, places(page).first())) await map.press("ArrowRight", { delay: 50 });
+    const before = await map.boundingBox();
+    await page.keyboard.press("Tab");
+    await expect(places(page).first()).toBeFocused();
+    await expect.poll(() => isOnMap(page, places(page).first())).toBe(true);
+    expect((await map.boundingBox())?.x).toBe(before?.x);
+  });
+});
+
 test("the point of an event is set by its numbers, by keyboard, by a click, and at a known place", async ({
   page,
 }) => {

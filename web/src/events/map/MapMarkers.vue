@@ -27,12 +27,21 @@ const markers = computed(() =>
     // The map does not tell by itself that it moved.
     const at = moves.value >= 0 && surface.project([lon, lat]);
     const name = found.length > 1 ? citiesOf(found) : found[0]?.name;
-    return { spots: found, name, at: at ? `${at.x}px ${at.y}px` : "" };
+    return { spots: found, name, lon, lat, at: at ? `${at.x}px ${at.y}px` : "" };
   }),
 );
 
 function join(): void {
   clusters.value = clustered(spots, (spot) => surface.project([spot.lon, spot.lat]));
+}
+
+/** Brings a marker that is beyond the edge into the middle, for who comes to it by keyboard. */
+function reveal({ target }: FocusEvent, { lon, lat }: Cluster): void {
+  const marker = target as HTMLElement;
+  const { left, right, top, bottom } = marker.getBoundingClientRect();
+  const map = surface.getContainer().getBoundingClientRect();
+  const isSeen = left >= map.left && right <= map.right && top >= map.top && bottom <= map.bottom;
+  if (!isSeen && marker.matches(":focus-visible")) surface.jumpTo({ center: [lon, lat] });
 }
 
 surface.on("move", () => void (moves.value += 1));
@@ -50,6 +59,7 @@ watch(() => spots, join, { immediate: true });
         class="marker"
         :title="one.name"
         :class="{ picked: one.spots.some(({ id }) => id === picked) }"
+        @focus="reveal($event, one)"
         @click="still || $emit('choose', one.spots)"
       >
         <span class="excerpt">{{ one.name }}</span>

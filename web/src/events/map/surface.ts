@@ -28,6 +28,7 @@ const COLOURS = [
 ] as const;
 // Markers stand on their places' middle, and the buttons on the right stay free.
 const PADDING = { top: 48, bottom: 48, left: 72, right: 112 };
+const NARROW = 480;
 const LAYERS: LayerSpecification[] = [
   { id: "sea", type: "background" },
   {
@@ -68,7 +69,8 @@ export function draw(container: HTMLElement, isStill: boolean, whenDrawn: () => 
     dragRotate: false,
     pitchWithRotate: false,
     touchPitch: false,
-    minZoom: 3,
+    // As far out as shows a continent; each step beyond loads four times the coasts.
+    minZoom: container.clientWidth < NARROW ? 1.5 : 3,
     maxZoom: tiles ? 18 : 12,
   });
   surface.touchZoomRotate.disableRotation();
