@@ -40,8 +40,8 @@ from services.kit.web.personal_data import Source, personal_data_route
 U = TypeVar("U")
 
 NOTHING: Mapping[str, Any] = {}
-# What is only faster with them.
-OPTIONAL = ("redis",)
+# Most requests are served without them.
+OPTIONAL = ("redis", "payments")
 INDEXES: Indexes = {
     **outbox.INDEXES,
     **inbox.INDEXES,

@@ -35,8 +35,7 @@ def build(settings: Settings) -> Service:
     keys, link_key = TicketKeys(database), SharedKey(database, "cancel-links")
     links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     in_a_rush = {**ports, "transaction": RushCommit(database)}
-    paid_by, news = provider(settings), MongoProviderNews(database)
-    back = ReturnAddress(app)
+    paid_by, news, back = provider(settings), MongoProviderNews(database), ReturnAddress(app)
     checkouts = CheckoutUseCases(**in_a_rush, provider=paid_by, links=links, news=news, back=back)
     events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**in_a_rush)
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
@@ -58,6 +57,7 @@ def build(settings: Settings) -> Service:
             ),
             "back": back,
         },
+        checks={"payments": paid_by.ping} if paid_by else {},
         prepare=[link_key.prepare, keys.prepare],
         jobs={**checkouts.jobs, **watches, "ticket keys": keys.renew},
         indexes=INDEXES,

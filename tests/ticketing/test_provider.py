@@ -9,17 +9,19 @@ import os
 import shutil
 import subprocess
 from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
+from stripe import APIConnectionError
 
 from local import fetch
 from local.payments import sessions
 from local.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
 from servers import free_port
-from services.contracts.errors import ConflictError
+from services.contracts.errors import ConflictError, UnavailableError
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
 from services.ticketing.gateways import stripe
@@ -51,10 +53,11 @@ def built() -> Path:
     return program
 
 
-@pytest.fixture(scope="module")
-async def provider() -> AsyncIterator[StripePayments]:
-    program, port = await asyncio.to_thread(built), free_port()
-    words = ("-strict-version-check=false", "-http-addr", f"127.0.0.1:{port}")
+@asynccontextmanager
+async def mock_at(port: int) -> AsyncIterator[None]:
+    program = await asyncio.to_thread(built)
+    words: tuple[str, ...] = ("-strict-version-check=false", "-http-addr", f"127.0.0.1:{port}")
+    words += ("-https-addr", "127.0.0.1:0")  # else every mock takes the same port for that
     process = await asyncio.create_subprocess_exec(
         program, *words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
@@ -62,9 +65,17 @@ async def provider() -> AsyncIterator[StripePayments]:
     async with asyncio.timeout(30):
         while b"Listening" not in await process.stdout.readline():
             pass
-    yield StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
-    process.terminate()
-    await process.wait()
+    try:
+        yield
+    finally:
+        process.terminate()
+        await process.wait()
+
+
+@pytest.fixture(scope="module")
+async def provider() -> AsyncIterator[StripePayments]:
+    async with mock_at(port := free_port()):
+        yield StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
 
 
 def paid_order() -> Order:
@@ -94,6 +105,19 @@ async def test_a_parameter_that_stripe_does_not_know_is_refused(
     monkeypatch.setattr(stripe, "_session", lambda *given: known(*given) | {"expires_in": 5})
     with pytest.raises(ConflictError):
         await provider.open(paid_order(), CANCEL)
+
+
+async def test_the_provider_is_down_from_a_call_that_fails_until_it_answers() -> None:
+    port = free_port()
+    provider = StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
+    await provider.ping()
+    with pytest.raises(UnavailableError):
+        await provider.open(paid_order(), CANCEL)
+    with pytest.raises(APIConnectionError):
+        await provider.ping()
+    async with mock_at(port):
+        await provider.ping()
+    await provider.ping()  # it is gone again, and not asked
 
 
 def test_the_least_that_stripe_charges_is_known_of_usual_currencies() -> None:

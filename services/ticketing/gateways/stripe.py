@@ -3,6 +3,7 @@
 Which one it is, the address and the keys say; nothing else differs.
 """
 
+import contextlib
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
@@ -66,6 +67,14 @@ class StripePayments:
             http_client=stripe.HTTPXClient(timeout=TIMEOUT_SECONDS),
             max_network_retries=1,
         )
+        self._has_failed = False
+
+    async def ping(self) -> None:
+        """Raise while the provider fails; as it rations reads, only a failed call has it asked."""
+        if self._has_failed:
+            with contextlib.suppress(stripe.InvalidRequestError):  # it says that there is none
+                await self._client.v1.checkout.sessions.retrieve_async("cs_ping")
+            self._has_failed = False
 
     def min_charge(self, currency: str) -> int:
         """Return the least that it charges, in the currency's minor unit."""
@@ -86,7 +95,7 @@ class StripePayments:
             words = f"the payment provider refuses: {error.user_message or 'no such payment'}"
             raise ConflictError(words, code="payment-refused") from error
         except stripe.StripeError as error:
-            raise _unavailable(error) from error
+            raise self._unavailable(error) from error
         return replace(order.checkout, id=session.id, url=session.url or "")
 
     async def end(self, order: Order, cancel_url: str) -> Payment:
@@ -108,7 +117,7 @@ class StripePayments:
         except stripe.InvalidRequestError:  # a page of another account, from before a change
             return Payment(has_ended=True)
         except stripe.StripeError as error:
-            raise _unavailable(error) from error
+            raise self._unavailable(error) from error
         return _payment(session.to_dict())
 
     async def refund(self, order: Order) -> Payment:
@@ -130,10 +139,10 @@ class StripePayments:
             await self._client.v1.refunds.create_async(wanted, options)
         except stripe.InvalidRequestError as error:
             if error.code != "charge_already_refunded":
-                raise _unavailable(error) from error
+                raise self._unavailable(error) from error
             return Payment(id=paid.id, refunded=paid.received)
         except stripe.StripeError as error:
-            raise _unavailable(error) from error
+            raise self._unavailable(error) from error
         return Payment(id=paid.id, refunded=paid.refunded + order.payable)
 
     def read(self, body: bytes, signature: str) -> News | None:
@@ -160,6 +169,15 @@ class StripePayments:
             disputed = Payment(id=told["payment_intent"] or "", disputes=(_dispute(told),))
             return News(id=event["id"], payment=disputed)
         return None
+
+    def _unavailable(self, error: stripe.StripeError) -> UnavailableError:
+        self._has_failed = True
+        if not isinstance(error, OUTAGES) or isinstance(error, stripe.InvalidRequestError):
+            log.error("the payment provider refuses", error=str(error))
+        else:
+            log.warning("the payment provider does not answer", error=str(error))
+        words = "the payment provider does not take this now: try again in a moment"
+        return UnavailableError(words)
 
 
 def _session(order: Order, cancel_url: str) -> Any:
@@ -213,11 +231,3 @@ def _dispute(told: Mapping[str, Any]) -> Dispute:
 
 def _order_id(told: Mapping[str, Any]) -> str:
     return str((told.get("metadata") or {}).get("orderId", ""))
-
-
-def _unavailable(error: stripe.StripeError) -> UnavailableError:
-    if not isinstance(error, OUTAGES) or isinstance(error, stripe.InvalidRequestError):
-        log.error("the payment provider refuses", error=str(error))
-    else:
-        log.warning("the payment provider does not answer", error=str(error))
-    return UnavailableError("the payment provider does not take this now: try again in a moment")
