@@ -264,7 +264,7 @@ identity:
   about: Whether people can sign in.
   panels:
   - title: Answers of Keycloak
-    says: By outcome.
+    says: By outcome. A steady trickle of client errors is users asking whether the database answers.
     unit: reqps
     queries: {"{{outcome}}": 'sum by (outcome) (rate(http_server_requests_seconds_count{@}[$__rate_interval]))'}
     alert: EvenToNightSignInFailing

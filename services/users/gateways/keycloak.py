@@ -81,6 +81,7 @@ class Keycloak:
         self._open.connection.async_s = self._client = _authenticated(client, login)
         self._tokens_url = f"{url}realms/{realm}/protocol/openid-connect/token"
         self._keys_url = f"{url}realms/{realm}/protocol/openid-connect/certs"
+        self._no_realm_url = f"{url}realms/{realm}-ping"
         self._admin = KeycloakAdmin(url, realm_name=realm, timeout=CALL_SECONDS)
         self._admin.connection.async_s = _authenticated(client, tokens)
         self._path = f"admin/realms/{realm}"
@@ -336,11 +337,15 @@ class Keycloak:
         return {"client_id": self._client_id, "lifespan": seconds}
 
     async def ping(self) -> None:
-        """Raise unless the realm answers."""
-        # A connection that is kept goes on to a pod that is not ready, which has its keys cached.
+        """Raise unless the realm answers, and the database beneath it."""
+        # A connection that is kept goes on to a pod that new ones are not led to.
         anew = {"Connection": "close"}
-        answer = await self._client.get(self._keys_url, headers=anew, timeout=CALL_SECONDS)
-        answer.raise_for_status()
+        keys = await self._client.get(self._keys_url, headers=anew, timeout=CALL_SECONDS)
+        keys.raise_for_status()
+        # The keys come from a cache; that a realm does not exist is looked up each time.
+        looked_up = await self._client.get(self._no_realm_url, timeout=CALL_SECONDS)
+        if looked_up.is_server_error:
+            looked_up.raise_for_status()
 
 
 def _authenticated(client: httpx.AsyncClient, auth: httpx.Auth) -> httpx.AsyncClient:
