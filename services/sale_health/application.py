@@ -21,7 +21,7 @@ class Watcher(Protocol):
     """Who watches the product."""
 
     async def alerts(self) -> tuple[Sequence[Alert], bool]:
-        """Return the alerts that are on, the worst first, and whether all rules are judged.
+        """Return the alerts that are on, and whether all rules are judged.
 
         Raises:
             UnavailableError: nobody can tell now.
@@ -78,7 +78,7 @@ class SaleNights:
             reason=reason,
             message=message,
             checked_at=instant_text(self.clock()),
-            alerts=alerts,
+            alerts=domain.worst_first(alerts),
             graphs=graphs,
             consoles=self.consoles,
         )

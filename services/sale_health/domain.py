@@ -15,6 +15,7 @@ Reason = Literal[
     "beginning",
     "slow",
     "troubled",
+    "recovered",
     "notWatched",
     "silent",
     "unseen",
@@ -30,6 +31,7 @@ VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
     "beginning": ("amber", "Something that the sale needs has just begun to fail."),
     "slow": ("amber", "Tickets are sold, but slowly."),
     "troubled": ("amber", "The sale goes on. Something else needs a look."),
+    "recovered": ("amber", "All works again. The alerts end within half an hour."),
     "notWatched": ("unknown", "Not watched: no Prometheus is named."),
     "silent": ("unknown", "Not watched: Prometheus does not answer."),
     "unseen": ("unknown", "Not watched: Prometheus does not see the sale, or has no alerts."),
@@ -37,8 +39,9 @@ VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
     "quiet": ("green", "All is well. Nobody buys at the moment."),
 }
 
-SELLER: Final = "ticketing"
-SELLER_NEEDS: Final = ("mongodb", "rabbitmq", "keycloak")
+# What a buyer passes through, and what these cannot do without; messages wait for the broker.
+SALE_SERVICES: Final = ("web", "users", "events", "ticketing")
+SALE_DEPENDENCIES: Final = ("mongodb", "keycloak", "payments")
 # What alerts say of the sale; those that name a service or a server only if the sale needs it.
 # Every other one says that something else needs a look.
 MEANINGS: Final[Mapping[str, Reason]] = {
@@ -108,8 +111,13 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     @property
     def meaning(self) -> Reason:
         """What it says of the sale."""
-        is_needed = self.service in {"", SELLER} and self.dependency in {"", *SELLER_NEEDS}
-        if self.name not in MEANINGS or not is_needed or self.has_recovered:
+        if self.has_recovered:
+            return "recovered"
+        is_needed = self.service in {"", *SALE_SERVICES} and self.dependency in {
+            "",
+            *SALE_DEPENDENCIES,
+        }
+        if self.name not in MEANINGS or not is_needed:
             return "troubled"
         return MEANINGS[self.name] if self.is_firing else "beginning"
 
@@ -138,6 +146,20 @@ class SaleNight(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     consoles: Mapping[str, str] = {}
 
 
+def worst_first(alerts: Collection[Alert]) -> list[Alert]:
+    """Return alerts by what they say of the sale, then those that are on, then by severity."""
+    reasons = list(VERDICTS)
+    return sorted(
+        alerts,
+        key=lambda one: (
+            reasons.index(one.meaning),
+            not one.is_firing,
+            one.severity != "critical",
+            one.name,
+        ),
+    )
+
+
 def reason(alerts: Collection[Alert], graphs: Mapping[str, Values], *, is_judged: bool) -> Reason:
     """Return what is to be said of the sale.
 
@@ -146,9 +168,8 @@ def reason(alerts: Collection[Alert], graphs: Mapping[str, Values], *, is_judged
         graphs: of `QUERIES`, by name.
         is_judged: whether somebody would alert at all.
     """
-    meanings = {alert.meaning for alert in alerts}
-    if meanings:
-        return next(one for one in VERDICTS if one in meanings)
+    if alerts:
+        return worst_first(alerts)[0].meaning
     stock, sales = graphs.get("stock", ()), graphs.get("sales", ())
     if not is_judged or not stock or stock[-1] is None:
         return "unseen"

@@ -73,7 +73,7 @@ class HttpPrometheus:
         self._client = client
 
     async def alerts(self) -> tuple[Sequence[Alert], bool]:
-        """Return the alerts that are on, the worst first, and whether all rules are judged.
+        """Return the alerts that are on, and whether all rules are judged.
 
         Of those that are not on yet, only critical ones count.
 
@@ -92,7 +92,6 @@ class HttpPrometheus:
             if active.labels.get("namespace", "") == self._namespace
         }
         shown = [one for one in alerts.values() if one.is_firing or one.severity == "critical"]
-        shown.sort(key=lambda one: (not one.is_firing, one.severity != "critical", one.name))
         return shown, bool(rules) and all(rule.health == "ok" for rule in rules)
 
     async def graph(self, query: str, until: int) -> Values:

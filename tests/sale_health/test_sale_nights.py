@@ -79,6 +79,10 @@ async def test_a_night_on_which_nobody_sells_is_healthy_too() -> None:
         (alert("EvenToNightCertificateEnds", severity="warning"), "amber", "troubled"),
         (alert("EvenToNightDependencyDown", dependency="redis"), "amber", "troubled"),
         (alert("EvenToNightDependencyDown", dependency="mongodb"), "red", "failing"),
+        (alert("EvenToNightDependencyDown", dependency="payments"), "red", "failing"),
+        (alert("EvenToNightDependencyDown", dependency="rabbitmq"), "amber", "troubled"),
+        (alert("EvenToNightServiceGone", service="users"), "red", "failing"),
+        (alert("EvenToNightServiceGone", service="events"), "red", "failing"),
         (alert("EvenToNightGatewayGone"), "red", "failing"),
         (alert("EvenToNightPlacesDoNotAddUp"), "red", "miscounted"),
         (alert("EvenToNightMoneyDoesNotAddUp"), "red", "miscounted"),
@@ -100,25 +104,26 @@ async def test_an_alert_decides_by_what_it_is_about(firing: Any, state: str, rea
 
 
 @pytest.mark.parametrize(
-    ("firing", "value", "state"),
+    ("firing", "value", "reason"),
     [
-        (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "amber"),
-        (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "red"),
-        (alert("EvenToNightGatewayGone"), "0e+00", "red"),
+        (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "recovered"),
+        (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "failing"),
+        (alert("EvenToNightGatewayGone"), "0e+00", "failing"),
     ],
 )
-async def test_a_sale_goes_on_before_its_alert_ends(firing: Any, value: str, state: str) -> None:
+async def test_a_sale_goes_on_before_its_alert_ends(firing: Any, value: str, reason: str) -> None:
     firing["alerts"][0]["value"] = value
-    assert (await look(prometheus(firing))).state == state
+    assert (await look(prometheus(firing))).reason == reason
 
 
 async def test_the_worst_alert_counts_and_comes_first() -> None:
     slow = alert("EvenToNightServiceSlow", service="ticketing")
     late = alert("EvenToNightDeadLetters", severity="warning")
     stock = alert("EvenToNightPlacesDoNotAddUp")
-    found = await look(prometheus(late, slow, stock))
+    cache = alert("EvenToNightDependencyDown", dependency="redis")
+    found = await look(prometheus(late, cache, slow, stock))
     assert (found.state, found.reason) == ("red", "miscounted")
-    assert [one.severity for one in found.alerts] == ["critical", "critical", "warning"]
+    assert [one.name for one in found.alerts] == [one["name"] for one in (stock, slow, cache, late)]
 
 
 @pytest.mark.parametrize(

@@ -86,6 +86,7 @@ def _tonight(found: Document) -> Iterator[Line]:
         yield 1, "", f"{name:<8}  {bars(values)}  {summary(values)}"
     for alert in found["alerts"]:
         kind = alert["severity"] if alert["isFiring"] else "soon"
+        kind = "over" if alert.get("hasRecovered") else kind
         style = "red" if kind == "critical" else "yellow"
         yield 0, style, f"{kind}: {alert['summary']} ({alert['name']}, {alert['since'][:16]}Z)"
         if alert["page"]:

@@ -5,6 +5,11 @@ import { ago } from "@/kit/time";
 import type { Alert } from "@/platform/tonight";
 
 const { alerts } = defineProps<{ alerts: Alert[] }>();
+
+function kind({ hasRecovered, isFiring, severity }: Alert) {
+  if (hasRecovered) return "over";
+  return isFiring ? severity : "soon";
+}
 </script>
 
 <template>
@@ -15,13 +20,13 @@ const { alerts } = defineProps<{ alerts: Alert[] }>();
         v-for="(one, index) in alerts"
         :key="index"
         class="notice"
-        :class="{ bad: one.severity === 'critical' }"
+        :class="{ bad: kind(one) === 'critical' }"
       >
         <!-- Rules have their words in English alone. -->
         <a v-if="one.page" :href="one.page" lang="en">{{ one.summary }}</a>
         <span v-else lang="en">{{ one.summary }}</span>
         <p class="quiet small">
-          {{ t(`tonight.${one.isFiring ? one.severity : "soon"}`) }} · {{ ago(one.since) }} ·
+          {{ t(`tonight.${kind(one)}`) }} · {{ ago(one.since) }} ·
           {{ one.name }}
         </p>
       </li>

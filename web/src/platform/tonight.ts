@@ -10,6 +10,7 @@ export type Reason =
   | "beginning"
   | "slow"
   | "troubled"
+  | "recovered"
   | "notWatched"
   | "silent"
   | "unseen"
@@ -22,6 +23,7 @@ export interface Alert {
   summary: string;
   severity: "critical" | "warning";
   isFiring: boolean;
+  hasRecovered: boolean;
   since: string;
   page: string;
 }
