@@ -16,7 +16,7 @@ import msgspec
 import uvloop
 
 from services import catalogue
-from services.contracts.errors import NotFoundError
+from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.messaging import dlq
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
@@ -186,7 +186,7 @@ def main(arguments: list[str] | None = None) -> int:
         known = ", ".join(queue.name for queue in catalogue.queues())
         sys.stderr.write(f"{error}; there are {known}\n")
         return 2
-    except SettingsError as error:
+    except (SettingsError, UnavailableError) as error:
         sys.stderr.write(f"{error}\n")
         return 2
     return 0

@@ -12,9 +12,9 @@ from aio_pika.abc import (
     AbstractIncomingMessage,
     AbstractQueue,
 )
-from aio_pika.exceptions import ChannelNotFoundEntity
+from aio_pika.exceptions import AMQPConnectionError, ChannelNotFoundEntity
 
-from services.contracts.errors import NotFoundError
+from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.messaging.broker import Broker
 
 SUFFIX = ".dlq"
@@ -77,8 +77,12 @@ async def replay(broker: Broker, queue: str, *, limit: int) -> int:
 
 @asynccontextmanager
 async def _channel(broker: Broker) -> AsyncIterator[AbstractChannel]:
-    async with await broker.connect() as connection, asyncio.timeout(60):
-        yield await connection.channel(publisher_confirms=True)
+    """Open a channel for a minute at most; raises `UnavailableError` if the broker is silent."""
+    try:
+        async with await broker.connect() as connection, asyncio.timeout(60):
+            yield await connection.channel(publisher_confirms=True)
+    except (AMQPConnectionError, TimeoutError) as error:
+        raise UnavailableError(f"the broker does not answer: {error!r}") from error
 
 
 async def _dead(channel: AbstractChannel, queue: str) -> AbstractQueue:
