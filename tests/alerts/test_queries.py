@@ -1,16 +1,18 @@
 """Every query of the dashboards and of tonight's page finds something in a product that is used.
 
 No operator runs on one machine. What it tells is told here with its own metrics, so that queries
-about it find names and labels as they are.
+about it find names and labels as they are; so is a failed request, which a sound product has not.
 """
 
 import dataclasses
 import json
+import re
 import shutil
 import time
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
 
+import msgspec
 import pytest
 from prometheus_client import start_http_server
 
@@ -25,6 +27,7 @@ from local.parts.site import Site
 from local.supervisor import Supervisor
 from servers import free_port
 from services import catalogue
+from services.kit.runtime.metrics import REQUESTS
 from services.sale_health.application import SaleNights
 from services.sale_health.domain import QUERIES
 from services.sale_health.gateways import HttpPrometheus
@@ -38,6 +41,9 @@ DASHBOARDS = Path(__file__).parents[2] / "charts/eventonight/files/dashboards"
 CHOSEN = {"$__rate_interval": "30s", "$namespace": ".*", "$service": "ticketing"}
 INTERVAL = "2s"
 PATIENCE = 150
+# It answers whatever is asked before it; with `and`, both sides have to.
+FALLBACK = re.compile(r"\bor (?=vector\(0\)|0 \*)")
+ALWAYS = {"groups": [{"name": "test", "rules": [{"alert": "Always", "expr": "vector(1)"}]}]}
 
 
 def queries() -> Iterator[tuple[str, str]]:
@@ -54,7 +60,7 @@ def queries() -> Iterator[tuple[str, str]]:
 
 
 def be_the_operator() -> int:
-    """Tell what an operator tells of a healthy installation; return the port."""
+    """Tell what an operator tells, and of a request that failed; return the port."""
     for system in ("mongodb", "rabbitmq", "keycloak", "workloads"):
         metrics.PASSES.labels(system, "unchanged").inc()
         metrics.DURATION.labels(system).observe(0.2)
@@ -68,7 +74,9 @@ def be_the_operator() -> int:
         message="",
         last_transition_time=timestamps.timestamp(),
     )
-    metrics.record_conditions("etn", [ready])
+    paused = msgspec.structs.replace(ready, type="Paused", status="False")
+    metrics.record_conditions("etn", [ready, paused])
+    REQUESTS.labels("ticketing", "GET", "/orders", "503").inc()
     metrics.LOOKED.labels("etn").set(time.time())
     port = free_port()
     start_http_server(port, "127.0.0.1")
@@ -82,7 +90,9 @@ def watching_the_operator(part: Part, folder: Path, port: int) -> Part:
         part.prepare()
         path = folder / "prometheus/prometheus.json"
         told = json.loads(path.read_text())
-        own = {"source_labels": ["__name__"], "regex": "eventonight_operator_.*", "action": "keep"}
+        (folder / "prometheus/rules/always.yaml").write_text(json.dumps(ALWAYS))
+        kept = "eventonight_operator_.*|eventonight_http_requests_total;/orders;503"
+        own = {"source_labels": ["__name__", "route", "status"], "regex": kept, "action": "keep"}
         job = {"job_name": "operator", "metric_relabel_configs": [own]}
         job |= {"static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
         told["scrape_configs"].append(job)
@@ -126,7 +136,7 @@ async def have_a_night(product: Client) -> None:
 
 async def test_every_query_finds_something(product: Client, prometheus_url: str) -> None:
     await have_a_night(product)
-    empty = dict(queries())
+    empty = {name: FALLBACK.sub("and on () ", query) for name, query in queries()}
     assert len(empty) > len(QUERIES)
 
     async def all_found() -> bool:

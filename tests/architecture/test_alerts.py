@@ -105,6 +105,44 @@ def test_a_label_that_a_metric_does_not_have_is_noticed() -> None:
     assert unknown(expression, known()) == {"servise", "jop"}
 
 
+def selectors() -> set[tuple[str, str, str]]:
+    """Return metric, label and each value that a rule or dashboard selects services' metrics by."""
+    documents = [yaml.safe_load(path.read_text()) for path in RULES]
+    documents += [json.loads(path.read_text()) for path in FILES.glob("dashboards/*.json")]
+    return {
+        (name, label, value)
+        for expression in expressions(documents)
+        for name, matchers in re.findall(r"(eventonight_(?!operator)\w+)\{([^}]*)\}", expression)
+        for label, values in re.findall(r'(\w+)(?:=~|!~|!=|=)"([^"]*)"', matchers)
+        for value in values.split("|")
+    }
+
+
+def test_buckets_that_are_selected_exist() -> None:
+    page = (ROOT / "docs/metrics.md").read_text()
+    listed = re.findall(r"(?m)^\| `(\w+)` .* Buckets: (.*)\. \|$", page)
+    buckets = {(f"{name}_bucket", "le", one) for name, text in listed for one in text.split(", ")}
+    selected = {one for one in selectors() if one[1] == "le"}
+    assert selected
+    assert selected <= buckets
+
+
+def test_values_that_are_selected_are_written_where_their_metric_is_set() -> None:
+    sources = [path.read_text() for path in (ROOT / "services").rglob("*.py")]
+    declared = re.findall(r'(\w+) = \w+\(\s*"(eventonight_\w+)"', "".join(sources))
+    variables = {name: variable for variable, name in declared}
+    selected = {one for one in selectors() if one[1] in {"kind", "outcome", "state"}}
+    unwritten = {
+        (name, label, value)
+        for name, label, value in selected
+        if not any(
+            f"{variables[name]}.labels(" in text and f'"{value}"' in text for text in sources
+        )
+    }
+    assert selected
+    assert not unwritten
+
+
 def test_there_are_alerts_of_four_kinds() -> None:
     assert [path.stem for path in RULES] == ["ahead", "invariants", "people", "watchers"]
     assert len(alerts()) >= 20
