@@ -19,6 +19,9 @@ up: ## start everything on this machine and fill in a demo (first time about 5 m
 down: venv ## stop everything
 	@$(BIN)/python -m local down
 
+restart: venv ## end a part, one that hangs too, and wait until it runs anew: make restart part=redis
+	@$(BIN)/python -m local restart $(part)
+
 reset: venv ## stop everything and forget what was stored
 	@$(BIN)/python -m local reset
 

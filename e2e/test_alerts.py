@@ -57,7 +57,7 @@ class OnCall:
 
     def sees_every_part(self) -> None:
         """Wait until Prometheus does."""
-        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", OPERATOR}
+        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", "alertmanager", OPERATOR}
         waited(lambda: {up["job"] for up in self.query("up == 1")} == parts, seconds=120, every=3)
 
     @contextlib.asynccontextmanager
@@ -239,6 +239,7 @@ async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call
         Alert("OperatorStuck", "not finished", 9),
         Alert("PlacesDoNotAddUp", "capacity", 4),
         Alert("MoneyDoesNotAddUp", "was paid", 4),
+        Alert("DependencyDown", "payments is not"),
         Alert("SaleFailing", "cannot buy", LEVEL_MINUTES),
         Alert("HoldsOverdue", "holds are over", 7),
     ) as faults:

@@ -60,6 +60,9 @@ def _parser() -> argparse.ArgumentParser:
     }
     for name, (words, handler) in simple.items():
         add(name, help=words).set_defaults(handler=handler)
+    again = add("restart", help="end a part and wait until it runs anew")
+    again.add_argument("part", nargs="?", default="")
+    again.set_defaults(handler=commands.restart)
     _add_up(add)
     _add_reports(add)
     _add_servers(add)

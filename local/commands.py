@@ -1,4 +1,4 @@
-"""What a person types: up, down, reset, status, logs, diff, reconcile."""
+"""What a person types: up, down, restart, reset, status, logs, diff, reconcile."""
 
 import argparse
 import asyncio
@@ -11,7 +11,6 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 from rich.console import Console
@@ -19,7 +18,7 @@ from rich.table import Table
 
 from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
-from local import environment, fetch, map_source, ports, running
+from local import environment, fetch, map_source, ports, processes, running
 from local import logs as log_files
 from local.configuration import ROOT, STATE, Setup
 from local.monitoring import prometheus
@@ -30,6 +29,7 @@ from local.supervisor import orphans
 
 UP_SECONDS = 600.0
 DOWN_SECONDS = 90.0
+RESTART_SECONDS = 180.0
 SEED_SECONDS = 300
 LETTERS_SECONDS = 120
 CLEAR_SECONDS = 30.0
@@ -73,6 +73,10 @@ def _await_end(setup: Setup) -> None:
 def _is_up(setup: Setup) -> bool:
     if _state(setup).get("phase") == "running" and running.supervisor():
         console.print("Everything is running already.")
+        if unready := asyncio.run(_unready(setup, _state(setup)["parts"])):
+            console.print(
+                f"Not ready: {', '.join(unready)}. For what hangs: make restart part=NAME"
+            )
         return True
     return False
 
@@ -117,6 +121,30 @@ def down(_: argparse.Namespace) -> int:
     return 0
 
 
+def restart(given: argparse.Namespace) -> int:
+    """End a part, and wait until the supervisor has it running again.
+
+    Raises:
+        ValueError: there is no such part, it has no process now, or it does not come back.
+    """
+    setup, name = _provisioned(), given.part
+    rows = _state(setup)["parts"]
+    if name not in rows:
+        raise ValueError(f"part: expected one of {', '.join(rows)}")
+    pid = rows[name]["pid"]
+    if rows[name]["state"] not in {"starting", "running"}:
+        raise ValueError(f"{name} is being started again already; see: make logs part={name}")
+    processes.end(pid)
+    deadline = time.monotonic() + RESTART_SECONDS
+    while time.monotonic() < deadline:
+        row = _state(setup).get("parts", {}).get(name, {})
+        if row.get("state") == "running" and row["pid"] != pid:
+            console.print(f"{name} runs anew.")
+            return 0
+        time.sleep(POLL_SECONDS)
+    raise ValueError(f"{name} is not ready after {RESTART_SECONDS:g} s; see: make logs part={name}")
+
+
 def reset(_: argparse.Namespace) -> int:
     """Stop the stack and forget everything it stored; downloads stay."""
     setup = running.setup()
@@ -142,7 +170,7 @@ def status(_: argparse.Namespace) -> int:
             str(row["pid"] or ""),
             str(row["port"] or ""),
             _age(row["since"]) if row["state"] == "running" else "",
-            f"{_memory(row['pid']) / MEGABYTE:.0f} MiB",
+            f"{processes.memory(row['pid']) / MEGABYTE:.0f} MiB",
             row["note"],
         )
     console.print(table)
@@ -439,13 +467,3 @@ def _state(setup: Setup) -> dict[str, Any]:
 def _age(since: float) -> str:
     seconds = int(time.time() - since)
     return f"{seconds // 3600}:{seconds // 60 % 60:02}:{seconds % 60:02}"
-
-
-def _memory(pid: int) -> int:
-    """Return the resident bytes of a process and its children."""
-    try:
-        pages = int(Path(f"/proc/{pid}/statm").read_text().split()[1])
-        children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-    except (OSError, IndexError):
-        return 0
-    return pages * os.sysconf("SC_PAGE_SIZE") + sum(_memory(int(child)) for child in children)

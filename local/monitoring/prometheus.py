@@ -25,6 +25,7 @@ CONSOLES = {
 PAGES = "/dev/"
 INTERVAL = "15s"
 KEPT = "7d"
+ON_CALL = "on-call@example.com"
 ALERTMANAGER = "prometheus-alertmanager"
 PACKAGES = tuple(
     fetch.Package(name, lambda name=name: shutil.which(name) is not None)  # type: ignore[misc]
@@ -121,6 +122,7 @@ def _configuration(site: Site, services: Sequence[str]) -> dict[str, Any]:
         "gateway": "gateway_metrics",
         "rabbitmq": "rabbitmq_metrics",
         "keycloak": "keycloak_management",
+        "alertmanager": "alertmanager",
     }
     alertmanager = {"targets": [f"{LOOPBACK}:{site.ports['alertmanager']}"]}
     return {
@@ -137,14 +139,32 @@ def _configuration(site: Site, services: Sequence[str]) -> dict[str, Any]:
     }
 
 
+def _mailing(site: Site) -> dict[str, Any]:
+    """Return Alertmanager's configuration: mails like the chart's, which the portal catches."""
+    mail = {
+        "to": ON_CALL,
+        "from": "alerts@localhost",
+        "smarthost": f"{LOOPBACK}:{site.ports['smtp']}",
+        "require_tls": False,
+        "send_resolved": True,
+        "html": "",
+        "text": "{{ range .Alerts }}{{ .Status }}: {{ .Annotations.summary }}\n"
+        "What to do: {{ .Annotations.runbook_url }}\n{{ end }}",
+    }
+    grouping = {"group_by": ["alertname"], "group_wait": "5s", "group_interval": INTERVAL}
+    return {
+        "route": {"receiver": "people", **grouping},
+        "receivers": [{"name": "people", "email_configs": [mail]}],
+    }
+
+
 def _alertmanager(site: Site) -> Part:
     port, folder = site.ports["alertmanager"], site.state / "alertmanager"
     path = folder / "alertmanager.json"
 
     def prepare() -> None:
         site.folder("alertmanager")
-        # Its own page shows what is on; nobody is called at night by one machine.
-        path.write_text('{"route": {"receiver": "page"}, "receivers": [{"name": "page"}]}')
+        path.write_text(json.dumps(_mailing(site), indent=1))
 
     return Part(
         name="alertmanager",

@@ -106,9 +106,9 @@ def build(mailbox: Mailbox, host: str, services: list[str]) -> Litestar:
     def sale() -> str:
         return tonight.sale_page(tonight.look({}))
 
-    @route("/dev/docs/alerts/{name:str}", http_method=READS, media_type=MediaType.HTML)
-    async def alerts(name: FromPath[str]) -> str:
-        found = tonight.alerts_page(name)
+    @route("/dev/docs/{name:path}", http_method=READS, media_type=MediaType.HTML)
+    async def docs(name: FromPath[str]) -> str:
+        found = tonight.docs_page(name.lstrip("/"))
         if found is None:
             raise NotFoundException("no such page")
         return found
@@ -129,7 +129,7 @@ def build(mailbox: Mailbox, host: str, services: list[str]) -> Litestar:
         return mail_page(mail)
 
     return Litestar(
-        [health, index, sale, alerts, mails, mails_as_data, one],
+        [health, index, sale, docs, mails, mails_as_data, one],
         before_send=[_protect],
         exception_handlers={NotFoundException: _no_such_page},
         openapi_config=None,

@@ -10,6 +10,8 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
+from markdown_it import MarkdownIt
+
 from eventonight_operator.cli import render
 from local.portal.layout import page
 
@@ -17,7 +19,7 @@ from local.portal.layout import page
 RUNS_IT = "eventonight"
 GRANT = ["services.users", "grant", RUNS_IT]
 LOOK_SECONDS = 20
-DOCS = Path(__file__).parents[2] / "docs" / "alerts"
+DOCS = Path(__file__).parents[2] / "docs"
 
 
 def look(environment: Mapping[str, str]) -> dict[str, Any]:
@@ -48,8 +50,9 @@ def sale_page(found: Mapping[str, Any]) -> str:
         for name, values in found["graphs"].items()
     )
     alerts = "".join(
-        f"<li><a target=_top href='{escape(one['page'])}'>{one['name']}</a>"
-        f"<span>{escape(one['summary'])}</span></li>"
+        f"<li><a target=_top href='{escape(one['page'])}'>"
+        f"{one['name'].removeprefix('EvenToNight')}</a>"
+        f"<span>{'over: ' if one.get('hasRecovered') else ''}{escape(one['summary'])}</span></li>"
         for one in found["alerts"]
     )
     consoles = " · ".join(
@@ -63,16 +66,15 @@ def sale_page(found: Mapping[str, Any]) -> str:
     )
 
 
-def alerts_page(name: str) -> str | None:
-    """Return a page of docs/alerts, each alert where links lead; ``None`` if there is none."""
-    path = {one.name: one for one in DOCS.glob("*.md")}.get(name)
+def docs_page(name: str) -> str | None:
+    """Return a page of docs by its path there, each section where links lead; ``None`` if none."""
+    path = {one.relative_to(DOCS).as_posix(): one for one in DOCS.rglob("*.md")}.get(name)
     if path is None:
         return None
-    head, *alerts = re.split(r"(?m)^## ", path.read_text(encoding="utf-8"))
-    title, _, about = head.removeprefix("# ").partition("\n")
-    sections = "".join(
-        f"<section id='{alert.lower()}'><h2>{alert}</h2><pre>{escape(text.strip())}</pre></section>"
-        for alert, _, text in (one.partition("\n") for one in alerts)
+    text = path.read_text(encoding="utf-8")
+    body = re.sub(
+        r"<h2>([\w ]+)</h2>",
+        lambda title: f"<h2 id='{title[1].lower().replace(' ', '-')}'>{title[1]}</h2>",
+        MarkdownIt("js-default").render(text),
     )
-    begin = f"<header><h1>{title}</h1></header><pre>{escape(about.strip())}</pre>"
-    return page(title, begin + sections)
+    return page(text.partition("\n")[0].removeprefix("# "), body)

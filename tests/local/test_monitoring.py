@@ -29,7 +29,7 @@ def test_every_service_is_measured_and_every_rule_is_there(tmp_path: Path) -> No
     watcher.prepare()
     told = json.loads((tmp_path / "prometheus/prometheus.json").read_text())
     jobs = {one["job_name"] for one in told["scrape_configs"]}
-    assert jobs == {*catalogue.SERVICES, "gateway", "rabbitmq", "keycloak"}
+    assert jobs == {*catalogue.SERVICES, "gateway", "rabbitmq", "keycloak", "alertmanager"}
     (pattern,) = map(Path, told["rule_files"])
     rules = [yaml.safe_load(path.read_text()) for path in pattern.parent.glob(pattern.name)]
     assert len(rules) == 4

@@ -52,7 +52,10 @@ def test_each_alert_leads_to_what_to_do_about_it(tmp_path: Path) -> None:
     pages = {one["annotations"]["runbook_url"] for one in rules if "alert" in one}
     with TestClient(server.build(Mailbox(tmp_path), "localhost:8080", [])) as client:
         for page, _, anchor in (one.partition("#") for one in pages):
-            assert f"<section id='{anchor}'>" in client.get(f"/dev/{page}").text
+            assert f"<h2 id='{anchor}'>" in client.get(f"/dev/{page}").text
+        assert '<a href="../troubleshoot.md">' in client.get("/dev/docs/alerts/ahead.md").text
+        assert "<h2 id='rolloutstalled'>" in client.get("/dev/docs/troubleshoot.md").text
+        assert client.get("/dev/docs/%2e%2e/README.md").status_code == 404
         assert client.get("/dev/docs/alerts/..").status_code == 404
 
 

@@ -22,7 +22,7 @@ import pytest
 from pymongo import MongoClient
 
 from eventonight_operator.runtime import authorities
-from local import commands, configuration, ports, stack, supervisor
+from local import commands, configuration, ports, processes, stack, supervisor
 from local.configuration import ROOT
 from machine_speed import Deadline
 from services import catalogue
@@ -164,6 +164,36 @@ def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> No
     assert re.search(rf"DATA LOST: database \S+/{name} was lost", said), said
     waited(lambda: running.part("chat")["restarts"] > restarts)
     waited(lambda: running.part("chat")["state"] == "running")
+
+
+def test_keycloak_counts_as_down_while_its_database_hangs(running: Command) -> None:
+    def is_up() -> bool:
+        place = f"http://127.0.0.1:{running.ports['users']}"
+        with httpx.Client(verify=authorities.public(), timeout=30) as http:
+            http.get(f"{place}/health/ready")
+            return 'dependency="keycloak",service="users"} 1.0' in http.get(f"{place}/metrics").text
+
+    waited(is_up)
+    postgres = processes.family(running.part("postgres")["pid"])
+    try:
+        for pid in postgres:
+            os.kill(pid, signal.SIGSTOP)
+        waited(lambda: not is_up(), seconds=20)
+    finally:
+        for pid in postgres:
+            os.kill(pid, signal.SIGCONT)
+    waited(lambda: running("status")[0] == 0)
+
+
+def test_a_part_that_hangs_is_named_and_restarted(running: Command) -> None:
+    os.kill(running.part("redis")["pid"], signal.SIGSTOP)
+    try:
+        assert "Not ready: redis" in running("up", "--no-seed")[1]
+    finally:
+        assert running("restart", "redis") == (0, "redis runs anew.\n")
+    waited(lambda: running("status")[0] == 0)
+    code, said = running("restart", "nothing")
+    assert (code, "expected one of" in said) == (1, True)
 
 
 @pytest.mark.parametrize("name", ["users", "redis", "mongod", "rabbitmq", "gateway", "s3"])

@@ -2,6 +2,7 @@
 {{- define "etn.prometheus.targets" -}}
 {{ include "etn.targets" . }}
 eventonight-operator: http
+alertmanager: http
 {{- end }}
 
 {{- define "etn.prometheus.files" -}}
