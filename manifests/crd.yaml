@@ -1483,6 +1483,11 @@ spec:
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
+                  otlpURL:
+                    description: Where services send traces, by OTLP over HTTP; without it, nowhere.
+                    type: string
+                    maxLength: 512
+                    pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                   consoles:
                     description: 'Where that page leads to: Grafana, say.'
                     type: array

@@ -253,6 +253,7 @@ monitoring:
   # page about tonight's sale asks it, and `kubectl etn status --tonight`; it leads on to the consoles: {Grafana: https://...}.
   prometheus: ""
   consoles: {}
+  otlp: "" # where services send traces, by OTLP over HTTP: http://collector.monitoring:4318, say
   # Who may read measures, as a NetworkPolicy peer's namespaceSelector.
   namespaceSelector:
     matchLabels: {kubernetes.io/metadata.name: monitoring}

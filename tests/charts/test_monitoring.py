@@ -69,6 +69,15 @@ def test_alertmanager_gets_webhook_mail_server_and_any_login(tmp_path: Path) -> 
     assert configuration["receivers"][0]["webhook_configs"][0]["url"] == hook
 
 
+def test_services_and_nobody_else_reach_the_collector_of_traces() -> None:
+    place = "http://collector.monitoring:4318"
+    objects = helm.render("dev", monitoring__otlp=place)
+    (resource,) = helm.of(objects, "EvenToNight")
+    assert resource["spec"]["monitoring"]["otlpURL"] == place
+    senders = {a for a, b, port in possible(objects) if (b, port) == (OUTSIDE, 4318)}
+    assert senders == {one["name"] for one in resource["spec"]["services"]}
+
+
 def test_both_reach_what_they_need_and_strangers_reach_neither() -> None:
     flows = possible(helm.render("dev", **MAILED, alertmanager__webhook="https://chat.example/"))
     scraped = {("prometheus", b, p) for a, b, p in WANTED if a == "monitoring" and p != 8000}

@@ -105,8 +105,13 @@ flows:
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if or $v.monitoring.enabled $v.monitoring.prometheus $v.prometheus.enabled }}
+{{- if or $v.monitoring.enabled $v.monitoring.prometheus $v.monitoring.otlp $v.prometheus.enabled }}
 - {from: web, to: gateway, port: 8000}
+{{- end }}
+{{- if $v.monitoring.otlp }}
+{{- range $product.services }}
+- {from: {{ .name }}, to: outside, port: {{ include "etn.portOf" $v.monitoring.otlp }}}
+{{- end }}
 {{- end }}
 {{- with $v.monitoring.prometheus }}
 - {from: web, to: outside, port: {{ include "etn.portOf" . }}}

@@ -114,10 +114,13 @@ spec:
     attribution: {{ $v.map.attribution | quote }}
   {{- end }}
   {{- with $v.monitoring }}
-  {{- if or .enabled .prometheus $v.prometheus.enabled }}
+  {{- if or .enabled .prometheus .otlp $v.prometheus.enabled }}
   monitoring:
     {{- if or .prometheus $v.prometheus.enabled }}
     prometheusURL: {{ .prometheus | default "http://prometheus:9090" }}
+    {{- end }}
+    {{- with .otlp }}
+    otlpURL: {{ quote . }}
     {{- end }}
     probeURL: http://gateway:{{ $v.gateway.service.port }}/ping
     consoles:

@@ -86,6 +86,7 @@ def variables_for(
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
         *(_monitoring(spec.monitoring, namespace) if "host" in service.needs else ()),
+        *_tracing(spec.monitoring.otlp_url),
     ]
 
 
@@ -269,6 +270,10 @@ def _map(source: MapSource) -> list[Variable]:
         Variable("MAP_TILES", source.tiles),
         Variable("MAP_ATTRIBUTION", source.attribution),
     ]
+
+
+def _tracing(url: str | None) -> list[Variable]:
+    return [Variable("OTEL_EXPORTER_OTLP_ENDPOINT", url)] if url else []
 
 
 def _monitoring(monitoring: Monitoring, namespace: str) -> list[Variable]:

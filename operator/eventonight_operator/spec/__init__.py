@@ -199,6 +199,13 @@ class Monitoring(Camel, frozen=True, kw_only=True, rename="camel"):
         ]
         | None
     ) = field(default=None, name="probeURL")
+    otlp_url: (
+        Annotated[
+            PageUrl,
+            Meta(description="Where services send traces, by OTLP over HTTP; without it, nowhere."),
+        ]
+        | None
+    ) = field(default=None, name="otlpURL")
     consoles: Annotated[
         list[Console],
         Meta(max_length=10, description="Where that page leads to: Grafana, say."),

@@ -114,6 +114,19 @@ def test_only_what_serves_pages_knows_whose_tiles_the_map_has() -> None:
     assert found == {("web", "MAP_TILES", tiles), ("web", "MAP_ATTRIBUTION", "© Everybody")}
 
 
+@pytest.mark.parametrize("monitoring", [{}, {"otlpURL": "http://collector:4318"}])
+def test_every_service_traces_where_a_collector_is_named(monitoring: dict[str, str]) -> None:
+    told = {
+        {one["name"]: one.get("value") for one in container["env"]}.get(
+            "OTEL_EXPORTER_OTLP_ENDPOINT"
+        )
+        for name, deployment in objects(monitoring=monitoring).items()
+        if name.startswith("Deployment/")
+        for container in deployment["spec"]["template"]["spec"]["containers"]
+    }
+    assert told == {monitoring.get("otlpURL")}
+
+
 def test_only_what_serves_pages_knows_who_watches() -> None:
     consoles = [{"name": "Grafana", "url": "https://grafana.example/d/1"}]
     place = "http://prometheus.monitoring:9090"
