@@ -104,16 +104,19 @@ async def test_an_alert_decides_by_what_it_is_about(firing: Any, state: str, rea
 
 
 @pytest.mark.parametrize(
-    ("firing", "value", "reason"),
+    ("firing", "value", "state", "reason"),
     [
-        (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "recovered"),
-        (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "failing"),
-        (alert("EvenToNightGatewayGone"), "0e+00", "failing"),
+        (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "amber", "recovered"),
+        (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "red", "failing"),
+        (alert("EvenToNightGatewayGone"), "0e+00", "red", "failing"),
     ],
 )
-async def test_a_sale_goes_on_before_its_alert_ends(firing: Any, value: str, reason: str) -> None:
+async def test_a_sale_goes_on_before_its_alert_ends(
+    firing: Any, value: str, state: str, reason: str
+) -> None:
     firing["alerts"][0]["value"] = value
-    assert (await look(prometheus(firing))).reason == reason
+    found = await look(prometheus(firing))
+    assert (found.state, found.reason) == (state, reason)
 
 
 async def test_the_worst_alert_counts_and_comes_first() -> None:
