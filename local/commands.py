@@ -2,7 +2,6 @@
 
 import argparse
 import asyncio
-import contextlib
 import json
 import os
 import shutil
@@ -428,8 +427,7 @@ def _end_orphans(setup: Setup) -> None:
         if time.monotonic() > deadline:
             raise ValueError(f"processes of an earlier start do not end: {left}")
         for pid in left:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+            processes.send(pid, signal.SIGKILL)
         time.sleep(POLL_SECONDS)
     (setup.site.postgres_folder / "postmaster.pid").unlink(missing_ok=True)
 

@@ -10,19 +10,19 @@ GRACE_SECONDS = 10.0
 POLL_SECONDS = 0.1
 
 
-def family(pid: int) -> list[int]:
+def tree(pid: int) -> list[int]:
     """Return a process and its descendants, none where it is gone."""
     try:
         children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
     except OSError:
         return []
-    return [pid, *(one for child in children for one in family(int(child)))]
+    return [pid, *(one for child in children for one in tree(int(child)))]
 
 
 def memory(pid: int) -> int:
     """Return the resident bytes of a process and its descendants."""
     pages = 0
-    for one in family(pid):
+    for one in tree(pid):
         with contextlib.suppress(OSError, IndexError):
             pages += int(Path(f"/proc/{one}/statm").read_text().split()[1])
     return pages * os.sysconf("SC_PAGE_SIZE")
@@ -34,13 +34,14 @@ def end(pid: int) -> None:
     PostgreSQL's have groups of their own, so the supervisor would leave them behind.
     """
     deadline = time.monotonic() + GRACE_SECONDS
-    _send(pid, signal.SIGTERM)
-    while family(pid) and time.monotonic() < deadline:
+    send(pid, signal.SIGTERM)
+    while tree(pid) and time.monotonic() < deadline:
         time.sleep(POLL_SECONDS)
-    for one in family(pid):
-        _send(one, signal.SIGKILL)
+    for one in tree(pid):
+        send(one, signal.SIGKILL)
 
 
-def _send(pid: int, number: signal.Signals) -> None:
+def send(pid: int, number: signal.Signals) -> None:
+    """Send a process a signal, unless it is gone."""
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, number)

@@ -113,11 +113,9 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """What it says of the sale."""
         if self.has_recovered:
             return "recovered"
-        is_needed = self.service in {"", *SALE_SERVICES} and self.dependency in {
-            "",
-            *SALE_DEPENDENCIES,
-        }
-        if self.name not in MEANINGS or not is_needed:
+        of_other_service = self.service not in {"", *SALE_SERVICES}
+        of_other_server = self.dependency not in {"", *SALE_DEPENDENCIES}
+        if self.name not in MEANINGS or of_other_service or of_other_server:
             return "troubled"
         return MEANINGS[self.name] if self.is_firing else "beginning"
 

@@ -36,6 +36,12 @@ def expressions(document: Any) -> Iterator[str]:
             yield from expressions(one)
 
 
+def rules_and_dashboards() -> dict[Path, Any]:
+    """Return what each of their files holds."""
+    rules = {path: yaml.safe_load(path.read_text()) for path in RULES}
+    return rules | {path: json.loads(path.read_text()) for path in FILES.glob("dashboards/*.json")}
+
+
 def known() -> dict[str, set[str]]:
     """Return the labels of every name of docs/metrics.md."""
     row = re.compile(r"(?m)^\| `([^`]+)` \| (\w+) \| [^|]+ \|([^|]*)\|")
@@ -77,8 +83,7 @@ def alerts() -> dict[str, dict[str, Any]]:
 
 def test_rules_and_dashboards_use_what_the_table_of_metrics_has() -> None:
     metrics = known()
-    documents = {path: yaml.safe_load(path.read_text()) for path in RULES}
-    documents |= {path: json.loads(path.read_text()) for path in FILES.glob("dashboards/*.json")}
+    documents = rules_and_dashboards()
     page = ROOT / "services/sale_health/domain.py"
     documents[page] = [{"expr": one.replace("@", "")} for one in QUERIES.values()]
     wrong = {
@@ -107,11 +112,9 @@ def test_a_label_that_a_metric_does_not_have_is_noticed() -> None:
 
 def selectors() -> set[tuple[str, str, str]]:
     """Return metric, label and each value that a rule or dashboard selects services' metrics by."""
-    documents = [yaml.safe_load(path.read_text()) for path in RULES]
-    documents += [json.loads(path.read_text()) for path in FILES.glob("dashboards/*.json")]
     return {
         (name, label, value)
-        for expression in expressions(documents)
+        for expression in expressions(list(rules_and_dashboards().values()))
         for name, matchers in re.findall(r"(eventonight_(?!operator)\w+)\{([^}]*)\}", expression)
         for label, values in re.findall(r'(\w+)(?:=~|!~|!=|=)"([^"]*)"', matchers)
         for value in values.split("|")

@@ -174,7 +174,7 @@ def test_keycloak_counts_as_down_while_its_database_hangs(running: Command) -> N
             return 'dependency="keycloak",service="users"} 1.0' in http.get(f"{place}/metrics").text
 
     waited(is_up)
-    postgres = processes.family(running.part("postgres")["pid"])
+    postgres = processes.tree(running.part("postgres")["pid"])
     try:
         for pid in postgres:
             os.kill(pid, signal.SIGSTOP)
