@@ -42,8 +42,9 @@ def rabbitmq(site: Site) -> Part:
         name="rabbitmq",
         command=(str((fetch.rabbitmq_bin() or Path("/usr/lib/rabbitmq/bin")) / "rabbitmq-server"),),
         environment=_rabbitmq_environment(site, folder),
+        # The management API answers before AMQP is listened to.
         ready=probes.http(
-            f"http://{LOOPBACK}:{management}/api/overview",
+            f"http://{LOOPBACK}:{management}/api/health/checks/protocol-listener/amqp",
             auth=(admin["username"], admin["password"]),
         ),
         prepare=prepare,
