@@ -8,6 +8,7 @@ from urllib.parse import quote
 
 import aio_pika
 
+from client import eventually
 from faults.harness.stack import FaultStack
 from services.contracts.messages import Message, decode, encode
 from services.contracts.topology import EXCHANGE
@@ -46,6 +47,17 @@ class Observer:
             (await admin.put(f"queues/{vhost}/{QUEUE}", json=body)).raise_for_status()
             path = f"bindings/{vhost}/e/eventonight/q/{QUEUE}"
             (await admin.post(path, json={"routing_key": "#"})).raise_for_status()
+        await eventually(self._survives_a_kill)
+
+    async def _survives_a_kill(self) -> bool:
+        """Return whether Raft's directory on disk names the queue, as it does after a second.
+
+        RabbitMQ 3.10, killed before that, comes back with a queue that never answers, and then
+        confirms nothing that is routed to it.
+        """
+        data = self.stack.setup.site.state / "rabbitmq" / "data"
+        (directory,) = data.glob("*/quorum/*/names.dets")
+        return QUEUE.encode() in directory.read_bytes()
 
     @property
     def _vhost(self) -> str:
