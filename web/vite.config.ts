@@ -13,6 +13,8 @@ import { worker } from "./build/worker.ts";
 const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
 const OUT = join(import.meta.dirname, "../services/web/files");
 const LANGUAGES = join(import.meta.dirname, "src/languages");
+// What two pages need is smaller than the headers of a file of its own; but for what draws maps.
+const SHARED = /\/src\/(?!events\/map\/(?!spots|source))/;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
 /** Writes what can be compressed twice more, so that nobody does it for each request. */
@@ -107,7 +109,7 @@ export default defineConfig({
     rolldownOptions: {
       checks: { pluginTimings: false },
       output: {
-        codeSplitting: { groups: [{ name: "shared", test: /\/src\//, minShareCount: 4 }] },
+        codeSplitting: { groups: [{ name: "shared", test: SHARED, minShareCount: 2 }] },
       },
     },
   },

@@ -56,8 +56,7 @@ header {
   gap: var(--gap);
   block-size: var(--header);
   padding-inline: clamp(0.75rem, 4vw, 2rem);
-  background: color-mix(in oklab, var(--ground) 92%, transparent);
-  backdrop-filter: blur(10px);
+  background: var(--ground);
   border-block-end: 1px solid var(--line);
 }
 
@@ -67,7 +66,7 @@ header {
   gap: 0.5rem;
   min-block-size: 2.75rem;
   color: var(--ink);
-  font: 750 var(--step-1) / 1 var(--display);
+  font: 700 var(--step-1) / 1 var(--display);
   letter-spacing: -0.03em;
   text-decoration: none;
 }
