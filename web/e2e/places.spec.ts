@@ -101,3 +101,10 @@ test("a page about what is gone has a heading that says so, and a way on", async
     await expect(page.getByRole("heading", { name: "Explore" })).toBeFocused();
   }
 });
+
+test("an address with a fragment leads to what comes after the page", async ({ page }) => {
+  await page.setViewportSize({ width: 360, height: 500 });
+  const found = await page.request.get("/api/events/search?status=COMPLETED&limit=1");
+  await page.goto(`/en/events/${(await found.json()).items[0].eventId}#reviews`);
+  await expect(page.locator("#reviews")).toBeInViewport();
+});

@@ -2,6 +2,7 @@
 import { useQueryCache } from "@pinia/colada";
 import { onErrorCaptured, ref } from "vue";
 import { useRoute, useRouter } from "vue-router";
+import DeferredContent from "@/kit/components/DeferredContent.vue";
 import LiveRegion from "@/kit/components/LiveRegion.vue";
 import MessageList from "@/kit/components/MessageList.vue";
 import { t } from "@/kit/language";
@@ -51,13 +52,14 @@ onSignOut(() => {
   <AppHeader />
   <main id="content" tabindex="-1" :class="{ leaving: isLeaving }">
     <FailedPage v-if="hasFailed" @retry="router.go(0)" />
-    <RouterView v-else v-slot="{ Component }">
-      <component
-        :is="Component"
-        v-if="userId || !route.meta.for"
-        :key="route.meta.full ? route.name : pageOf(route)"
-      />
-    </RouterView>
+    <DeferredContent v-else
+      ><RouterView v-slot="{ Component }">
+        <component
+          :is="Component"
+          v-if="userId || !route.meta.for"
+          :key="route.meta.full ? route.name : pageOf(route)"
+        /> </RouterView
+    ></DeferredContent>
   </main>
   <AppFooter v-if="!route.meta.full" />
   <TabBar />
@@ -70,6 +72,11 @@ onSignOut(() => {
 main {
   min-block-size: calc(100dvh - var(--header) - var(--bar));
   outline: none;
+}
+
+/* It begins out of sight, so that nobody sees it move while a page comes. */
+main:has(+ footer) {
+  min-block-size: calc(100dvh - var(--header));
 }
 
 /* On a slow line the next page takes a while: the click has to be seen. */

@@ -1,7 +1,13 @@
 /** Which page an address shows, in which language, and to whom. */
-import { createRouter, createWebHistory, type RouteLocationNormalized } from "vue-router";
+import {
+  createRouter,
+  createWebHistory,
+  type RouteLocationNormalized,
+  type Router,
+} from "vue-router";
 import { arrival } from "@/kit/arrival";
 import { isLanguage, LANGUAGES, preferred, speak } from "@/kit/language";
+import { loadLocale } from "@/kit/time";
 import { pages } from "@/routes";
 import { isOrganization, restore, userId } from "@/users/session";
 
@@ -13,7 +19,7 @@ window.addEventListener("popstate", () => {
   isBack = true;
 });
 
-export const router = createRouter({
+export const router: Router = createRouter({
   history: createWebHistory(),
   routes: [
     { path: `/:language(${known})`, children: pages },
@@ -24,7 +30,9 @@ export const router = createRouter({
     if (pageOf(to) === pageOf(from) && !to.hash) return false;
     // The first page is at its top already; saying so would hold it up.
     const top = from.matched.length ? { top: 0 } : false;
-    return (await arrival.resume()) ?? saved ?? (to.hash ? { el: to.hash } : top);
+    const place = (await arrival.resume()) ?? saved ?? (await arrival.fragment(to.hash)) ?? top;
+    // Meanwhile people may have gone on.
+    return router.currentRoute.value === to && place;
   },
 });
 
@@ -32,6 +40,7 @@ router.beforeEach(async (to, from) => {
   if (from.matched.length) arrival.leave();
   const wanted = to.params.language;
   if (isLanguage(wanted)) await speak(wanted);
+  if (!from.matched.length) await loadLocale();
   if (to.meta.for) return allowed(to);
 });
 

@@ -1,7 +1,6 @@
 /** One typed client per service, all on the page's own origin. */
 import createClient from "openapi-fetch";
 import { reach } from "@/api/answers";
-import { earlyAnswer } from "@/api/early";
 import { failure } from "@/api/failure";
 import type { paths as ChatPaths } from "@/api/types/chat";
 import type { paths as EventPaths } from "@/api/types/events";
@@ -39,8 +38,6 @@ export async function beside<T>(path: string): Promise<T> {
 /** Sends a request as whoever is signed in; once more with a new token where theirs is refused. */
 async function send(request: Request): Promise<Response> {
   const token = await accessToken();
-  const early = token ? undefined : earlyAnswer(request);
-  if (early) return early;
   const again = token ? request.clone() : request;
   const response = await transmit(request, token);
   if (response.status !== 401 || !token) return response;

@@ -1,8 +1,11 @@
 /**
- * Answers that came with the page: what it shows first needs no request of its own.
+ * Answers that came with the page: what it shows first is in its first frame.
  *
  * They are those that strangers get, and a little old; see `FIRST_SEARCHES` in services/web.
  */
+import { createQuerySerializer } from "openapi-fetch";
+import { mayBeSignedIn } from "@/users/session";
+
 const LASTING_MS = 10_000;
 
 const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
@@ -11,11 +14,11 @@ const answers = new Map([...elements].map((one) => [one.dataset.answer, one.text
 // On the way back, browsers show the page of back then.
 if (load?.type === "back_forward") answers.clear();
 
-/** Returns the answer to a request that came with the page; each is given once. */
-export function earlyAnswer({ method, url }: Request): Response | undefined {
-  const { pathname, search } = new URL(url);
-  const text = answers.get(pathname + search);
-  if (method !== "GET" || text === undefined || performance.now() > LASTING_MS) return;
-  answers.delete(pathname + search);
-  return new Response(text, { headers: { "Content-Type": "application/json" } });
+/** Returns the answer to a GET, if it came with the page and a stranger asks; each is given once. */
+export function earlyAnswer<T>(path: string, query?: object): T | undefined {
+  const address = query ? `${path}?${createQuerySerializer()(query)}` : path;
+  const text = answers.get(address);
+  if (text === undefined || mayBeSignedIn() || performance.now() > LASTING_MS) return;
+  answers.delete(address);
+  return JSON.parse(text) as T;
 }

@@ -2,12 +2,14 @@
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, events } from "@/api/client";
+import { earlyAnswer } from "@/api/early";
 import type { components, operations } from "@/api/types/events";
 
 export type Event = components["schemas"]["EventView"];
 /** What a search can be narrowed down by, with how many events each would leave. */
 export type Facets = Record<string, components["schemas"]["FacetValue"][]>;
 export type Filters = NonNullable<operations["SearchSearch"]["parameters"]["query"]>;
+type Page = operations["SearchSearch"]["responses"][200]["content"]["application/json"];
 
 const PAGE = 20;
 
@@ -18,6 +20,10 @@ export function useSearch(filters: () => Filters, enabled = () => true) {
     query: ({ pageParam, signal }) => {
       const query = { limit: PAGE, ...filters(), cursor: pageParam || undefined };
       return body(events.GET("/search", { params: { query }, signal }));
+    },
+    initialData: () => {
+      const page = earlyAnswer<Page>("/api/events/search", { limit: PAGE, ...filters() });
+      return page && { pages: [page], pageParams: [""] };
     },
     initialPageParam: "",
     getNextPageParam: (page) => page.nextCursor ?? null,
@@ -30,6 +36,7 @@ export function useEvent(id: () => string) {
   return useQuery({
     key: () => eventKey(id()),
     query: () => eventOf(id()),
+    initialData: () => earlyAnswer<Event>(`/api/events/${id()}`),
     enabled: () => id() !== "",
   });
 }

@@ -15,6 +15,7 @@ interface Place {
 const KEY = "places";
 const places = new Map<number, Place>(JSON.parse(sessionStorage.getItem(KEY) ?? "[]"));
 let isFirst = true;
+let isReturn = false;
 let here = position();
 let sought: Place | undefined;
 
@@ -47,6 +48,16 @@ async function settled(): Promise<void> {
   }
 }
 
+/** Returns an element once it is there; none after 60 frames in which nothing was being loaded. */
+async function awaited(id: string, isWanted: () => boolean): Promise<HTMLElement | undefined> {
+  for (let frames = 0; isWanted() && frames < 60;) {
+    await new Promise(requestAnimationFrame);
+    const element = document.getElementById(id);
+    if (element) return element;
+    if (!document.querySelector("main [aria-busy=true]")) frames += 1;
+  }
+}
+
 export const arrival = {
   /** Notes where the focus is, before the page is left. On the way back, the history has left already. */
   leave(): void {
@@ -64,13 +75,19 @@ export const arrival = {
   /** Notes that a page was reached; `isBack`: one that was here before. */
   reach(isBack: boolean): void {
     here = position();
-    sought = isBack || (isFirst && isShownAgain()) ? places.get(here) : undefined;
+    isReturn = isBack || (isFirst && isShownAgain());
+    sought = isReturn ? places.get(here) : undefined;
   },
 
   /** Focuses the heading of a new page; the first page of all has the browser's own focus. */
   focus(heading: HTMLElement | null): void {
     if (!isFirst && !sought?.hadFocus) heading?.focus({ preventScroll: true });
     isFirst = false;
+  },
+
+  /** Tells whether people came back to this page, and so expect all of it to be there. */
+  isReturn(): boolean {
+    return isReturn;
   },
 
   /** Tells whether a list of so many pages has to go on before people are where they were in it. */
@@ -85,17 +102,19 @@ export const arrival = {
    */
   async resume(): Promise<{ el: Element; top: number } | undefined> {
     const place = sought;
-    for (let frames = 0; place && place === sought && frames < 60;) {
-      await new Promise(requestAnimationFrame);
-      const element = document.getElementById(place.id);
-      if (element) {
-        if (place.hadFocus) element.focus();
-        await settled();
-        sought = undefined;
-        return { el: element, top: place.top };
-      }
-      if (!document.querySelector("main [aria-busy=true]")) frames += 1;
-    }
+    const element = place && (await awaited(place.id, () => place === sought));
+    if (!element) return;
+    if (place.hadFocus) element.focus();
+    await settled();
+    sought = undefined;
+    return { el: element, top: place.top };
+  },
+
+  /** Returns what the fragment of an address names, such as `#reviews`, as soon as it is there. */
+  async fragment(hash: string): Promise<{ el: Element } | undefined> {
+    const entry = here;
+    const element = hash ? await awaited(hash.slice(1), () => entry === here) : undefined;
+    return element && { el: element };
   },
 };
 

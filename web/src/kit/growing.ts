@@ -1,27 +1,29 @@
-/** Lists whose new entries come in parts, so that the screen never stands still for them. */
-import { computed, onScopeDispose, ref, watch, type ComputedRef } from "vue";
+/** Lists whose entries come in parts, so that the screen never stands still for them. */
+import { computed, ref, watch, type ComputedRef } from "vue";
+import { arrival } from "@/kit/arrival";
+import { afterFrame } from "@/kit/frames";
 
-const PART = 4;
+// These fill a screen, so that nothing in sight moves as more come.
+const FIRST = 4;
+// A card takes a phone up to 20 ms, and what takes 50 is felt.
+const PART = 2;
 
 export function useGrowing<T>(all: () => T[]): ComputedRef<T[]> {
-  // What was known before is there at once: people come back to where they were in it.
-  const shown = ref(all().length);
-  let frame = 0;
-
-  function grow(): void {
-    if (shown.value >= all().length) return;
-    shown.value += PART;
-    frame = requestAnimationFrame(grow);
-  }
+  // Who comes back is to be where they were in it, at once.
+  const shown = ref(arrival.isReturn() ? all().length : 0);
 
   watch(
     () => all().length,
-    (length) => {
-      cancelAnimationFrame(frame);
+    async (length, _before, onCleanup) => {
+      let isCurrent = true;
+      onCleanup(() => (isCurrent = false));
       shown.value = Math.min(shown.value, length);
-      grow();
+      while (isCurrent && shown.value < length) {
+        shown.value = Math.max(shown.value + PART, FIRST);
+        await afterFrame();
+      }
     },
+    { immediate: true },
   );
-  onScopeDispose(() => cancelAnimationFrame(frame));
   return computed(() => all().slice(0, shown.value));
 }

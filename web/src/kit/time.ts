@@ -4,6 +4,7 @@
  * What happens at a place is told by the clock on its wall, wherever the reader is. A night belongs
  * to the day on which it began.
  */
+import { nextTask } from "@/kit/frames";
 import { locale } from "@/kit/language";
 
 /** When something happens at a place, as services tell it; `date` is in UTC, `nightOf` a day. */
@@ -32,6 +33,19 @@ function format(
   const found = formats.get(key) ?? new Intl.DateTimeFormat(writtenAs, options);
   formats.set(key, found);
   return found;
+}
+
+/**
+ * Has the browser load its data of locales and zones, each in a task of its own.
+ *
+ * The first formats of a page take a phone 80 ms, which would be added to the making of a list.
+ */
+export async function loadLocale(): Promise<void> {
+  await nextTask();
+  Intl.DateTimeFormat.supportedLocalesOf(locale.value);
+  await nextTask();
+  day({ date: new Date().toISOString() });
+  await nextTask();
 }
 
 /** Returns a moment of a service, which is in UTC whether or not it says so. */

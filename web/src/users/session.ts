@@ -68,6 +68,11 @@ async function renewOnce(): Promise<string> {
   return "";
 }
 
+/** Whether somebody is signed in, or will be once `restore` has ended. */
+export function mayBeSignedIn(): boolean {
+  return localStorage.getItem(HINT) !== null;
+}
+
 /** Goes on with the session of an earlier page, if there was one; the first call does it for all. */
 export function restore(): Promise<void> {
   restoring ??= restoreOnce();
@@ -75,10 +80,10 @@ export function restore(): Promise<void> {
 }
 
 async function restoreOnce(): Promise<void> {
-  if (!localStorage.getItem(HINT)) return;
+  if (!mayBeSignedIn()) return;
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
   await Promise.race([renew().catch(() => ""), late]);
-  if (localStorage.getItem(HINT)) current.value ??= own<Session>(LAST);
+  if (mayBeSignedIn()) current.value ??= own<Session>(LAST);
 }
 
 /**

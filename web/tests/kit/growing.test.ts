@@ -1,25 +1,36 @@
-/** New entries come a few with each frame; known ones are there at once. */
+/** Entries come a few with each frame; for who comes back they are there at once. */
 import { expect, test, vi } from "vitest";
 import { effectScope, nextTick, ref } from "vue";
 import { useGrowing } from "@/kit/growing";
 
-test("a list grows until all of it is there", async () => {
-  const frames: (() => void)[] = [];
-  vi.stubGlobal("requestAnimationFrame", (call: () => void) => frames.push(call));
-  vi.stubGlobal("cancelAnimationFrame", () => undefined);
-  const all = ref([1, 2]);
-  const scope = effectScope();
-  const shown = scope.run(() => useGrowing(() => all.value));
-  expect(shown?.value).toEqual([1, 2]);
+const page = vi.hoisted(() => ({ isReturn: false, frames: [] as (() => void)[] }));
+vi.mock("@/kit/arrival", () => ({ arrival: { isReturn: () => page.isReturn } }));
+vi.mock("@/kit/frames", () => ({
+  afterFrame: () => new Promise<void>((resolve) => page.frames.push(resolve)),
+}));
 
-  all.value = Array.from({ length: 9 }, (_, index) => index);
+const NINE = Array.from({ length: 9 }, (_, index) => index);
+
+async function draw(): Promise<void> {
+  for (const resolve of page.frames.splice(0)) resolve();
   await nextTick();
-  expect(shown?.value).toHaveLength(6);
-  while (frames.length) frames.shift()?.();
-  expect(shown?.value).toEqual(all.value);
+}
+
+test("a list grows until all of it is there", async () => {
+  page.isReturn = false;
+  const all = ref(NINE);
+  const shown = effectScope().run(() => useGrowing(() => all.value));
+  for (const length of [4, 6, 8, 9]) {
+    expect(shown?.value).toEqual(NINE.slice(0, length));
+    await draw();
+  }
 
   all.value = [7];
   await nextTick();
   expect(shown?.value).toEqual([7]);
-  scope.stop();
+});
+
+test("on the way back it is whole", () => {
+  page.isReturn = true;
+  expect(effectScope().run(() => useGrowing(() => NINE))?.value).toEqual(NINE);
 });

@@ -10,6 +10,7 @@ import { useEvent } from "@/events/queries";
 import { tagName } from "@/events/tags";
 import EventReviews from "@/interactions/reviews/EventReviews.vue";
 import FriendsGoing from "@/interactions/people/FriendsGoing.vue";
+import DeferredContent from "@/kit/components/DeferredContent.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
@@ -40,21 +41,23 @@ const event = useEvent(() => id.value);
             <EventFacts :event="data" />
             <EventActions :event="data" />
           </header>
-          <BuyPanel v-if="data.status === 'PUBLISHED'" :event="data" />
-          <section v-if="data.description" class="stack" :aria-label="t('event.about')">
-            <h2>{{ t("event.about") }}</h2>
-            <p class="prose">{{ data.description }}</p>
-          </section>
-          <ul v-if="data.tags?.length" class="row small tags" :aria-label="t('filter.tags')">
-            <li v-for="tag in data.tags" :key="tag">
-              <RouterLink :to="{ name: 'explore', query: { tags: tag } }" class="chip">{{
-                tagName(tag)
-              }}</RouterLink>
-            </li>
-          </ul>
-          <PlaceMap :event="data" />
-          <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
-          <EventReviews v-if="data.status === 'COMPLETED'" :event="data" />
+          <DeferredContent
+            ><BuyPanel v-if="data.status === 'PUBLISHED'" :event="data" />
+            <section v-if="data.description" class="stack" :aria-label="t('event.about')">
+              <h2>{{ t("event.about") }}</h2>
+              <p class="prose">{{ data.description }}</p>
+            </section>
+            <ul v-if="data.tags?.length" class="row small tags" :aria-label="t('filter.tags')">
+              <li v-for="tag in data.tags" :key="tag">
+                <RouterLink :to="{ name: 'explore', query: { tags: tag } }" class="chip">{{
+                  tagName(tag)
+                }}</RouterLink>
+              </li>
+            </ul>
+            <PlaceMap :event="data" />
+            <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
+            <EventReviews v-if="data.status === 'COMPLETED'" :event="data"
+          /></DeferredContent>
         </div>
       </article>
     </LoadedData>

@@ -9,6 +9,7 @@ import FeedShelf from "@/events/home/FeedShelf.vue";
 import { position } from "@/events/home/geolocation";
 import { quoted } from "@/events/search";
 import AppIcon from "@/kit/components/AppIcon.vue";
+import DeferredContent from "@/kit/components/DeferredContent.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import DoorsTonight from "@/ticketing/door/DoorsTonight.vue";
@@ -77,17 +78,17 @@ async function locate(): Promise<void> {
       :filters="{ other: 'upcoming' }"
       :all="{ other: 'upcoming' }"
     />
-    <FeedShelf v-if="userId" />
-    <EventShelf
-      :title="t('home.popular')"
-      :filters="{ other: 'popular' }"
-      :all="{ other: 'popular' }"
-    />
-    <EventShelf
-      :title="t('home.newest')"
-      :filters="{ other: 'recently_added' }"
-      :all="{ other: 'recently_added' }"
-    />
+    <DeferredContent
+      ><FeedShelf v-if="userId" />
+      <EventShelf
+        :title="t('home.popular')"
+        :filters="{ other: 'popular' }"
+        :all="{ other: 'popular' }" />
+      <EventShelf
+        :title="t('home.newest')"
+        :filters="{ other: 'recently_added' }"
+        :all="{ other: 'recently_added' }"
+    /></DeferredContent>
   </div>
 </template>
 
