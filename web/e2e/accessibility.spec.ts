@@ -12,10 +12,12 @@ async function unfold(page: Page): Promise<void> {
   await page.evaluate(() => {
     for (const details of document.querySelectorAll("details")) details.open = true;
   });
-  const footer = await page.evaluate(() => document.querySelector("footer")?.offsetHeight ?? 0);
+  const below = await page
+    .locator("main ~ :is(footer, nav)")
+    .evaluateAll((all) => all.reduce((sum, one) => sum + one.getBoundingClientRect().height, 1));
   let before = 0;
-  // The footer stays below: the page is never shorter than the window.
-  for (let height = 844; height > before + footer;) {
+  // Footer and bar stay below: the page is never shorter than the window.
+  for (let height = 844; height > before + below;) {
     before = height;
     await page.setViewportSize({ width: 390, height });
     await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
