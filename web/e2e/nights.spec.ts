@@ -36,3 +36,13 @@ test("an organization still gets to the door once its night has begun", async ({
   await expect(page.locator("main").getByText(title)).toBeVisible();
   await expect(page).toHaveURL(new RegExp(`/verify/next\\?event=${eventId}$`));
 });
+
+test("at the door a scanner's keys are a code, wherever the focus is", async ({ page }) => {
+  await signIn(page, "organization");
+  await page.goto("/en/verify/next");
+  await expect(page.locator("main").getByRole("textbox")).toBeVisible();
+  const checked = page.waitForRequest(/tickets\/ticket_scanned\/admission/);
+  await page.keyboard.type("http://localhost/verify/ticket_scanned\n");
+  await checked;
+  await expect(page).toHaveURL(/verify\/next$/);
+});

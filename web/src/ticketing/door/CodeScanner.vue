@@ -1,14 +1,16 @@
 <script setup lang="ts">
 /** Reads the next code: by the camera where the browser can, else typed, pasted or from a scanner. */
-import { ref } from "vue";
+import { onScopeDispose, ref, useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
+import { isForPage } from "@/site/shortcuts";
 import { read } from "@/ticketing/door/admission";
 import CameraPicture from "@/ticketing/door/CameraPicture.vue";
 import { canDetect } from "@/ticketing/door/camera";
 
 const emit = defineEmits<{ read: [text: string] }>();
 
+const field = useTemplateRef("field");
 const hasCamera = ref(false);
 const isOn = ref(false);
 const text = ref("");
@@ -21,6 +23,16 @@ function take(): void {
   emit("read", text.value);
   if (!error.value) text.value = "";
 }
+
+/** Leads what is typed anywhere into the field: a scanner is a keyboard, and knows no shortcuts. */
+function lead(event: KeyboardEvent): void {
+  if (!/^\S$/.test(event.key) || !isForPage(event)) return;
+  event.stopPropagation();
+  field.value?.focus({ preventScroll: true });
+}
+
+window.addEventListener("keydown", lead, true);
+onScopeDispose(() => window.removeEventListener("keydown", lead, true));
 </script>
 
 <template>
@@ -37,7 +49,7 @@ function take(): void {
         :error="error"
       >
         <div class="row small">
-          <input v-model="text" v-bind="bind" autocomplete="off" spellcheck="false" />
+          <input ref="field" v-model="text" v-bind="bind" autocomplete="off" spellcheck="false" />
           <button class="button">{{ t("ticketing.check") }}</button>
         </div>
       </FormField>
