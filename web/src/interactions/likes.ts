@@ -8,6 +8,9 @@ import { userId } from "@/users/session";
 const PAGE = 100;
 const MAX_LIKES = 5_000;
 
+// A request that overtook the one before it would be undone by it.
+let last: Promise<unknown> = Promise.resolve();
+
 const key = () => ["likes", userId.value];
 
 async function everyLike(): Promise<string[]> {
@@ -35,9 +38,12 @@ export function useLikeToggle() {
   return useMutation({
     mutation: ({ eventId, liked }: { eventId: string; liked: boolean }) => {
       const path = { event_id: eventId, user_id: userId.value };
-      return liked
-        ? body(interactions.POST("/events/{event_id}/likes", { params: { path } }))
-        : body(interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } }));
+      const send = () =>
+        liked
+          ? body(interactions.POST("/events/{event_id}/likes", { params: { path } }))
+          : body(interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } }));
+      last = last.then(send, send);
+      return last;
     },
     onMutate: ({ eventId, liked }) => {
       const before = cache.getQueryData<string[]>(key()) ?? [];
