@@ -108,3 +108,47 @@ test("an address with a fragment leads to what comes after the page", async ({ p
   await page.goto(`/en/events/${(await found.json()).items[0].eventId}#reviews`);
   await expect(page.locator("#reviews")).toBeInViewport();
 });
+
+test("a section is shown below the header, has the focus, and can be left by going back", async ({
+  page,
+}) => {
+  await visit(page, "member", "settings");
+  await page.getByRole("link", { name: "Signing in" }).press("Enter");
+  const section = page.locator("#security");
+  await expect(section).toBeFocused();
+  expect((await section.boundingBox())?.y).toBeGreaterThan(64);
+  await page.goBack();
+  await expect.poll(() => page.evaluate(() => scrollY)).toBe(0);
+});
+
+test("a reload of an event keeps how far down it was", async ({ page }) => {
+  await visit(page, "member", "EVENT");
+  await expect(page.getByRole("heading", { name: "Who is in" })).toBeVisible();
+  await page.evaluate(() => scrollTo(0, 400));
+  await page.reload();
+  await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(300);
+});
+
+test("of two quick presses on a heart the last one counts", async ({ page }) => {
+  const likes = page.waitForResponse(/\/users\/.*\/likes/);
+  await visit(page, "member", "EVENT");
+  await (await likes).finished();
+  const heart = page.getByRole("button", { name: /^Like / });
+  const statuses: number[] = [];
+  let pressedTwice = (): void => undefined;
+  const isPressedTwice = new Promise<void>((resolve) => (pressedTwice = resolve));
+  let isFirst = true;
+  await page.route(/\/api\/interactions\/events\/.*\/likes(\/|$)/, async (route) => {
+    if (isFirst) {
+      isFirst = false;
+      await isPressedTwice;
+    }
+    const response = await route.fetch();
+    statuses.push(response.status());
+    await route.fulfill({ response });
+  });
+  await heart.click();
+  await heart.click();
+  pressedTwice();
+  await expect.poll(() => statuses.toSorted()).toEqual([200, 201]);
+});

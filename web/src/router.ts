@@ -26,13 +26,17 @@ export const router: Router = createRouter({
     // The code on a ticket, and whatever else names no language.
     { path: "/:rest(.*)", redirect: (to) => `/${preferred()}${to.fullPath}`.replace(/\/$/, "") },
   ],
-  async scrollBehavior(to, from, saved) {
-    if (pageOf(to) === pageOf(from) && !to.hash) return false;
-    // The first page is at its top already; saying so would hold it up.
-    const top = from.matched.length ? { top: 0 } : false;
-    const place = (await arrival.resume()) ?? saved ?? (await arrival.fragment(to.hash)) ?? top;
+  async scrollBehavior(to, from) {
+    const isSame = pageOf(to) === pageOf(from) && from.matched.length > 0;
+    if (isSame && !to.hash && !(from.hash && arrival.isReturn())) return false;
+    const place = await arrival.resume();
+    if (place) return place;
     // Meanwhile people may have gone on.
-    return router.currentRoute.value === to && place;
+    if (router.currentRoute.value !== to || (await arrival.scrollBack())) return false;
+    if (to.hash) await arrival.follow(to.hash);
+    // The first page is at its top already; saying so would hold it up.
+    else if (from.matched.length) return { top: 0 };
+    return false;
   },
 });
 

@@ -6,8 +6,11 @@
  * back ends at the same one.
  */
 interface Place {
+  /** Of the element that has to be at `top` of the screen again; empty for none. */
   id: string;
   top: number;
+  /** How far down the page was, for where the element does not come back. */
+  scrolled: number;
   pages: number;
   hadFocus: boolean;
 }
@@ -16,6 +19,8 @@ const KEY = "places";
 const places = new Map<number, Place>(JSON.parse(sessionStorage.getItem(KEY) ?? "[]"));
 let isFirst = true;
 let isReturn = false;
+let arrivals = 0;
+let hasActed = false;
 let here = position();
 let sought: Place | undefined;
 
@@ -48,25 +53,32 @@ async function settled(): Promise<void> {
   }
 }
 
-/** Returns an element once it is there; none after 60 frames in which nothing was being loaded. */
-async function awaited(id: string, isWanted: () => boolean): Promise<HTMLElement | undefined> {
-  for (let frames = 0; isWanted() && frames < 60;) {
+/** Returns something once it is there; nothing after 60 frames in which nothing was being loaded. */
+async function awaited<T>(find: () => T | null, isWanted: () => boolean): Promise<T | undefined> {
+  for (let frames = 0; frames < 60;) {
     await new Promise(requestAnimationFrame);
-    const element = document.getElementById(id);
-    if (element) return element;
+    if (!isWanted()) return;
+    const found = find();
+    if (found) return found;
     if (!document.querySelector("main [aria-busy=true]")) frames += 1;
   }
+}
+
+/** Returns what tells whether people have neither done anything nor gone on since they arrived. */
+function undisturbed(): () => boolean {
+  const arrived = arrivals;
+  return () => arrivals === arrived && !hasActed;
 }
 
 export const arrival = {
   /** Notes where the focus is, before the page is left. On the way back, the history has left already. */
   leave(): void {
     const element = anchor();
-    if (!element) return void places.delete(here);
     const lists = document.querySelectorAll<HTMLElement>("[data-pages]");
     places.set(here, {
-      id: element.id,
-      top: element.getBoundingClientRect().top,
+      id: element?.id ?? "",
+      top: element?.getBoundingClientRect().top ?? 0,
+      scrolled: window.scrollY,
       pages: Math.max(0, ...[...lists].map(({ dataset }) => Number(dataset.pages))),
       hadFocus: element === document.activeElement,
     });
@@ -74,6 +86,8 @@ export const arrival = {
 
   /** Notes that a page was reached; `isBack`: one that was here before. */
   reach(isBack: boolean): void {
+    arrivals += 1;
+    hasActed = false;
     here = position();
     isReturn = isBack || (isFirst && isShownAgain());
     sought = isReturn ? places.get(here) : undefined;
@@ -102,7 +116,9 @@ export const arrival = {
    */
   async resume(): Promise<{ el: Element; top: number } | undefined> {
     const place = sought;
-    const element = place && (await awaited(place.id, () => place === sought));
+    if (!place?.id) return;
+    const isWanted = () => place === sought;
+    const element = await awaited(() => document.getElementById(place.id), isWanted);
     if (!element) return;
     if (place.hadFocus) element.focus();
     await settled();
@@ -110,17 +126,37 @@ export const arrival = {
     return { el: element, top: place.top };
   },
 
-  /** Returns what the fragment of an address names, such as `#reviews`, as soon as it is there. */
-  async fragment(hash: string): Promise<{ el: Element } | undefined> {
-    const entry = here;
-    const element = hash ? await awaited(hash.slice(1), () => entry === here) : undefined;
-    return element && { el: element };
+  /** Scrolls to where a page was when it was left, once it is long enough; tells whether it was. */
+  async scrollBack(): Promise<boolean> {
+    const top = isReturn ? places.get(here)?.scrolled : undefined;
+    if (top === undefined) return false;
+    const { documentElement: page } = document;
+    const isWanted = undisturbed();
+    await awaited(() => page.scrollHeight - page.clientHeight >= Math.floor(top), isWanted);
+    if (isWanted()) window.scrollTo({ top });
+    return true;
+  },
+
+  /** Shows and focuses what a fragment names, such as `#reviews`, as soon as it is there. */
+  async follow(hash: string): Promise<void> {
+    const element = await awaited(() => document.getElementById(hash.slice(1)), undisturbed());
+    if (!element) return;
+    if (element.tabIndex < 0) element.tabIndex = -1;
+    element.focus({ preventScroll: true });
+    element.scrollIntoView();
   },
 };
 
 // Who does something meanwhile is where they want to be.
 for (const name of ["keydown", "pointerdown", "wheel"]) {
-  window.addEventListener(name, () => (sought = undefined), { passive: true });
+  window.addEventListener(
+    name,
+    () => {
+      hasActed = true;
+      sought = undefined;
+    },
+    { passive: true },
+  );
 }
 window.addEventListener("pagehide", () => {
   arrival.leave();

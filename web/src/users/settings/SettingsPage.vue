@@ -70,5 +70,10 @@ const SECTIONS = {
     inset-block-start: calc(var(--header) + 1.5rem);
     align-self: start;
   }
+
+  /* One long word has to fit into the column. */
+  header :deep(h1) {
+    font-size: var(--step-2);
+  }
 }
 </style>
