@@ -52,14 +52,15 @@ onSignOut(() => {
   <AppHeader />
   <main id="content" tabindex="-1" :class="{ leaving: isLeaving }">
     <FailedPage v-if="hasFailed" @retry="router.go(0)" />
-    <DeferredContent v-else
-      ><RouterView v-slot="{ Component }">
+    <DeferredContent v-else>
+      <RouterView v-slot="{ Component }">
         <component
           :is="Component"
           v-if="userId || !route.meta.for"
           :key="route.meta.full ? route.name : pageOf(route)"
-        /> </RouterView
-    ></DeferredContent>
+        />
+      </RouterView>
+    </DeferredContent>
   </main>
   <AppFooter v-if="!route.meta.full" />
   <TabBar />

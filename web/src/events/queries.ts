@@ -15,14 +15,15 @@ const PAGE = 20;
 
 /** What a search finds, part by part; `filters` may change, and it may have to wait. */
 export function useSearch(filters: () => Filters, enabled = () => true) {
+  const asked = () => ({ limit: PAGE, ...filters() });
   return useInfiniteQuery({
     key: () => ["events", "search", filters()],
     query: ({ pageParam, signal }) => {
-      const query = { limit: PAGE, ...filters(), cursor: pageParam || undefined };
+      const query = { ...asked(), cursor: pageParam || undefined };
       return body(events.GET("/search", { params: { query }, signal }));
     },
     initialData: () => {
-      const page = earlyAnswer<Page>("/api/events/search", { limit: PAGE, ...filters() });
+      const page = earlyAnswer<Page>("/api/events/search", asked());
       return page && { pages: [page], pageParams: [""] };
     },
     initialPageParam: "",

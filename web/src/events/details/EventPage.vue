@@ -41,8 +41,8 @@ const event = useEvent(() => id.value);
             <EventFacts :event="data" />
             <EventActions :event="data" />
           </header>
-          <DeferredContent
-            ><BuyPanel v-if="data.status === 'PUBLISHED'" :event="data" />
+          <DeferredContent>
+            <BuyPanel v-if="data.status === 'PUBLISHED'" :event="data" />
             <section v-if="data.description" class="stack" :aria-label="t('event.about')">
               <h2>{{ t("event.about") }}</h2>
               <p class="prose">{{ data.description }}</p>
@@ -56,8 +56,8 @@ const event = useEvent(() => id.value);
             </ul>
             <PlaceMap :event="data" />
             <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
-            <EventReviews v-if="data.status === 'COMPLETED'" :event="data"
-          /></DeferredContent>
+            <EventReviews v-if="data.status === 'COMPLETED'" :event="data" />
+          </DeferredContent>
         </div>
       </article>
     </LoadedData>

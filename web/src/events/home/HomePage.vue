@@ -78,17 +78,19 @@ async function locate(): Promise<void> {
       :filters="{ other: 'upcoming' }"
       :all="{ other: 'upcoming' }"
     />
-    <DeferredContent
-      ><FeedShelf v-if="userId" />
+    <DeferredContent>
+      <FeedShelf v-if="userId" />
       <EventShelf
         :title="t('home.popular')"
         :filters="{ other: 'popular' }"
-        :all="{ other: 'popular' }" />
+        :all="{ other: 'popular' }"
+      />
       <EventShelf
         :title="t('home.newest')"
         :filters="{ other: 'recently_added' }"
         :all="{ other: 'recently_added' }"
-    /></DeferredContent>
+      />
+    </DeferredContent>
   </div>
 </template>
 
