@@ -217,12 +217,13 @@ class Orders:
         mine = [row for row in self.rows.values() if row.user_id == user_id]
         return {row.event_id for row in mine if row.has_tickets(*SOLD)}
 
-    async def admit(self, ticket_id: str, at: datetime) -> bool:
+    async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
         order = await self.of_ticket(ticket_id)
         if order is None or order.ticket(ticket_id).status != "ACTIVE":
             return False
         tickets = [
-            replace(t, status="USED", used_at=at) if t.id == ticket_id else t for t in order.tickets
+            replace(t, status="USED", used_at=at, admission_key=key) if t.id == ticket_id else t
+            for t in order.tickets
         ]
         self.rows[order.id] = replace(order, tickets=tuple(tickets), version=order.version + 1)
         return True

@@ -86,6 +86,27 @@ async def test_two_tickets_are_bought_after_a_declined_card_and_let_in_once(
     assert (told.json()["refusal"], told.json()["attendeeName"]) == ("used", buyer.username)
 
 
+async def test_a_check_whose_answer_was_lost_admits_again_and_no_other_does(
+    product: Client, night: tuple[Person, str, str]
+) -> None:
+    club, _, type_id = night
+    buyer = await product.register()
+    begun = (await product.checkout(buyer, type_id)).json()
+    await product.choose(begun["redirectUrl"], "pay")
+    order = await product.order(buyer, begun["orderId"], "COMPLETED")
+
+    async def check(key: str | None) -> tuple[int, bool | None]:
+        headers = club.auth | ({} if key is None else {"Idempotency-Key": key})
+        path = f"/tickets/{order['ticketIds'][0]}/admission"
+        answer = await product.ticketing("POST", path, json={}, headers=headers)
+        return answer.status_code, answer.json().get("admitted")
+
+    assert await check("k" * 256) == (400, None)
+    assert [await check(key) for key in ("first", "first", "second", None)] == [
+        (200, admitted) for admitted in (True, True, False, False)
+    ]
+
+
 async def test_who_gives_up_frees_the_tickets_by_the_pages_own_link(
     product: Client, night: tuple[Person, str, str]
 ) -> None:

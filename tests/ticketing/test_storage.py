@@ -279,7 +279,7 @@ async def test_fifty_doors_let_one_in(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0], price=0.0)
     ticket = (await replicas[0].buy(sold.id, "anna")).tickets[0].id
     now = utc_now()
-    let_in = [replicas[n % REPLICAS].ports["orders"].admit(ticket, now) for n in range(50)]
+    let_in = [replicas[n % REPLICAS].ports["orders"].admit(ticket, now, None) for n in range(50)]
     assert sum(await asyncio.gather(*let_in)) == 1
 
 

@@ -92,15 +92,20 @@ test("a member asks, and the organization answers, both live", async () => {
   await expect(member.getByText("There is, for two euros.")).toBeVisible();
 });
 
-test("the door lets a ticket in once", async () => {
+test("the door lets a ticket in once, on a bad line too", async () => {
   const answer = await member.evaluate(async () => {
     const session = await (await fetch("/api/users/session", { method: "PUT" })).json();
     const headers = { Authorization: `Bearer ${session.accessToken}` };
     return (await fetch(`/api/ticketing/users/${session.id}/tickets`, { headers })).json();
   });
   const code = new URL(answer.items[0].code);
+  // The first answer is lost on its way back.
+  await organization.route("**/admission", (route) => route.fetch().then(() => route.abort()), {
+    times: 1,
+  });
   await organization.goto(code.pathname + code.search);
-  await expect(organization.getByText("Come in")).toBeVisible();
+  await organization.getByRole("button", { name: "Try again" }).click();
+  await expect(organization.getByRole("heading", { name: "Come in" })).toBeVisible();
   const another = await organization.context().newPage();
   await another.goto(code.pathname + code.search);
   await expect(another.getByText("Already in")).toBeVisible();

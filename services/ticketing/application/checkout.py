@@ -27,6 +27,7 @@ from services.ticketing.application.ports import ReturnAddresses
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
     HOLD,
+    MAX_KEY,
     MAX_TICKETS,
     SESSION,
     Checkout,
@@ -36,7 +37,7 @@ from services.ticketing.domain.orders import (
 )
 from services.ticketing.domain.ticket_types import TicketType
 
-MAX_KEY, MAX_ATTENDEE = 255, 200
+MAX_ATTENDEE = 200
 RETRY = timedelta(minutes=1)
 # Two groups of a group commit.
 AT_ONCE = 64

@@ -186,7 +186,7 @@ class Orders(Protocol):
         """Return the events that somebody has good tickets of."""
         ...
 
-    async def admit(self, ticket_id: str, at: datetime) -> bool:
+    async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
         """Note that somebody is let in with a ticket; ``False`` unless it was good until now."""
         ...
 

@@ -7,12 +7,13 @@ from typing import Literal, Protocol
 
 import msgspec
 
+from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import Order, Ticket, TicketStatus
+from services.ticketing.domain.orders import MAX_KEY, Order, Ticket, TicketStatus
 
 Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event"]
 # Of one event, in one document: pages cost time.
@@ -176,7 +177,13 @@ class TicketUseCases(Ports):
         return fitting[asked.offset : asked.offset + asked.limit], len(fitting)
 
     async def admit(
-        self, caller: Identity, ticket_id: str, signature: str | None, event_id: str | None = None
+        self,
+        caller: Identity,
+        ticket_id: str,
+        signature: str | None,
+        event_id: str | None = None,
+        *,
+        key: str | None = None,
     ) -> Admission:
         """Let somebody in with a ticket, once, or return why not.
 
@@ -185,11 +192,14 @@ class TicketUseCases(Ports):
             ticket_id: the ticket's.
             signature: from its code; one without is good, too, as long as the caller may know it.
             event_id: at whose door the caller is, where that is known.
+            key: of this check; one that let somebody in says so again when it is repeated.
 
         Raises:
             ForbiddenError: the signature is not ours, or the ticket is of nobody's whom the caller
                 lets in; whether there is such a ticket is not told.
+            InvalidError: the key is empty or too long.
         """
+        key = None if key is None else texts.plain("Idempotency-Key", key, MAX_KEY)
         order = await self.orders.of_ticket(ticket_id)
         if order is None or (
             signature is not None and not self.keys.is_genuine(ticket_id, signature)
@@ -205,13 +215,17 @@ class TicketUseCases(Ports):
         event.check_door(caller.user_id)
         if event.status == "CANCELLED":
             return Admission(order=order, ticket=ticket, event=event, refusal="cancelled")
+        return await self._use(order, ticket, event, key)
+
+    async def _use(self, order: Order, ticket: Ticket, event: Event, key: str | None) -> Admission:
         now = self.clock()
-        if await self.orders.admit(ticket_id, now):
+        if await self.orders.admit(ticket.id, now, key):
             return Admission(order=order, ticket=ticket, event=event, used_at=now)
         # Somebody else was faster, or it was not good before.
-        order = await self.orders.of_ticket(ticket_id) or order
-        ticket = order.ticket(ticket_id)
-        refusal = REFUSALS.get(ticket.status, "used")
+        order = await self.orders.of_ticket(ticket.id) or order
+        ticket = order.ticket(ticket.id)
+        is_repeated = key is not None and (ticket.status, ticket.admission_key) == ("USED", key)
+        refusal = None if is_repeated else REFUSALS.get(ticket.status, "used")
         return Admission(
             order=order, ticket=ticket, event=event, refusal=refusal, used_at=ticket.used_at
         )

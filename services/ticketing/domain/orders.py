@@ -28,6 +28,8 @@ TicketStatus = Literal[
 ]
 OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
 MAX_TICKETS: Final = 100
+# Characters of an idempotency key.
+MAX_KEY: Final = 255
 # The payment provider ends no session earlier than half an hour after it was made.
 SESSION = timedelta(minutes=31)
 # After the session: clocks differ, and the provider tells of a payment in the last second, too.
@@ -40,7 +42,10 @@ SOLD: Final[frozenset[TicketStatus]] = frozenset({"ACTIVE", "USED", "DISPUTED"})
 
 
 class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A place for one person; the price is the one that it was bought at, in the minor unit."""
+    """A place for one person; the price is the one that it was bought at, in the minor unit.
+
+    ``admission_key`` is the idempotency key of the check that let somebody in, if it had one.
+    """
 
     id: str
     type_id: str
@@ -49,6 +54,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     price: int
     status: TicketStatus
     used_at: datetime | None = None
+    admission_key: str | None = None
 
     @property
     def keeps_place(self) -> bool:

@@ -3,7 +3,7 @@
 from services.kit.web.api_docs.openapi import Parameters, described, whole_number
 from services.kit.web.error_responses import status_object
 from services.kit.web.http import Api
-from services.ticketing.application.checkout import MAX_KEY
+from services.ticketing.domain.orders import MAX_KEY
 from services.ticketing.http.parameters import MAX_LIMIT, STATUSES
 from services.ticketing.http.sales import SalesController
 from services.ticketing.http.schemas import EXAMPLE_ID, EXAMPLE_TICKET, EXAMPLE_TYPE
@@ -45,7 +45,7 @@ PARAMETERS: Parameters = {
     | whole_number(1),
     "offset": described("How many to pass over.", 0) | whole_number(0),
     "Idempotency-Key": described(
-        "A text of your choice, new for each purchase: one sent again with it is made once.",
+        "A text of your choice, new for each purchase or check: sent again, it counts once.",
         "2f6e1a7b-9d10",
         maxLength=MAX_KEY,
     ),

@@ -212,10 +212,14 @@ class TicketController(Controller):
         caller: Caller,
         tickets: Tickets,
         data: JSONBody[AdmissionInput | None] = None,
+        key: Key = None,
     ) -> AdmissionView:
-        """Do what `verify` does, and tell whose ticket it is, why not, and since when."""
+        """Do what `verify` does, and tell whose ticket it is, why not, and since when.
+
+        A check whose answer was lost is repeated with its `Idempotency-Key`, and admits again.
+        """
         shown = data or AdmissionInput()
-        found = await tickets.admit(caller, ticket_id, shown.signature, shown.event_id)
+        found = await tickets.admit(caller, ticket_id, shown.signature, shown.event_id, key=key)
         return schemas.admission(found)
 
 

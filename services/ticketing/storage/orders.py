@@ -174,10 +174,10 @@ class MongoOrders:
         ]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
-    async def admit(self, ticket_id: str, at: datetime) -> bool:
+    async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
         """Note that somebody is let in with a ticket; ``False`` unless it was good until now."""
         good = {"tickets": {"$elemMatch": {"id": ticket_id, "status": "ACTIVE"}}}
-        used = {"tickets.$.status": "USED", "tickets.$.usedAt": at}
+        used = {"tickets.$.status": "USED", "tickets.$.usedAt": at, "tickets.$.admissionKey": key}
         done = await self._rows.update_one(
             {"tickets.id": ticket_id, **good}, {"$set": used, "$inc": {"version": 1}}
         )

@@ -23,15 +23,22 @@ export function read(text: string): Code | null {
   return ticketId ? { ticketId, signature: signature && decodeURIComponent(signature) } : null;
 }
 
+/** Checks a ticket; one whose check got no answer is given that answer when it is checked again. */
 export function useAdmission() {
+  const unanswered = new Map<string, string>();
   return useMutation({
-    mutation: ({ code, eventId }: { code: Code; eventId?: string }) =>
-      body(
+    mutation: async ({ code, eventId }: { code: Code; eventId?: string }) => {
+      const key = unanswered.get(code.ticketId) ?? crypto.randomUUID();
+      unanswered.set(code.ticketId, key);
+      const found = await body(
         ticketing.POST("/tickets/{ticket_id}/admission", {
-          params: { path: { ticket_id: code.ticketId } },
+          params: { path: { ticket_id: code.ticketId }, header: { "Idempotency-Key": key } },
           body: { signature: code.signature, eventId },
         }),
-      ),
+      );
+      unanswered.delete(code.ticketId);
+      return found;
+    },
   });
 }
 
