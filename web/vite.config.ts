@@ -6,6 +6,7 @@ import { brotliCompress, gzip } from "node:zlib";
 import vue from "@vitejs/plugin-vue";
 import { defineConfig } from "vitest/config";
 import type { Plugin } from "vite";
+import { cities } from "./build/cities.ts";
 import { coasts } from "./build/coasts.ts";
 import { messages } from "./build/messages.ts";
 import { worker } from "./build/worker.ts";
@@ -89,6 +90,7 @@ export default defineConfig({
     vue(),
     messages(LANGUAGES),
     coasts(),
+    cities(),
     summaries(),
     scripts(),
     worker(OUT),

@@ -6,7 +6,7 @@ import type { Plugin } from "vite";
 
 const PLACE = 'const BUILD = { version: "", files: [] };';
 // Large, and of no use at a door without a network.
-const LEFT_OUT = /coast-|maplibre|MapView|MapMarkers|PointMap/;
+const LEFT_OUT = /coast-|virtual_cities|maplibre|MapView|MapMarkers|PointMap/;
 
 export function worker(out: string): Plugin {
   return {

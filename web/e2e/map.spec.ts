@@ -115,3 +115,33 @@ test("the point of an event is set by its numbers, by keyboard, by a click, and 
   await places(page).first().press("Enter");
   await expect.poll(() => number(lat)).toBeGreaterThan(0);
 });
+
+test.describe("written in New York", () => {
+  test.use({ timezoneId: "America/New_York" });
+
+  test("an event gets the time zone of its city or point, until another is chosen", async ({
+    page,
+  }) => {
+    await visit(page, "organization", "events/new");
+    const [city, zone] = [page.getByLabel("City"), page.getByLabel("Time zone of the place")];
+    // By its name at home, by other events in it, and not at all.
+    const zones = { münchen: "Europe/Berlin", Cesena: "Europe/Rome", Xyzzy: "America/New_York" };
+    for (const [name, expected] of Object.entries(zones)) {
+      await city.fill(name);
+      await expect(zone).toHaveValue(expected);
+    }
+    await expect(city).toHaveAccessibleDescription(/not known.*America\/New York/);
+    await page.getByText("Point on the map").press("Enter");
+    await page.getByLabel("Latitude").fill("38.72");
+    await page.getByLabel("Longitude").fill("-9.14");
+    await expect(zone).toHaveValue("Europe/Lisbon");
+    await zone.selectOption("Europe/London");
+    await page.getByLabel("Title").fill("Fado by another clock");
+    await expect(page).toHaveURL(/\/edit$/);
+    await expect(page.getByText("Saved", { exact: true })).toBeVisible();
+    const asked = page.waitForResponse(/near=38.72/);
+    await page.reload();
+    await (await asked).finished();
+    await expect(city).toHaveAccessibleDescription("Times are those of Europe/London.");
+  });
+});

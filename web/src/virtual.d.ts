@@ -6,3 +6,9 @@ declare module "virtual:coasts" {
   const cells: Record<string, () => Promise<Cell>>;
   export default cells;
 }
+
+/** What `build/cities.ts` provides. */
+declare module "virtual:cities" {
+  const cities: [name: string, lat: number, lon: number, timeZone: string][];
+  export default cities;
+}

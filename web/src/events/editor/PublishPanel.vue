@@ -19,6 +19,7 @@ const lacking = computed(() => missing(form, hasPoster, new Date().toISOString()
 const listed = computed(() =>
   NEEDED.filter((name) => name !== "tickets" || form.tickets.length > 0),
 );
+const zone = computed(() => form.when.timeZone.replaceAll("_", " "));
 const told = computed(() => effects(saved, form));
 const sold = computed(() => saved.tickets.reduce((sum, ticket) => sum + ticket.sold, 0));
 
@@ -44,7 +45,7 @@ function publish(): void {
         <button v-if="lacking.includes(name)" type="button" class="button plain" @click="go(name)">
           {{ t(`editor.needs.${name}`) }}
         </button>
-        <span v-else>{{ t(`editor.has.${name}`) }}</span>
+        <span v-else>{{ t(`editor.has.${name}`, { zone }) }}</span>
       </li>
     </ul>
     <p v-if="isDraft" class="quiet small">{{ t("editor.publishHint") }}</p>

@@ -4,6 +4,7 @@ import { computed } from "vue";
 import { body, events, users } from "@/api/client";
 import type { Start } from "@/events/editor/saving/saving";
 import { readTickets } from "@/events/editor/saving/store";
+import { loadCities } from "@/events/editor/where/cities";
 import { venuesOf } from "@/events/map/spots";
 import { useCities, useSearch } from "@/events/queries";
 import { quoted } from "@/events/search";
@@ -59,13 +60,33 @@ export function useEarlierPlaces() {
 }
 
 /** Places of events in a city, or anywhere if there are none in it, to find one's way on a map by. */
-export function useKnownPlaces(city: () => string, enabled: () => boolean) {
+export function useKnownPlaces(city: () => string) {
   const cities = useCities();
-  const { data } = useSearch(
-    () => ({ cities: cities.value.includes(city()) ? [quoted(city())] : undefined }),
-    enabled,
-  );
+  const { data } = useSearch(() => ({
+    cities: cities.value.includes(city()) ? [quoted(city())] : undefined,
+  }));
   return computed(() => venuesOf(data.value?.pages[0]?.items ?? []));
+}
+
+/** The world's larger cities, the largest first; none until they are loaded. */
+export function useWorldCities() {
+  const { data } = useQuery({ key: ["cities"], query: loadCities, staleTime: Infinity });
+  return computed(() => data.value ?? []);
+}
+
+/** The time zone at a point, `lat,lon`; nothing for an empty one. */
+export function useZoneAt(point: () => string) {
+  const { data } = useQuery({
+    key: () => ["events", "zone", point()],
+    query: async ({ signal }) => {
+      // A search for tonight tells whose night it means.
+      const query = { near: point(), when: "tonight", limit: 1 };
+      return (await body(events.GET("/search", { params: { query }, signal }))).timeZone;
+    },
+    enabled: () => point() !== "",
+    staleTime: Infinity,
+  });
+  return computed(() => data.value ?? undefined);
 }
 
 /** Organizations whose name begins with something. */

@@ -2,21 +2,21 @@
 /** A place's coordinates, for directions and for who searches near them. */
 import { computed, defineAsyncComponent, ref, watch } from "vue";
 import { isAddressFound, placeProblem, pointOf, type Place } from "@/events/editor/where/place";
-import { useKnownPlaces } from "@/events/editor/queries";
+import type { Spot } from "@/events/map/spots";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 
+const { spots } = defineProps<{
+  /** Places that are known, to find one's way by. */
+  spots: Spot[];
+}>();
 const place = defineModel<Place>({ required: true });
 
 const PointMap = defineAsyncComponent(() => import("@/events/map/PointMap.vue"));
 const WAIT_MS = 10_000;
 const isOpen = ref(false);
-const known = useKnownPlaces(
-  () => place.value.city.trim(),
-  () => isOpen.value,
-);
 const point = computed({
   get: () => pointOf(place.value),
   set: (found) => found && set(found.lat, found.lon),
@@ -73,7 +73,7 @@ function clear(): void {
       <template v-if="isOpen">
         <p class="quiet small">{{ t("editor.pinHint") }}</p>
         <!-- It has its room before it is there. -->
-        <div class="room"><PointMap v-model="point" :spots="known" class="map" /></div>
+        <div class="room"><PointMap v-model="point" :spots="spots" class="map" /></div>
       </template>
       <p>
         <button type="button" class="button" :aria-disabled="isLocating" @click="locate">

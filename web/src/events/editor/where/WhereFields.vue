@@ -1,9 +1,11 @@
 <script setup lang="ts">
 /** Where an event is; places of earlier events fill in their address. */
 import { computed } from "vue";
+import { suggested } from "@/events/editor/where/cities";
 import PinFields from "@/events/editor/where/PinFields.vue";
 import { isAddressFound, placeOf, placeProblem, type Place } from "@/events/editor/where/place";
-import { useEarlierPlaces } from "@/events/editor/queries";
+import { useZoneOfPlace } from "@/events/editor/where/zone";
+import { useEarlierPlaces, useWorldCities } from "@/events/editor/queries";
 import { useCities } from "@/events/queries";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
@@ -12,7 +14,16 @@ const place = defineModel<Place>({ required: true });
 const timeZone = defineModel<string>("timeZone", { required: true });
 
 const places = useEarlierPlaces();
-const cities = useCities();
+const [withEvents, world] = [useCities(), useWorldCities()];
+const cities = computed(
+  () => new Set([...withEvents.value, ...suggested(world.value, place.value.city)]),
+);
+const { isKnown, spots } = useZoneOfPlace(place, timeZone);
+const zoneHint = computed(() => {
+  if (!place.value.city.trim()) return "";
+  const zone = timeZone.value.replaceAll("_", " ");
+  return t(isKnown.value ? "editor.cityZone" : "editor.cityUnknown", { zone });
+});
 const problem = computed(() => placeProblem(place.value));
 
 /** Fills in the address of a place that is known, unless another one was typed. */
@@ -46,7 +57,7 @@ function fill(): void {
       <FormField v-slot="{ bind }" :label="t('editor.road')">
         <input v-bind="bind" v-model="place.road" maxlength="500" autocomplete="off" />
       </FormField>
-      <FormField v-slot="{ bind }" :label="t('editor.city')">
+      <FormField v-slot="{ bind }" :label="t('editor.city')" :hint="zoneHint">
         <input
           v-bind="bind"
           v-model="place.city"
@@ -64,7 +75,7 @@ function fill(): void {
     <datalist id="known-cities">
       <option v-for="city in cities" :key="city" :value="city" />
     </datalist>
-    <PinFields v-model="place" />
+    <PinFields v-model="place" :spots="spots" />
   </fieldset>
 </template>
 
@@ -72,6 +83,7 @@ function fill(): void {
 .fields {
   display: grid;
   gap: var(--gap);
+  align-items: start;
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 12rem), 1fr));
 }
 </style>
