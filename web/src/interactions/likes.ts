@@ -1,15 +1,13 @@
 /** What the signed-in user likes: read once, and changed here at once. */
 import { defineQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions } from "@/api/client";
+import { queued } from "@/api/queue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
 
 const PAGE = 100;
 const MAX_LIKES = 5_000;
-
-// A request that overtook the one before it would be undone by it.
-let last: Promise<unknown> = Promise.resolve();
 
 const key = () => ["likes", userId.value];
 
@@ -38,12 +36,11 @@ export function useLikeToggle() {
   return useMutation({
     mutation: ({ eventId, liked }: { eventId: string; liked: boolean }) => {
       const path = { event_id: eventId, user_id: userId.value };
-      const send = () =>
+      return queued<unknown>(eventId, () =>
         liked
           ? body(interactions.POST("/events/{event_id}/likes", { params: { path } }))
-          : body(interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } }));
-      last = last.then(send, send);
-      return last;
+          : body(interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } })),
+      );
     },
     onMutate: ({ eventId, liked }) => {
       const before = cache.getQueryData<string[]>(key()) ?? [];

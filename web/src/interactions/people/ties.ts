@@ -1,6 +1,7 @@
 /** Whom the signed-in user follows and blocks: asked for one person each, and changed here at once. */
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions } from "@/api/client";
+import { queued } from "@/api/queue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
@@ -51,7 +52,7 @@ export function useTieChange(tie: Tie) {
   const cache = useQueryCache();
   return useMutation({
     mutation: ({ otherId, wanted }: { otherId: string; wanted: boolean }) =>
-      change(tie, otherId, wanted),
+      queued<unknown>(otherId, () => change(tie, otherId, wanted)),
     onMutate: ({ otherId, wanted }) => cache.setQueryData(key(tie, otherId), wanted),
     onError: (_error, { otherId, wanted }) => {
       cache.setQueryData(key(tie, otherId), !wanted);
