@@ -1,6 +1,7 @@
 /** Nobody loses their place: on the way back, on a bad line, after a deployment. */
 import { expect, test } from "@playwright/test";
 import { leaveAndReturn, visit } from "./kit/pages";
+import { signIn } from "./kit/people";
 
 test("the way back from an event ends where it began, far down a list", async ({ page }) => {
   await page.goto("/en/explore");
@@ -151,4 +152,31 @@ test("of two quick presses on a heart the last one counts", async ({ page }) => 
   await heart.click();
   pressedTwice();
   await expect.poll(() => statuses.toSorted()).toEqual([200, 201]);
+});
+
+test("the way back from a guest ends at that guest", async ({ page }) => {
+  await signIn(page, "member");
+  const found = await page.request.get("/api/events/search?status=COMPLETED&limit=1");
+  await page.goto(`/en/events/${(await found.json()).items[0].eventId}`);
+  const guests = page.getByRole("region", { name: "Who is in" });
+  await leaveAndReturn(page, guests.getByRole("link").first());
+});
+
+test("a phone's filters are still open on the way back", async ({ page }) => {
+  await page.setViewportSize({ width: 360, height: 700 });
+  await page.goto("/en/explore");
+  await page.getByText("Filters").click();
+  await leaveAndReturn(page, page.locator("article a").first());
+  await expect(page.getByRole("link", { name: "This weekend" })).toBeVisible();
+});
+
+test("filters that cannot be read are shown as they were written, and can be removed", async ({
+  page,
+}) => {
+  await page.goto("/en/explore?when=x&price=abc&startDate=soon");
+  await expect(page.getByText("Something in this address cannot be read.")).toBeVisible();
+  for (const value of ["x", "abc", "soon"]) {
+    await page.getByRole("link", { name: `Remove ${value}`, exact: true }).click();
+  }
+  await expect(page.locator("article").first()).toBeVisible();
 });

@@ -19,8 +19,8 @@ const KEY = "places";
 const places = new Map<number, Place>(JSON.parse(sessionStorage.getItem(KEY) ?? "[]"));
 let isFirst = true;
 let isReturn = false;
-let arrivals = 0;
-let hasActed = false;
+/** Ends when people do something, or go on: from then on they are where they want to be. */
+let calm = new AbortController();
 let here = position();
 let sought: Place | undefined;
 
@@ -54,20 +54,20 @@ async function settled(): Promise<void> {
 }
 
 /** Returns something once it is there; nothing after 60 frames in which nothing was being loaded. */
-async function awaited<T>(find: () => T | null, isWanted: () => boolean): Promise<T | undefined> {
+async function awaited<T>(find: () => T | null): Promise<T | undefined> {
+  const { signal } = calm;
   for (let frames = 0; frames < 60;) {
     await new Promise(requestAnimationFrame);
-    if (!isWanted()) return;
+    if (signal.aborted) return;
     const found = find();
     if (found) return found;
     if (!document.querySelector("main [aria-busy=true]")) frames += 1;
   }
 }
 
-/** Returns what tells whether people have neither done anything nor gone on since they arrived. */
-function undisturbed(): () => boolean {
-  const arrived = arrivals;
-  return () => arrivals === arrived && !hasActed;
+function disturb(): void {
+  calm.abort();
+  sought = undefined;
 }
 
 export const arrival = {
@@ -86,8 +86,8 @@ export const arrival = {
 
   /** Notes that a page was reached; `isBack`: one that was here before. */
   reach(isBack: boolean): void {
-    arrivals += 1;
-    hasActed = false;
+    disturb();
+    calm = new AbortController();
     here = position();
     isReturn = isBack || (isFirst && isShownAgain());
     sought = isReturn ? places.get(here) : undefined;
@@ -117,8 +117,7 @@ export const arrival = {
   async resume(): Promise<{ el: Element; top: number } | undefined> {
     const place = sought;
     if (!place?.id) return;
-    const isWanted = () => place === sought;
-    const element = await awaited(() => document.getElementById(place.id), isWanted);
+    const element = await awaited(() => document.getElementById(place.id));
     if (!element) return;
     if (place.hadFocus) element.focus();
     await settled();
@@ -131,15 +130,15 @@ export const arrival = {
     const top = isReturn ? places.get(here)?.scrolled : undefined;
     if (top === undefined) return false;
     const { documentElement: page } = document;
-    const isWanted = undisturbed();
-    await awaited(() => page.scrollHeight - page.clientHeight >= Math.floor(top), isWanted);
-    if (isWanted()) window.scrollTo({ top });
+    const { signal } = calm;
+    await awaited(() => page.scrollHeight - page.clientHeight >= Math.floor(top));
+    if (!signal.aborted) window.scrollTo({ top });
     return true;
   },
 
   /** Shows and focuses what a fragment names, such as `#reviews`, as soon as it is there. */
   async follow(hash: string): Promise<void> {
-    const element = await awaited(() => document.getElementById(hash.slice(1)), undisturbed());
+    const element = await awaited(() => document.getElementById(hash.slice(1)));
     if (!element) return;
     if (element.tabIndex < 0) element.tabIndex = -1;
     element.focus({ preventScroll: true });
@@ -147,16 +146,8 @@ export const arrival = {
   },
 };
 
-// Who does something meanwhile is where they want to be.
 for (const name of ["keydown", "pointerdown", "wheel"]) {
-  window.addEventListener(
-    name,
-    () => {
-      hasActed = true;
-      sought = undefined;
-    },
-    { passive: true },
-  );
+  window.addEventListener(name, disturb, { passive: true });
 }
 window.addEventListener("pagehide", () => {
   arrival.leave();

@@ -9,6 +9,7 @@ export interface Message {
 
 const SHOWN_MS = 6_000;
 let last = 0;
+let silence: ReturnType<typeof setTimeout> | undefined;
 
 /** What is shown now, the newest last. */
 export const messages = ref<Message[]>([]);
@@ -31,4 +32,7 @@ export function dismiss(id: number): void {
 export function announce(text: string): void {
   // The same words twice would be no change, and so not be read.
   announcement.value = announcement.value === text ? `${text}\u00a0` : text;
+  // Who reads the page later would take it for news.
+  clearTimeout(silence);
+  silence = setTimeout(() => (announcement.value = ""), SHOWN_MS);
 }

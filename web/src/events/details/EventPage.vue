@@ -27,7 +27,7 @@ const event = useEvent(() => id.value);
       <article class="event">
         <EventPoster
           :url="data.poster ?? ''"
-          sizes="(width < 60rem) 100vw, 30rem"
+          sizes="(width < 40rem) 100vw, 30rem"
           first
           class="poster"
         />
@@ -71,7 +71,7 @@ const event = useEvent(() => id.value);
   margin-block-end: var(--gap);
 }
 
-@media (width >= 60rem) {
+@media (width >= 40rem) {
   .event {
     display: grid;
     grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);

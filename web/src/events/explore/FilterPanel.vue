@@ -1,6 +1,12 @@
+<script lang="ts">
+import { ref } from "vue";
+
+// On a phone they would hide what was found. They are as they were left when the page comes again.
+const isOpen = ref(matchMedia("(width >= 60rem)").matches);
+</script>
+
 <script setup lang="ts">
 /** What a search can be narrowed down by, each with how many events it would leave. */
-import { ref } from "vue";
 import type { LocationQuery } from "vue-router";
 import { filterName, priceName } from "@/events/explore/filterNames";
 import type { Facets } from "@/events/queries";
@@ -14,8 +20,6 @@ const { facets, query, toggled } = defineProps<{
 
 const WHENS = ["now", "tonight", "weekend"] as const;
 const MAX_SHOWN = 12;
-// On a phone they would hide what was found.
-const isOpen = ref(matchMedia("(width >= 60rem)").matches);
 
 function isChosen(name: string, value: string): boolean {
   return String(query[name] ?? "")

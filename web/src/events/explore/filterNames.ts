@@ -3,10 +3,11 @@ import type { FilterName } from "@/events/search";
 import { tagName } from "@/events/tags";
 import { t, type Key } from "@/kit/language";
 import { money } from "@/kit/money";
-import { moment } from "@/kit/time";
+import { instant, moment } from "@/kit/time";
 
 /** Returns what a filter says: `Tonight`, `€10 – €20`. */
 export function filterName(name: FilterName, value: string): string {
+  if (!isReadable(name, value)) return value;
   switch (name) {
     case "when":
       return t(`when.${value}` as Key);
@@ -25,6 +26,14 @@ export function filterName(name: FilterName, value: string): string {
     default:
       return value;
   }
+}
+
+/** Tells whether a value has words: anybody may write anything into an address. */
+function isReadable(name: FilterName, value: string): boolean {
+  if (name === "price") return /^[\d.]+(,([\d.]+|Infinity))?$/.test(value);
+  if (name === "startDate" || name === "endDate") return !Number.isNaN(instant(value).getTime());
+  const key = { when: `when.${value}`, other: `list.${value}` }[name as string];
+  return key === undefined || t(key as Key) !== key;
 }
 
 /** Returns a range of prices in words; services count them without a currency. */

@@ -20,7 +20,11 @@ const first = computed(() => guests.people.value.slice(0, SHOWN));
     <h2>{{ t("interactions.guestsTitle") }}</h2>
     <ul v-if="first.length" class="row">
       <li v-for="one in first" :key="one.userId">
-        <RouterLink :to="{ name: 'user', params: { id: one.userId } }" class="row small">
+        <RouterLink
+          :id="`guest-${one.userId}`"
+          :to="{ name: 'user', params: { id: one.userId } }"
+          class="row small"
+        >
           <UserAvatar :url="one.avatar" />
           <span>
             <strong>{{ one.name }}</strong>

@@ -15,6 +15,7 @@ defineSlots<{ default(props: { data: T }): unknown; waiting?(): unknown }>();
 
 const WORDS: Record<number, Key> = {
   0: "problem.offline",
+  400: "problem.address",
   401: "problem.signedOut",
   403: "problem.forbidden",
   404: "problem.gone",
@@ -34,7 +35,7 @@ const words = computed(() => query.state.value.error && t(WORDS[status.value] ??
   <div v-else-if="words" class="panel stack" role="alert">
     <PageTitle v-if="page" :title="words" />
     <p v-else>{{ words }}</p>
-    <p v-if="status === 404">
+    <p v-if="status === 400 || status === 404">
       <RouterLink :to="{ name: 'explore' }" class="button">{{ t("nav.explore") }}</RouterLink>
     </p>
     <p v-else-if="status !== 403">
