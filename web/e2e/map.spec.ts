@@ -131,13 +131,13 @@ test.describe("written in New York", () => {
       await expect(zone).toHaveValue(expected);
     }
     await expect(city).toHaveAccessibleDescription(/not known.*America\/New York/);
-    await page.getByText("Point on the map").press("Enter");
+    await page.getByText("Point on the map", { exact: true }).press("Enter");
     await page.getByLabel("Latitude").fill("38.72");
     await page.getByLabel("Longitude").fill("-9.14");
     await expect(zone).toHaveValue("Europe/Lisbon");
     await zone.selectOption("Europe/London");
     await page.getByLabel("Title").fill("Fado by another clock");
-    await expect(page).toHaveURL(/\/edit$/);
+    await expect(page).toHaveURL(/draft=/);
     await expect(page.getByText("Saved", { exact: true })).toBeVisible();
     const asked = page.waitForResponse(/near=38.72/);
     await page.reload();
