@@ -376,6 +376,7 @@ spec:
       name: eventonight
       applicationURL: https://eventonight.example/
       loginTheme: eventonight
+      accountTheme: eventonight
       mail:
         host: smtp.eventonight.example
         port: 587

@@ -371,6 +371,7 @@ spec:
       name: eventonight
       applicationURL: http://localhost:8080/
       loginTheme: eventonight
+      accountTheme: eventonight
       mail:
         host: 127.0.0.1
         port: 1025

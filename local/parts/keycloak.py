@@ -29,6 +29,7 @@ def keycloak(site: Site) -> Part:
             "KC_DB_PASSWORD": database.password,
             "KC_BOOTSTRAP_ADMIN_USERNAME": admin["username"],
             "KC_BOOTSTRAP_ADMIN_PASSWORD": admin["password"],
+            "APPLICATION_URL": f"http://{site.host}/",
             "JAVA_OPTS_GC": "-XX:+UseSerialGC",
             "JAVA_OPTS_KC_HEAP": "-Xms128m -Xmx400m",
         },

@@ -944,6 +944,12 @@ spec:
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                      accountTheme:
+                        description: As loginTheme, for the pages of one's own account.
+                        type: string
+                        maxLength: 120
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                     default:
                       name: eventonight
                       registrationAllowed: false

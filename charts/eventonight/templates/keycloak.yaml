@@ -9,6 +9,7 @@
 {{- $options = printf "?sslmode=verify-full&%s" (empty $ca | ternary "sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory" "sslrootcert=/run/secrets/postgres/ca.crt") }}
 {{- end }}
 {{- if .Values.postgres.enabled }}{{ $database = dict "host" "postgres" "port" 5432 "database" "postgres" }}{{ end }}
+{{- $theme := .Files.Glob "files/themes/eventonight/**" }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -87,6 +88,7 @@ spec:
         {{- include "etn.env" (list . "KC_DB_PASSWORD" "keycloakDatabase" "password") | nindent 8 }}
         {{- include "etn.env" (list . "KC_BOOTSTRAP_ADMIN_USERNAME" "keycloakAdmin" "username") | nindent 8 }}
         {{- include "etn.env" (list . "KC_BOOTSTRAP_ADMIN_PASSWORD" "keycloakAdmin" "password") | nindent 8 }}
+        - {name: APPLICATION_URL, value: "{{ .Values.scheme }}://{{ .Values.host }}/"}
         - {name: JAVA_OPTS_KC_HEAP, value: {{ $v.heap | quote }}}
         - {name: JAVA_OPTS_GC, value: -XX:+UseSerialGC}
         lifecycle:
@@ -164,21 +166,22 @@ spec:
         configMap:
           name: keycloak-theme
           items:
-          - {key: theme.properties, path: login/theme.properties}
-          - {key: night.css, path: login/resources/css/night.css}
+          {{- range $path, $_ := $theme }}
+          {{- $path = trimPrefix "files/themes/eventonight/" $path }}
+          - {key: {{ replace "/" "." $path }}, path: {{ $path }}}
+          {{- end }}
       - name: tmp
         emptyDir: {sizeLimit: 256Mi}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- $theme := "files/themes/eventonight/login" }}
   {{- include "etn.meta" (list . "keycloak-theme") | nindent 2 }}
 data:
-  theme.properties: |
-    {{- .Files.Get (printf "%s/theme.properties" $theme) | nindent 4 }}
-  night.css: |
-    {{- .Files.Get (printf "%s/resources/css/night.css" $theme) | nindent 4 }}
+  {{- range $path, $content := $theme }}
+  {{ trimPrefix "files/themes/eventonight/" $path | replace "/" "." }}: |
+    {{- toString $content | nindent 4 }}
+  {{- end }}
 ---
 {{ include "etn.budget" $part }}
 {{- end }}

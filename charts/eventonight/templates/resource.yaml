@@ -63,7 +63,7 @@ spec:
       {{- $_ := set $mail "secretRef" (dict "name" $v.secrets.mail) }}
       {{- end }}
       {{- $realm := dict "applicationURL" (printf "%s://%s/" $v.scheme $v.host) "mail" $mail }}
-      {{- if $v.keycloak.enabled }}{{ $_ := set $realm "loginTheme" "eventonight" }}{{ end }}
+      {{- if $v.keycloak.enabled }}{{ $_ := merge $realm (dict "loginTheme" "eventonight" "accountTheme" "eventonight") }}{{ end }}
       {{- toYaml (mergeOverwrite $realm (deepCopy $v.realm)) | nindent 6 }}
     {{- $identity := toYaml $product.identity }}
     {{- if not $v.keycloak.enabled }}

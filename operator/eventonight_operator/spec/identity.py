@@ -148,6 +148,10 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
         ]
         | None
     ) = None
+    account_theme: (
+        Annotated[Name, Meta(description="As loginTheme, for the pages of one's own account.")]
+        | None
+    ) = None
 
 
 class Client(Camel, frozen=True, kw_only=True, rename="camel"):

@@ -101,9 +101,9 @@ def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
 
 
 def _realm_fields(realm: Realm) -> dict[str, Any]:
-    theme = {"loginTheme": realm.login_theme} if realm.login_theme else {}
+    themes = {"loginTheme": realm.login_theme, "accountTheme": realm.account_theme}
     return {
-        **theme,
+        **{name: theme for name, theme in themes.items() if theme},
         "enabled": True,
         "displayName": "EvenToNight",
         # The heading of every page; on the one to sign in it is the only way back.
