@@ -30,6 +30,8 @@ UP_SECONDS = 600.0
 DOWN_SECONDS = 90.0
 RESTART_SECONDS = 180.0
 SEED_SECONDS = 300
+# Not the browser's: the demo would use up the mails that new accounts of one address get.
+SEED_SOURCE = "127.0.0.2"
 LETTERS_SECONDS = 120
 CLEAR_SECONDS = 30.0
 POLL_SECONDS = 0.2
@@ -391,7 +393,10 @@ def _seed_and_greet(setup: Setup, given: argparse.Namespace) -> int:
     if not given.no_seed and not marker.exists():
         console.print("Filling in demo people and events ...")
         told = {**os.environ, **environment.of_service(setup, "users")}
-        for words in (["services", "seed", "--gateway", base], tonight.GRANT):
+        for words in (
+            ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
+            tonight.GRANT,
+        ):
             command = [sys.executable, "-m", *words]
             done = subprocess.run(command, cwd=ROOT, env=told, timeout=SEED_SECONDS, check=False)
             if done.returncode != 0:

@@ -123,7 +123,7 @@ async def demo(given: argparse.Namespace) -> None:
             sys.stdout.write(json.dumps(account) + "\n")
         return
     try:
-        await run_seed.seed(given.gateway, given.wait, given.host)
+        await run_seed.seed(given.gateway, given.wait, given.host, given.source)
     except run_seed.SeedError as error:
         sys.stderr.write(f"{error}\n")
         raise SystemExit(2) from error
@@ -166,6 +166,7 @@ def _parser() -> argparse.ArgumentParser:
     filling = commands.add_parser("seed", help="bring demo people and events in")
     filling.add_argument("--gateway", default="http://localhost:8080", help="main host's address")
     filling.add_argument("--host", default="", help="main host, where the address has another")
+    filling.add_argument("--source", help="IP address of this machine to connect from")
     filling.add_argument("--wait", type=float, default=60.0, help="seconds to wait for the API")
     filling.add_argument("--accounts", action="store_true", help="only list the accounts")
     filling.set_defaults(handler=demo)

@@ -317,18 +317,21 @@ def _event(night: Night, organizer: str, others: list[str]) -> dict[str, object]
     }
 
 
-async def seed(gateway: str, wait: float, host: str = "") -> None:
+async def seed(gateway: str, wait: float, host: str = "", source: str | None = None) -> None:
     """Wait for the API, then bring the demo in.
 
     Args:
         gateway: address that is connected to.
         wait: seconds the API may take to be ready.
         host: main host, where the address has another one.
+        source: IP address that is connected from; ``None`` for any.
 
     Raises:
         SeedError: the API is not reachable in time, or refuses.
     """
-    async with httpx.AsyncClient(headers={"Host": host} if host else {}) as client:
+    transport = httpx.AsyncHTTPTransport(local_address=source)
+    headers = {"Host": host} if host else {}
+    async with httpx.AsyncClient(headers=headers, transport=transport) as client:
         await _reachable(client, gateway, wait)
         await Seed(gateway, client).run()
 
