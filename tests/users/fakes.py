@@ -228,7 +228,8 @@ class Accounts(Remote):
             raise InvalidError("refreshToken: invalid or expired", field="refreshToken")
         return self._tokens(self.accounts[identity.subject], identity.session, issued_at)
 
-    async def sign_out(self, token: str) -> None:
+    async def sign_out(self, token: str, *, account_page: bool = False) -> None:
+        del account_page  # there is none here
         await self._called()
         if token in self._issued:
             identity = self._issued[token][0]

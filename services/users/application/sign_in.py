@@ -285,9 +285,9 @@ class SignInUseCases:
 
         return await self.transaction(work)
 
-    async def logout(self, token: str) -> None:
-        """End a session; an invalid token has none, which is fine."""
-        await self.accounts.sign_out(_refresh_token(token))
+    async def logout(self, token: str, *, account_page: bool = False) -> None:
+        """End a session, and maybe those of Keycloak's page; an invalid token has none."""
+        await self.accounts.sign_out(_refresh_token(token), account_page=account_page)
 
 
 def _taken(words: str) -> InvalidError:

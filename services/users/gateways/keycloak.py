@@ -46,6 +46,7 @@ VERIFICATION_SECONDS = 86_400
 # Of one account's sessions at a time; each further one is ended when it is next refreshed.
 MAX_ENDED = 100
 AT_ONCE = 10
+ACCOUNT_PAGE = "account-console"
 # What Keycloak has only an inner code for, by field.
 REFUSED = {"email": "expected an address like name@example.com"}
 # How the codes begin by which it refuses a password.
@@ -275,10 +276,19 @@ class Keycloak:
             raise InvalidError(message, field="refreshToken") from error
         return msgspec.structs.replace(tokens, renewed_since=_payload(token, _Issued).iat)
 
-    async def sign_out(self, token: str) -> None:
-        """End the session of a refresh token; an invalid one has none."""
+    async def sign_out(self, token: str, *, account_page: bool = False) -> None:
+        """End the session of a refresh token; an invalid one has none.
+
+        With `account_page` those of Keycloak's own page end, too, in whichever browser they are.
+        """
         with contextlib.suppress(KeycloakError):
             await _answer(self._open.a_logout(token), 400)
+            if not account_page:
+                return
+            # Keycloak has just found the token genuine.
+            subject = _payload(token, Claims).subject
+            rows = await _answer_if_any(self._admin.a_get_sessions(subject)) or ()
+            await self._end([row["id"] for row in rows if ACCOUNT_PAGE in row["clients"].values()])
 
     async def password_changed_at(self, subject: str) -> int:
         """Return when an account's password was set, in epoch seconds; 0 where it has none."""
@@ -302,9 +312,11 @@ class Keycloak:
         rows = await _answer(self._admin.a_get_sessions(subject))
         rows.sort(key=lambda row: -row["start"])
         old = [row for row in rows if until is None or row["start"] // 1000 <= until]
-        others = [row["id"] for row in old if row["id"] != but][:MAX_ENDED]
-        for start in range(0, len(others), AT_ONCE):
-            ends = (self._end_session(one) for one in others[start : start + AT_ONCE])
+        await self._end([row["id"] for row in old if row["id"] != but])
+
+    async def _end(self, sessions: list[str]) -> None:
+        for start in range(0, min(len(sessions), MAX_ENDED), AT_ONCE):
+            ends = (self._end_session(one) for one in sessions[start : start + AT_ONCE])
             await asyncio.gather(*ends)
 
     async def _end_session(self, session: str) -> None:

@@ -140,11 +140,11 @@ class PageSessionController(Controller):
     async def end(
         self, request: AnyRequest, sign_in: NamedDependency[SignInUseCases]
     ) -> Response[None]:
-        """End the cookie's session, if it has one."""
+        """End the cookie's session, and those of Keycloak's page that the browser may have, too."""
         # What cannot be a token has no session.
         with suppress(InvalidError):
             if token := request.cookies.get(COOKIE):
-                await sign_in.logout(token)
+                await sign_in.logout(token, account_page=True)
         return Response(None, cookies=[_cookie(request, "", seconds=0)])
 
 
