@@ -171,6 +171,22 @@ async def test_deleting_twice_at_once_only_cancels(product: Client, organizer: P
     assert (await read(product, event_id))["status"] == "CANCELLED"
 
 
+async def test_who_means_to_delete_a_draft_cancels_nothing(
+    product: Client, organizer: Person
+) -> None:
+    """A page that is old still shows the draft; one that asks again removes nothing either."""
+    event_id = await product.create_event(organizer)
+    for meant, status, left in (
+        ("draft?", 400, "PUBLISHED"),
+        ("DRAFT", 409, "PUBLISHED"),
+        ("PUBLISHED", 200, "CANCELLED"),
+        ("PUBLISHED", 200, "CANCELLED"),
+    ):
+        asked = {"params": {"ifStatus": meant}, "headers": organizer.auth}
+        assert (await product.events("DELETE", f"/{event_id}", **asked)).status_code == status
+        assert (await read(product, event_id))["status"] == left
+
+
 async def test_posters_change_and_go(product: Client, organizer: Person) -> None:
     event_id = await product.create_event(organizer)
     path, new = f"/{event_id}/poster", picture("PNG", (30, 40))

@@ -10,6 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import (
+    ConflictError,
     ForbiddenError,
     InvalidError,
     NotFoundError,
@@ -225,20 +226,24 @@ class EventUseCases:
             raise ForbiddenError("this event is not yours")
         return event
 
-    async def delete(self, caller: Identity, event_id: str) -> str:
+    async def delete(self, caller: Identity, event_id: str, expected: Status | None = None) -> str:
         """Cancel a published event, remove any other, and return which was done.
 
         Raises:
             ForbiddenError: not the creator, or no such event.
+            ConflictError: its status is not the `expected` one; nothing is done.
         """
         asked = await self.events.get(event_id)
+        meant = expected or (asked and asked.status)
 
         async def work() -> str:
             event = await self._editable(caller, event_id)
             event.check_right(caller.user_id, None)
             # Who clicks twice meant the event that was published, and only to cancel it.
-            if event.status is Status.CANCELLED and asked and asked.status is Status.PUBLISHED:
+            if event.status is Status.CANCELLED and meant is Status.PUBLISHED:
                 return "cancelled"
+            if expected not in {None, status := event.status_at(self.clock())}:
+                raise ConflictError(f"ifStatus: the event is {status.value}", field="ifStatus")
             return await self.cancel_or_delete(event)
 
         return await self.transaction(work)

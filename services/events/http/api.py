@@ -107,6 +107,11 @@ PARAMETERS: Parameters = {
         "tonight",
         format="name",
     ),
+    "ifStatus": described(
+        "The status that the caller takes the event to have; with another, nothing is done.",
+        "DRAFT",
+        format="name",
+    ),
     "timeZone": described(
         "Whose days and nights `when` and `facets=date` mean; left out, that of the place: at "
         "`near`, or of most of what is found.",

@@ -1,17 +1,18 @@
 """Decode, guard, call a use case, encode."""
 
 from http import HTTPStatus
+from typing import Annotated
 
 import msgspec
 from litestar import Controller, Response, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.openapi.datastructures import ResponseSpec
-from litestar.params import FromPath, JSONBody, MultipartBody
+from litestar.params import FromPath, JSONBody, MultipartBody, QueryParameter
 
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.events.application.events import EventUseCases
-from services.events.domain.event import TAGS
+from services.events.domain.event import TAGS, Status
 from services.events.http import schemas
 from services.events.http.public_responses import share_event
 from services.events.http.schemas import (
@@ -135,14 +136,23 @@ class EventController(Controller):
         "/{event_id:str}",
         status_code=200,
         security=BEARER,
-        responses=documented(401, 403, 503),
+        responses=documented(400, 401, 403, 409, 503),
         summary="Cancel or remove an event",
     )
     async def remove(
-        self, event_id: FromPath[str], caller: Caller, events: NamedDependency[EventUseCases]
+        self,
+        event_id: FromPath[str],
+        caller: Caller,
+        events: NamedDependency[EventUseCases],
+        expected: Annotated[str | None, QueryParameter(name="ifStatus")] = None,
     ) -> Confirmation:
         """Cancel what is published, remove the rest; the creator's right alone."""
-        return Confirmation(f"Event {await events.delete(caller, event_id)} successfully")
+        if expected is not None and expected not in Status.__members__:
+            raise InvalidError(
+                f"ifStatus: expected one of {', '.join(Status.__members__)}", field="ifStatus"
+            )
+        done = await events.delete(caller, event_id, None if expected is None else Status[expected])
+        return Confirmation(f"Event {done} successfully")
 
     @post(
         "/{event_id:str}/poster",
