@@ -107,6 +107,7 @@ async def _refund_all(scene: Scene, _: Asked) -> Call:
 
 @request("ticketing GET /orders/{order_id}")
 @request("ticketing GET /orders/{order_id}/pdf")
+@request("ticketing POST /orders/{order_id}/cancellation")
 @request("ticketing POST /orders/{order_id}/refund")
 async def _of_an_order(scene: Scene, asked: Asked) -> Call:
     _, order_id = await _bought(scene, asked)

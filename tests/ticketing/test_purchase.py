@@ -107,6 +107,24 @@ async def test_a_check_whose_answer_was_lost_admits_again_and_no_other_does(
     ]
 
 
+@pytest.mark.parametrize(("is_paid", "status"), [(False, "CANCELLED"), (True, "COMPLETED")])
+async def test_an_order_that_is_given_up_frees_its_place_unless_it_was_just_paid(
+    product: Client, night: tuple[Person, str, str], *, is_paid: bool, status: str
+) -> None:
+    club, event_id, _ = night
+    buyer = await product.register()
+    type_id = await product.sell(club, event_id, type=f"Only one, {status}", quantity=1)
+    begun = (await product.checkout(buyer, type_id)).json()
+    if is_paid:
+        await product.choose(begun["redirectUrl"], "pay")
+    path = f"/orders/{begun['orderId']}/cancellation"
+    for _ in range(2):
+        answer = await product.ticketing("POST", path, headers=buyer.auth)
+        assert answer.json()["status"]["value"] == status
+    another = await product.checkout(await product.register(), type_id)
+    assert another.status_code == (409 if is_paid else 201)
+
+
 async def test_who_gives_up_frees_the_tickets_by_the_pages_own_link(
     product: Client, night: tuple[Person, str, str]
 ) -> None:

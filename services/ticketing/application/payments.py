@@ -172,7 +172,12 @@ class PaymentUseCases(Ports):
         """
         order_id = self.links.order_id(token)
         order = await self.orders.get(order_id) if order_id else None
-        if order is not None and order.status == "PENDING":
+        if order is not None:
+            await self.give_up(order)
+
+    async def give_up(self, order: Order) -> None:
+        """Free an order's places, unless it is paid; errors are as in `cancel`."""
+        if order.status == "PENDING":
             await self._end(order)
 
     async def run_due(self) -> None:

@@ -137,6 +137,19 @@ class OrderController(Controller):
         return _document(await tickets.order_pdf(caller, order_id), f"order-{order_id}.pdf")
 
     @post(
+        "/cancellation",
+        status_code=200,
+        responses=documented(401, 403, 404, 503),
+        summary="Give an order up",
+    )
+    async def cancel(
+        self, order_id: FromPath[str], caller: Caller, tickets: Tickets, checkouts: Checkouts
+    ) -> OrderView:
+        """Free the tickets that wait for the caller's payment; an order that was paid stays so."""
+        await checkouts.give_up(await tickets.order(caller, order_id))
+        return schemas.order(await tickets.order(caller, order_id))
+
+    @post(
         "/refund",
         status_code=200,
         responses=documented(400, 401, 403, 404, 409, 503),
