@@ -96,7 +96,7 @@ def test_every_kind_is_said_in_every_language(kind: ListedKind) -> None:
     for text in said.values():
         assert "Ada" in text or "Notte" in text or kind == "follow-suggestion"
         assert "{" not in text
-        assert "2026-05-02 22:00" in text or "20:00" not in text
+        assert "2026, 22:00 CEST" in text or "20:00" not in text
 
 
 class Contacts:
@@ -180,7 +180,7 @@ async def test_news_is_mailed_once_and_together(post: Post) -> None:
     await post.tell("event-changed", "e")
     (mail,) = await post.send(minutes=2)
     assert (mail.to, mail.subject) == ("anna@example.com", "Ci sono 2 novità per te")
-    assert "Notte sta per iniziare: 2026-05-02 22:00, Teatro" in mail.text
+    assert "Notte sta per iniziare: 2 maggio 2026, 22:00 CEST, Teatro" in mail.text
     assert "<li>Notte è cambiato" in mail.html
     assert len(await post.send(days=1)) == 1
     await post.tell("event-cancelled", "e")

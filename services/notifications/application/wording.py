@@ -7,6 +7,7 @@ from typing import Any, Final
 from zoneinfo import ZoneInfo
 
 import msgspec
+from babel.dates import format_date
 
 from services.notifications.domain import Event, Kind
 
@@ -181,7 +182,7 @@ def line(item: Item, language: str) -> str:
     told = item.metadata.items()
     names = {key: " ".join(value.split()) for key, value in told if isinstance(value, str)}
     names.setdefault("eventName", event.name or "EvenToNight")
-    names["when"] = _when(event)
+    names["when"] = _when(event, language)
     names["where"] = f", {event.location_name}" if event.location_name else ""
     return said(LINES.get(item.kind, {FALLBACK: MESSAGE}), language).format_map(_Names(names))
 
@@ -192,13 +193,16 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
     Args:
         items: what, in the order to tell it; one at least.
         language: of the reader; English in place of one that is not known here.
-        app: where all of it can be read.
+        app: the web app, ending in a slash; a mail about one event leads to its page.
         stop: where the reader can have such mails end.
     """
     lines = [line(item, language) for item in items]
     several = said(SEVERAL, language).format(count=len(lines))
     subject = lines[0] if len(lines) == 1 else several
     opens, stops = said(OPEN, language), said(STOP, language)
+    about = {item.metadata.get("eventId") for item in items}
+    if len(about) == 1 and items[0].event is not None:
+        app = f"{app}{_known(language)}/events/{about.pop()}"
     listed = "".join(f"<li>{escape(one)}</li>" for one in lines)
     plain = [*(f"- {one}" for one in lines), "", f"{opens}: {app}", f"{stops}: {stop}", ""]
     return Words(
@@ -212,12 +216,14 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
     )
 
 
-def _when(event: Event) -> str:
-    """Return when an event begins by the clocks of its place, in the one form that all can read."""
+def _when(event: Event, language: str) -> str:
+    """Return when an event begins by the clocks of its place: ``2 May 2026, 22:00 CEST``."""
     if event.date is None:
         return ""
     begins = datetime.fromisoformat(event.date).replace(tzinfo=UTC)
-    return f"{begins.astimezone(ZoneInfo(event.time_zone or 'UTC')):%Y-%m-%d %H:%M}"
+    there = begins.astimezone(ZoneInfo(event.time_zone or "UTC"))
+    locale = _known(language).replace("en", "en_GB")
+    return f"{format_date(there.date(), 'long', locale=locale)}, {there:%H:%M %Z}"
 
 
 def _known(language: str) -> str:
