@@ -32,7 +32,7 @@ POSTER_WIDTHS: Final = (320, 640, 1280)
 POSTER_SIZES: Final = {
     "": "(width < 26rem) 62vw, 16rem",
     "explore": "(width < 33rem) 35vw, 18rem",
-    "events/:id": "(width < 60rem) 100vw, 30rem",
+    "events/:id": "(width < 40rem) 100vw, 30rem",
 }
 # What the app searches first on pages of many events, word for word; each if the one before finds
 # nothing. A browser test sees that it does not ask again.

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from http import HTTPStatus
-from typing import Any
+from typing import Any, TypeVar
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
@@ -16,6 +16,7 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.runtime import logs
 from services.web.domain import Head, shortened
 
+T = TypeVar("T")
 PAGE, MAX_COMING = 20, 1_000
 # Where the app reaches events.
 EVENTS_PATH = "/api/events"
@@ -98,7 +99,7 @@ class HttpSubjects:
         """Return what is said of an event; raises as `Subjects.event`."""
         path = f"/{quote(event_id, safe='')}"
         content = await self._read(f"{self._events_url}{path}")
-        found = msgspec.json.decode(content, type=Event)
+        found = _subject(content, Event)
         place = ", ".join(filter(None, [found.location.name, found.location.city]))
         when = _at_place(found.date, found.time_zone)
         return Head(
@@ -113,7 +114,7 @@ class HttpSubjects:
     async def user(self, user_id: str) -> Head:
         """Return what is said of a user; raises as `Subjects.event`."""
         content = await self._read(f"{self._users_url}/{quote(user_id, safe='')}")
-        profile = msgspec.json.decode(content, type=User).profile
+        profile = _subject(content, User).profile
         return Head(
             title=profile.name,
             summary=shortened(profile.bio),
@@ -155,6 +156,14 @@ class HttpSubjects:
         if response.is_error:
             raise UnavailableError(f"{url} answers {response.status_code}")
         return response.content
+
+
+def _subject(content: bytes, kind: type[T]) -> T:
+    """Return what a page is about; an id like ``search`` names another route of its service."""
+    try:
+        return msgspec.json.decode(content, type=kind)
+    except msgspec.DecodeError as error:
+        raise NotFoundError("nothing to show") from error
 
 
 def _at_place(date: str, zone: str) -> str:
