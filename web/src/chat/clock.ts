@@ -1,6 +1,6 @@
 /** When something was written, by the reader's own clock. */
 import { t } from "@/kit/language";
-import { day, hours, instant } from "@/kit/time";
+import { day, instant, timeOf } from "@/kit/time";
 
 const DAY_MS = 86_400_000;
 
@@ -15,11 +15,6 @@ export function dayName(one: string, style: "short" | "long" = "long"): string {
   if (one === dayOf(new Date())) return t("chat.today");
   if (one === dayOf(new Date(Date.now() - DAY_MS))) return t("chat.yesterday");
   return day({ nightOf: one }, style);
-}
-
-/** Returns the time of day: `21:30`. */
-export function timeOf(text: string): string {
-  return hours({ date: text, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone });
 }
 
 /** Returns the time of what is of today, the day of what is older. */

@@ -25,6 +25,11 @@ onSignOut(() => {
   begun.clear();
 });
 
+// They are in memory only.
+window.addEventListener("beforeunload", (event) => {
+  if (outgoing.value.some(({ problem }) => problem === "lost")) event.preventDefault();
+});
+
 function note(key: string, change: Partial<Outgoing>): void {
   outgoing.value = outgoing.value.map((one) => (one.key === key ? { ...one, ...change } : one));
 }

@@ -1,8 +1,6 @@
 /** Tags in the reader's language; services know them by their English names. */
-import { t, type Key } from "@/kit/language";
+import { tOr } from "@/kit/language";
 
 export function tagName(tag: string): string {
-  const key = `tag.${tag}`;
-  const name = t(key as Key);
-  return name === key ? tag : name;
+  return tOr(`tag.${tag}`, tag);
 }

@@ -54,6 +54,16 @@ export async function speak(wanted: Language): Promise<void> {
   keep(CHOICE, wanted);
 }
 
+/** Returns the message of a key that is made of what a service says, or `other` where there is none. */
+export function tOr(key: string, other: string): string {
+  return key in messages.value ? t(key as Key) : other;
+}
+
+/** Returns a text as it is compared in a search: without capitals, accents and outer spaces. */
+export function searchKey(text: string): string {
+  return text.trim().toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
+}
+
 /** Returns a message in the page's language; `values` fill its places, if it has any. */
 export function t(key: Key, values?: Values): string {
   const message = messages.value[key] ?? key;

@@ -68,20 +68,40 @@ export function day(night: Night, style: "short" | "long" = "short"): string {
   }).format(midnight);
 }
 
-/** Returns when a night begins and ends on the place's wall, with its zone where readers differ. */
+/**
+ * Returns when a night begins and ends on the place's wall: `22:00 – 05:00 CET`.
+ *
+ * Both ends have their zone where clocks change between them. A begin after midnight has its
+ * weekday, an end after a day or more its date.
+ */
 export function hours(night: Night): string {
   if (!night.date) return "";
-  const begin = instant(night.date);
   const timeZone = night.timeZone ?? "UTC";
-  const clock = format({ hour: "2-digit", minute: "2-digit", timeZone });
-  const end = night.endDate ? ` – ${clock.format(instant(night.endDate))}` : "";
-  const zone = isOwnTime(begin, timeZone) ? "" : ` ${zoneName(begin, timeZone)}`;
-  return `${clock.format(begin)}${end}${zone}`;
+  const begin = instant(night.date);
+  const clock = (at: Date, more?: Intl.DateTimeFormatOptions) =>
+    format({ ...more, hour: "2-digit", minute: "2-digit", timeZone }).format(at);
+  const date = Number(format({ day: "numeric", timeZone }, "en").format(begin));
+  const isAfterMidnight = night.nightOf && date !== Number(night.nightOf.slice(-2));
+  const from = clock(begin, isAfterMidnight ? { weekday: "short" } : {});
+  const zone = zoneName(begin, timeZone);
+  if (!night.endDate) return `${from} ${zone}`;
+  const end = instant(night.endDate);
+  const isLong = end.getTime() - begin.getTime() >= 1_440 * MINUTE;
+  const until = clock(end, isLong ? { weekday: "short", day: "numeric", month: "short" } : {});
+  const endZone = zoneName(end, timeZone);
+  return `${from}${endZone === zone ? "" : ` ${zone}`} – ${until} ${endZone}`;
 }
 
-/** Returns a moment by the reader's own clock. */
-export function moment(text: string): string {
-  return format({ dateStyle: "medium", timeStyle: "short" }).format(instant(text));
+/** Returns the time of day by the reader's own clock: `21:30`. */
+export function timeOf(text: string): string {
+  return format({ timeStyle: "short" }).format(instant(text));
+}
+
+/** Returns a moment by the reader's own clock, which is named: a place's may stand beside it. */
+export function moment(text: string, withDay = true): string {
+  const at = instant(text);
+  const shown = format({ dateStyle: withDay ? "medium" : undefined, timeStyle: "short" });
+  return `${shown.format(at)} ${zoneName(at)}`;
 }
 
 /** Returns how long ago something was: `5 minutes ago`; after a week, its day. */
@@ -95,13 +115,7 @@ export function ago(text: string, now = Date.now()): string {
   return words.format(Math.trunc(minutes / length), unit);
 }
 
-function isOwnTime(at: Date, timeZone: string): boolean {
-  const wall = (zone?: string) =>
-    format({ dateStyle: "short", timeStyle: "short", timeZone: zone }, "en").format(at);
-  return wall() === wall(timeZone);
-}
-
-function zoneName(at: Date, timeZone: string): string {
+function zoneName(at: Date, timeZone?: string): string {
   const parts = format({ timeZone, timeZoneName: "short" }).formatToParts(at);
-  return parts.find((part) => part.type === "timeZoneName")?.value ?? timeZone;
+  return parts.find((part) => part.type === "timeZoneName")?.value ?? "";
 }

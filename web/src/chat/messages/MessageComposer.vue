@@ -109,6 +109,7 @@ function sendByKey(event: KeyboardEvent): void {
 <style scoped>
 form {
   display: grid;
+  grid-template-columns: minmax(0, 1fr);
   gap: 0.35rem;
   padding: 0.35rem 1rem 0.75rem;
 }
@@ -140,5 +141,12 @@ textarea {
 
 .bad {
   color: var(--bad);
+}
+
+/* Magnified, the messages need the room. */
+@media (height < 32rem) {
+  #keys {
+    display: none;
+  }
 }
 </style>

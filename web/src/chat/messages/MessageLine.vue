@@ -2,7 +2,6 @@
 /** One message: its words, picture and event, when it was sent, or what became of it. */
 import { computed, ref } from "vue";
 import AboutEvent from "@/chat/messages/AboutEvent.vue";
-import { timeOf } from "@/chat/clock";
 import MessageChanges from "@/chat/messages/MessageChanges.vue";
 import MessageEditor from "@/chat/messages/MessageEditor.vue";
 import MessagePicture from "@/chat/messages/MessagePicture.vue";
@@ -10,6 +9,7 @@ import { WORDLESS } from "@/chat/outgoing";
 import type { Party } from "@/chat/queries";
 import type { Line, Outgoing } from "@/chat/thread";
 import { t } from "@/kit/language";
+import { timeOf } from "@/kit/time";
 import { userId } from "@/users/session";
 
 const { line, partner } = defineProps<{ line: Line; partner: Party }>();
@@ -36,7 +36,7 @@ function finish(): void {
       v-if="hasPicture"
       :message="line.message"
       :file="line.outgoing?.picture"
-      :name="isMine ? t('chat.you') : partner.name"
+      :alt="isMine ? t('chat.ownPicture') : t('chat.picture', { name: partner.name })"
     />
     <MessageEditor v-if="isEditing && line.message" :message="line.message" @done="finish" />
     <p v-else-if="content" class="words">{{ content }}</p>
@@ -52,7 +52,9 @@ function finish(): void {
       />
     </footer>
     <footer v-else-if="line.outgoing.problem" class="small">
-      <span class="bad">{{ t("chat.unsent") }}</span>
+      <span class="bad">{{
+        t(hasPicture && line.outgoing.problem === "refused" ? "chat.noPicture" : "chat.unsent")
+      }}</span>
       <button
         v-if="line.outgoing.problem === 'lost'"
         type="button"

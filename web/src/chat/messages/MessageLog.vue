@@ -182,6 +182,7 @@ h3 span {
 
 .lines {
   display: grid;
+  grid-template-columns: minmax(0, 1fr);
   gap: 0.5rem;
 }
 

@@ -4,14 +4,13 @@ import { useQuery } from "@pinia/colada";
 import { ref, watchEffect } from "vue";
 import { body, chat } from "@/api/client";
 import type { Message } from "@/chat/queries";
-import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 
 const {
   message = undefined,
   file = undefined,
-  name,
-} = defineProps<{ message?: Message; file?: File; name: string }>();
+  alt,
+} = defineProps<{ message?: Message; file?: File; alt: string }>();
 const url = ref("");
 
 const { data: picture } = useQuery({
@@ -43,9 +42,7 @@ watchEffect((onCleanup) => {
 </script>
 
 <template>
-  <a v-if="url" :href="url" target="_blank"
-    ><img :src="url" :alt="t('chat.picture', { name })"
-  /></a>
+  <a v-if="url" :href="url" target="_blank"><img :src="url" :alt="alt" /></a>
   <div v-else class="skeleton" />
 </template>
 

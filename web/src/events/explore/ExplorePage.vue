@@ -121,6 +121,9 @@ watch(
             {{ filterName(one.name, one.value) }}<AppIcon name="cross" />
           </RouterLink>
         </p>
+        <p v-if="showsMap && found.hasNextPage.value" class="quiet small">
+          {{ t("map.listed", { count: all.length }) }}
+        </p>
         <LoadedData :query="found">
           <template #waiting><CardSkeletons /></template>
           <template #default>
@@ -131,7 +134,12 @@ watch(
               :picked="showsMap ? picked : ''"
               @reach="picked = $event"
             />
-            <NothingFound v-else :suggestion="first?.didYouMean ?? undefined" :query="query" />
+            <NothingFound
+              v-else
+              :suggestion="first?.didYouMean ?? undefined"
+              :query="query"
+              @click="summary?.focus()"
+            />
           </template>
         </LoadedData>
         <MoreButton :list="found" />

@@ -1,39 +1,32 @@
 /** Filters in words. */
 import type { FilterName } from "@/events/search";
 import { tagName } from "@/events/tags";
-import { t, type Key } from "@/kit/language";
+import { t, tOr } from "@/kit/language";
 import { money } from "@/kit/money";
 import { instant, moment } from "@/kit/time";
 
 /** Returns what a filter says: `Tonight`, `€10 – €20`. */
 export function filterName(name: FilterName, value: string): string {
-  if (!isReadable(name, value)) return value;
+  // Anybody may write anything into an address.
+  const isMoment = !Number.isNaN(instant(value).getTime());
   switch (name) {
     case "when":
-      return t(`when.${value}` as Key);
+      return tOr(`when.${value}`, value);
     case "other":
-      return t(`list.${value}` as Key);
+      return tOr(`list.${value}`, value);
     case "near":
       return t("filter.near");
     case "price":
-      return priceName(value);
+      return /^[\d.]+(,([\d.]+|Infinity))?$/.test(value) ? priceName(value) : value;
     case "startDate":
-      return t("filter.from", { moment: moment(value) });
+      return isMoment ? t("filter.from", { moment: moment(value) }) : value;
     case "endDate":
-      return t("filter.until", { moment: moment(value) });
+      return isMoment ? t("filter.until", { moment: moment(value) }) : value;
     case "tags":
       return tagName(value);
     default:
       return value;
   }
-}
-
-/** Tells whether a value has words: anybody may write anything into an address. */
-function isReadable(name: FilterName, value: string): boolean {
-  if (name === "price") return /^[\d.]+(,([\d.]+|Infinity))?$/.test(value);
-  if (name === "startDate" || name === "endDate") return !Number.isNaN(instant(value).getTime());
-  const key = { when: `when.${value}`, other: `list.${value}` }[name as string];
-  return key === undefined || t(key as Key) !== key;
 }
 
 /** Returns a range of prices in words; services count them without a currency. */
