@@ -61,6 +61,19 @@ test("a member finds it, likes it and follows who makes it", async () => {
   await expect(member.getByRole("button", { name: "1 follower" })).toBeVisible();
 });
 
+test("a member who goes back and chooses anew holds only those, and can give them up", async () => {
+  await member.goto(`${eventPath}/tickets`);
+  // There are two: three could not be held.
+  for (const [change, price] of Object.entries({ "One more": /^Pay 31/, "One less": /^Pay 15/ })) {
+    await member.getByRole("button", { name: change }).click();
+    await member.getByRole("button", { name: "Go to payment" }).click();
+    await expect(member.getByRole("button", { name: price })).toBeVisible();
+    await member.goBack();
+  }
+  await member.getByRole("button", { name: "Give them up" }).click();
+  await expect(member.getByText("You did not pay, and nothing was charged.")).toBeVisible();
+});
+
 test("a member declines once, comes back, pays, and has a code", async () => {
   await member.goto(eventPath);
   await member.getByRole("link", { name: "Get tickets" }).first().click();
@@ -106,6 +119,7 @@ test("the door lets a ticket in once, on a bad line too", async () => {
   await organization.goto(code.pathname + code.search);
   await organization.getByRole("button", { name: "Try again" }).click();
   await expect(organization.getByRole("heading", { name: "Come in" })).toBeVisible();
+  await expect(organization.getByRole("status").getByText(/^Come in/)).toBeAttached();
   const another = await organization.context().newPage();
   await another.goto(code.pathname + code.search);
   await expect(another.getByText("Already in")).toBeVisible();

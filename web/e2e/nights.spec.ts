@@ -4,11 +4,9 @@ import { signIn } from "./kit/people";
 
 /** Makes the app take an event for one that is on now. */
 async function begin(page: Page, eventId: string): Promise<void> {
-  await page.route(`**/api/events/${eventId}`, async (route) => {
-    const response = await route.fetch();
-    const event = await response.json();
-    await route.fulfill({ response, json: { ...event, status: "COMPLETED", ongoing: true } });
-  });
+  const event = await (await page.request.get(`/api/events/${eventId}`)).json();
+  const json = { ...event, status: "COMPLETED", ongoing: true };
+  await page.route(`**/api/events/${eventId}`, (route) => route.fulfill({ json }));
 }
 
 test("tickets of a night that is on stand above those to come", async ({ page }) => {
@@ -45,4 +43,32 @@ test("at the door a scanner's keys are a code, wherever the focus is", async ({ 
   await page.keyboard.type("http://localhost/verify/ticket_scanned\n");
   await checked;
   await expect(page).toHaveURL(/verify\/next$/);
+});
+
+test("a code that is scanned during a slow check gets its own verdict", async ({ page }) => {
+  await signIn(page, "organization");
+  await page.goto("/en/verify/next");
+  await expect(page.locator("main").getByRole("textbox")).toBeVisible();
+  let answer = (): void => undefined;
+  const isAnswered = new Promise<void>((resolve) => (answer = resolve));
+  const json = { admitted: true, attendeeName: "Ada", type: "VIP", event: { id: "" } };
+  await page.route("**/ticket_slow/admission", (route) =>
+    isAnswered.then(() => route.fulfill({ json })),
+  );
+  await page.keyboard.type("ticket_slow\nticket_foreign\n");
+  answer();
+  await expect(
+    page.locator("main").getByText("This is not a ticket of your events."),
+  ).toBeVisible();
+  await expect(page.getByText("Just before – Ada: Come in")).toBeVisible();
+});
+
+test("a code that a phone's camera opens is checked for the door where it is", async ({ page }) => {
+  const id = await signIn(page, "organization");
+  const found = await page.request.get(`/api/events/search?organizationId=${id}&other=upcoming`);
+  const { eventId, title } = (await found.json()).items[0];
+  await page.goto(`/en/verify/next?event=${eventId}`);
+  await expect(page.locator("main").getByText(title)).toBeVisible();
+  await page.goto("/en/verify/ticket_opened");
+  await expect(page.locator("main").getByText(title)).toBeVisible();
 });

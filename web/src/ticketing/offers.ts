@@ -6,7 +6,7 @@ import type { TicketType } from "@/ticketing/queries";
 
 const FEW = 10;
 /** Of one order. */
-const MAX_TICKETS = 100;
+export const MAX_TICKETS = 100;
 
 /** Returns why nobody can buy a type now, an empty text if they can. */
 export function whyClosed(type: TicketType, now = Date.now()): string {

@@ -21,7 +21,19 @@ export function useTicketTypes(eventId: () => string) {
           params: { path: { event_id: eventId() } },
         }),
       ),
+    enabled: () => eventId() !== "",
   });
+}
+
+/** How many tickets of an event are paid, of one type or of all. */
+export function useSold(eventId: () => string) {
+  const { data, refetch } = useTicketTypes(eventId);
+  const sold = (typeId?: string) =>
+    (data.value ?? [])
+      .filter(({ id }) => typeId === undefined || id === typeId)
+      // Those that wait for their payment count as sold there.
+      .reduce((sum, type) => sum + type.soldQuantity - type.heldQuantity, 0);
+  return { sold, refetch };
 }
 
 type NightStatus = "PUBLISHED" | "COMPLETED" | "CANCELLED";

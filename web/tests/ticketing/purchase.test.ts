@@ -7,7 +7,8 @@ vi.mock("@/users/session", () => ({
 }));
 vi.mock("@/api/client", () => ({ body: (answer: unknown) => answer, ticketing: { POST: post } }));
 
-import { buy, choose, isHeld, recall, type Item } from "@/ticketing/buying/purchase";
+import { Failure } from "@/api/failure";
+import { buy, choose, held, recall, type Item } from "@/ticketing/buying/purchase";
 
 const one: Item[] = [{ ticketTypeId: "ett_1", attendeeName: "Ada" }];
 const two: Item[] = [...one, { ticketTypeId: "ett_1", attendeeName: "" }];
@@ -33,10 +34,35 @@ describe("a purchase", () => {
   it("is found again once it is held, whatever was chosen in between", async () => {
     await buy("night", two, () => undefined);
     const { key } = choose("night", two);
-    expect(isHeld("night", two)).toBe(true);
+    expect(held("night")).toEqual(two);
     expect(choose("night", one).key).not.toBe(key);
-    expect(isHeld("night", one)).toBe(false);
     expect(recall("night")?.hold?.orderId).toBe("order_1");
     expect(choose("night", two).key).toBe(key);
+  });
+
+  it("gives up what was held before it holds something else", async () => {
+    await buy("night", two, () => undefined);
+    post.mockClear().mockResolvedValueOnce({ status: { value: "CANCELLED" } });
+    await buy("night", one, () => undefined);
+    const paths = post.mock.calls.map(([path]) => path);
+    expect(paths).toEqual(["/orders/{order_id}/cancellation", "/checkout-sessions"]);
+  });
+
+  it("whose answer was lost may be held, and is given up for another", async () => {
+    post.mockRejectedValueOnce(new Failure(0, "no answer"));
+    await expect(buy("night", two, () => undefined)).rejects.toThrow();
+    expect(held("night")).toEqual(two);
+    post.mockClear().mockResolvedValueOnce({ orderId: "order_lost" });
+    post.mockResolvedValueOnce({ status: { value: "CANCELLED" } });
+    await buy("night", one, () => undefined);
+    expect(post.mock.calls[1]?.[1].params.path).toEqual({ order_id: "order_lost" });
+    expect(held("night")).toEqual(one);
+  });
+
+  it("buys nothing more where what was held is paid by now", async () => {
+    await buy("night", two, () => undefined);
+    post.mockResolvedValueOnce({ status: { value: "COMPLETED" } });
+    const bought = buy("night", one, () => undefined);
+    await expect(bought).rejects.toMatchObject({ code: "paid-meanwhile" });
   });
 });

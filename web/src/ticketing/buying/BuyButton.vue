@@ -9,7 +9,9 @@ const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>
 
 const least = computed(() => types.reduce((one, other) => (other.price < one.price ? other : one)));
 const from = computed(() =>
-  types.length > 1 ? t("ticketing.from", { price: price(least.value) }) : price(least.value),
+  types.length > 1 && least.value.price
+    ? t("ticketing.from", { price: price(least.value) })
+    : price(least.value),
 );
 const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }));
 </script>

@@ -5,7 +5,7 @@ import type { Event } from "@/events/queries";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
-import { recall } from "@/ticketing/buying/purchase";
+import { held } from "@/ticketing/buying/purchase";
 import { whyClosed } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
@@ -17,7 +17,7 @@ const types = useTicketTypes(() => event.eventId);
 const isMine = computed(() => [event.creatorId, ...event.collaboratorIds].includes(userId.value));
 const open = computed(() => types.data.value?.filter((type) => !whyClosed(type)) ?? []);
 // The last tickets may be those that wait for this very reader's payment.
-const hasHold = computed(() => Date.now() < (recall(event.eventId)?.hold?.until ?? 0));
+const hasHold = computed(() => held(event.eventId).length > 0);
 </script>
 
 <template>

@@ -7,8 +7,8 @@ import { t } from "@/kit/language";
 import { money } from "@/kit/money";
 import AmountField from "@/ticketing/buying/AmountField.vue";
 import GuestNames from "@/ticketing/buying/GuestNames.vue";
-import { most, typeName } from "@/ticketing/offers";
-import { buy, choose, isHeld, ownName, recall, type Item } from "@/ticketing/buying/purchase";
+import { MAX_TICKETS, most, typeName } from "@/ticketing/offers";
+import { buy, choose, held, ownName, recall, type Item } from "@/ticketing/buying/purchase";
 import type { TicketType } from "@/ticketing/queries";
 import { refusal } from "@/ticketing/buying/refusals";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
@@ -16,6 +16,13 @@ import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
 const emit = defineEmits<{ changed: [] }>();
 
+/** What is held for this very buyer can be had by them. */
+const offered = computed(() =>
+  types.map((type) => {
+    const own = held(eventId).filter((item) => item.ticketTypeId === type.id).length;
+    return { ...type, availableQuantity: type.availableQuantity + own };
+  }),
+);
 const form = useTemplateRef("form");
 const items = ref<Item[]>(recall(eventId)?.items ?? first());
 const isTried = ref(false);
@@ -63,9 +70,10 @@ function setCount(changed: TicketType, wanted: number): void {
 }
 
 function problem(type: TicketType): string {
-  const isTooMany = count(type) > most(type) && !isHeld(eventId, items.value);
-  if (isTooMany) return t("ticketing.fewer", { count: most(type) });
-  const isFirst = type.id === types.find(most)?.id;
+  if (count(type) > most(type)) return t("ticketing.fewer", { count: most(type) });
+  const isFirst = type.id === offered.value.find(most)?.id;
+  if (isFirst && items.value.length > MAX_TICKETS)
+    return t("ticketing.most", { count: MAX_TICKETS });
   return isTried.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
 }
 
@@ -74,14 +82,14 @@ async function pay(): Promise<void> {
   await nextTick();
   const wrong = form.value?.querySelector<HTMLElement>("[aria-invalid]");
   if (wrong) wrong.focus();
-  else if (!isLoading.value) mutate();
+  else if (items.value.length && !isLoading.value) mutate();
 }
 </script>
 
 <template>
   <form ref="form" class="stack" novalidate @submit.prevent="pay">
     <ul class="offers">
-      <TicketOffer v-for="type in types" :key="type.id" :type="type">
+      <TicketOffer v-for="type in offered" :key="type.id" :type="type">
         <AmountField
           v-if="most(type) || count(type)"
           :label="typeName(type.type)"

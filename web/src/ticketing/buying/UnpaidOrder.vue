@@ -1,10 +1,12 @@
 <script setup lang="ts">
 /** What became of an order that was not paid at once: still held, or not any more. */
-import { useQuery } from "@pinia/colada";
-import { computed, onScopeDispose, ref, watch } from "vue";
+import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { computed, onScopeDispose, ref, useTemplateRef, watch } from "vue";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
-import { begin, forget, recall } from "@/ticketing/buying/purchase";
+import { announce, tell } from "@/kit/messages";
+import { moment } from "@/kit/time";
+import { begin, forget, giveUp, recall } from "@/ticketing/buying/purchase";
+import { refusal } from "@/ticketing/buying/refusals";
 import { order } from "@/ticketing/queries";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -24,9 +26,16 @@ const minutes = computed(() => Math.ceil(((hold.value?.until ?? 0) - now.value) 
 const isOver = computed(() => minutes.value <= 0);
 const isLate = computed(() => !isOver.value && minutes.value <= WARN_MINUTES);
 const status = computed(() => data.value?.status.value);
-const until = computed(() =>
-  new Date(hold.value?.until ?? 0).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit" }),
-);
+const until = computed(() => moment(new Date(hold.value?.until ?? 0).toISOString(), false));
+
+const cache = useQueryCache();
+const notice = useTemplateRef("notice");
+const { mutate: release } = useMutation({
+  mutation: () => giveUp(eventId),
+  onSuccess: () => notice.value?.focus(),
+  onError: (error) => tell(refusal(error), "bad"),
+  onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
+});
 
 const clock = setInterval(() => (now.value = Date.now()), 5_000);
 // The way back from the payment may show the page as it was left.
@@ -61,7 +70,13 @@ watch(
 </script>
 
 <template>
-  <div v-if="hold && status" class="notice stack small" :class="{ bad: isLate }">
+  <div
+    v-if="hold && status"
+    ref="notice"
+    tabindex="-1"
+    class="notice stack small"
+    :class="{ bad: isLate }"
+  >
     <template v-if="status === 'COMPLETED'">
       <p>{{ t("ticketing.boughtBefore") }}</p>
       <p>
@@ -77,8 +92,9 @@ watch(
         <strong>{{ t("ticketing.held", { until }) }}</strong>
         {{ isLate ? t("ticketing.holdEnds", { count: minutes }) : t("ticketing.heldHint") }}
       </p>
-      <p>
+      <p class="row small">
         <a :href="hold.url" class="button main">{{ t("ticketing.goOn") }}</a>
+        <button type="button" class="button" @click="release()">{{ t("ticketing.giveUp") }}</button>
       </p>
     </template>
   </div>

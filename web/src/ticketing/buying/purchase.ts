@@ -28,6 +28,8 @@ export interface Hold extends Choice {
 interface Purchase extends Choice {
   /** What was chosen last time, maybe something else. */
   hold?: Hold;
+  /** What was sent and not answered: it may be held, too. */
+  unanswered?: Choice;
 }
 
 const MAX_TRIES = 10;
@@ -40,14 +42,14 @@ export function recall(eventId: string): Purchase | null {
 /** Keeps what is chosen; something else than before, or than what is held, is another order. */
 export function choose(eventId: string, items: Item[]): Purchase {
   const kept = recall(eventId);
-  const known = [kept, kept?.hold].find((one) => isSame(one?.items, items));
-  return keep(eventId, { items, key: known?.key ?? crypto.randomUUID(), hold: kept?.hold });
+  const known = [kept, kept?.hold, kept?.unanswered].find((one) => isSame(one?.items, items));
+  return keep(eventId, { ...kept, items, key: known?.key ?? crypto.randomUUID() });
 }
 
-/** Tells whether just these tickets wait for the user's payment, and are no one else's. */
-export function isHeld(eventId: string, items: Item[]): boolean {
-  const hold = recall(eventId)?.hold;
-  return hold !== undefined && Date.now() < hold.until && isSame(hold.items, items);
+/** Returns the tickets that may wait for the user's payment, and so are no one else's. */
+export function held(eventId: string): Item[] {
+  const { hold, unanswered } = recall(eventId) ?? {};
+  return unanswered?.items ?? (hold && Date.now() < hold.until ? hold.items : []);
 }
 
 /** Makes the next purchase a new order, whatever is chosen. */
@@ -60,18 +62,22 @@ export function forget(eventId: string): void {
 }
 
 /**
- * Holds tickets and returns where they are paid.
+ * Holds tickets and returns where they are paid; others that were held before are given up.
  * @param onWait called while so many buy that this has to wait.
  * @throws {Failure} when they cannot be had.
  */
 export async function buy(eventId: string, items: Item[], onWait: () => void): Promise<Hold> {
+  const { key, unanswered } = choose(eventId, items);
+  if (unanswered && unanswered.key !== key) {
+    await send(eventId, unanswered).catch((error: unknown) => {
+      if (!isRefusal(error)) throw error;
+    });
+  }
+  if (recall(eventId)?.hold?.key !== key) await giveUp(eventId);
   let purchase = choose(eventId, items);
   for (let tries = 1; ; tries += 1) {
     try {
-      const { key } = purchase;
-      const hold = { ...(await send(eventId, purchase)), items, key };
-      keep(eventId, { items, key, hold });
-      return hold;
+      return await send(eventId, purchase);
     } catch (error) {
       if (!(error instanceof Failure) || tries === MAX_TRIES) throw error;
       if (error.code === "conflict") {
@@ -85,7 +91,23 @@ export async function buy(eventId: string, items: Item[], onWait: () => void): P
   }
 }
 
-async function send(eventId: string, { items, key }: Choice): Promise<Omit<Hold, keyof Choice>> {
+/**
+ * Frees the tickets that wait for the user's payment; what is chosen stays.
+ * @throws {Failure} `paid-meanwhile` where that is too late.
+ */
+export async function giveUp(eventId: string): Promise<void> {
+  const { items = [], hold } = recall(eventId) ?? {};
+  if (!hold) return;
+  const params = { path: { order_id: hold.orderId } };
+  const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
+  begin(eventId, items);
+  if (order.status.value !== "CANCELLED") throw new Failure(409, "paid", "", "paid-meanwhile");
+}
+
+async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
+  const note = (part: Partial<Purchase>) =>
+    keep(eventId, { items, key, ...recall(eventId), unanswered: undefined, ...part });
+  note({ unanswered: { items, key } });
   const answer = ticketing.POST("/checkout-sessions", {
     params: { header: { "Idempotency-Key": key } },
     body: {
@@ -96,8 +118,18 @@ async function send(eventId: string, { items, key }: Choice): Promise<Omit<Hold,
       cancelUrl: `${location.origin}/events/${eventId}/tickets`,
     },
   });
-  const { orderId, redirectUrl, expiresAt } = await body(answer);
-  return { orderId, url: redirectUrl, until: expiresAt * 1_000 };
+  const { orderId, redirectUrl, expiresAt } = await body(answer).catch((error: unknown) => {
+    if (isRefusal(error)) note({});
+    throw error;
+  });
+  const hold = { items, key, orderId, url: redirectUrl, until: expiresAt * 1_000 };
+  note({ hold });
+  return hold;
+}
+
+/** Tells whether the service said no, so that nothing is held. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof Failure && error.status >= 400 && error.status < 500;
 }
 
 /** The name that is on tickets without another one. */

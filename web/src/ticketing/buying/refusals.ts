@@ -4,6 +4,7 @@ import { t, type Key } from "@/kit/language";
 
 const BY_CODE: Record<string, Key> = {
   "sold-out": "ticketing.gone",
+  "paid-meanwhile": "ticketing.paidMeanwhile",
   "buyer-limit": "ticketing.overLimit",
   "too-many-unpaid": "ticketing.unpaid",
   "sale-not-begun": "ticketing.changed",

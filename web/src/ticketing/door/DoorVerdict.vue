@@ -46,8 +46,8 @@ const entry = computed(() =>
     : "",
 );
 
-watch([() => admission, () => error], () => {
-  if (!admission && !error) return;
+watch([() => admission, () => error, () => isChecking], () => {
+  if (isChecking || (!admission && !error)) return;
   announce([title.value, admission?.attendeeName, reason.value].filter(Boolean).join(". "));
   // Browsers allow it after the first touch only.
   if (navigator.userActivation?.hasBeenActive) navigator.vibrate?.(VIBRATIONS[kind.value] ?? []);

@@ -1,18 +1,21 @@
 <script setup lang="ts">
 /** The door: whether somebody is let in with the ticket of this address, and then the next ones. */
-import { computed, onMounted, ref } from "vue";
+import { computed, onMounted, ref, watch } from "vue";
 import { useRoute } from "vue-router";
 import { Failure } from "@/api/failure";
+import { queued } from "@/api/queue";
 import { useEvent } from "@/events/queries";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
-import { read, useAdmission, type Code } from "@/ticketing/door/admission";
+import { day } from "@/kit/time";
+import { read, useAdmission, verdict, type Code } from "@/ticketing/door/admission";
 import CodeScanner from "@/ticketing/door/CodeScanner.vue";
+import { keepDoor, usualDoor } from "@/ticketing/door/door";
 import DoorVerdict from "@/ticketing/door/DoorVerdict.vue";
 import { userId } from "@/users/session";
 
 const route = useRoute();
-/** At whose door this is; the first ticket tells, where the address does not. */
+/** At whose door this is; the first ticket tells, where nothing else does. */
 const eventId = ref(route.query.event ? String(route.query.event) : undefined);
 const { data: night } = useEvent(() => eventId.value ?? "");
 const code = ref<Code | null>(read(route.fullPath));
@@ -24,13 +27,34 @@ const isOwnOther = computed(
   () => data.value?.refusal === "other-event" && data.value.event.creatorId === userId.value,
 );
 
+/** Verdicts that were replaced at once, since the next code was waiting. */
+const passed = ref<string[]>([]);
+const waiting = new Set<string | undefined>();
+
+/** Checks a code after those before it: a scanner is faster than a bad line. */
 async function admit(next: Code | null): Promise<void> {
-  if (isLoading.value) return;
+  if (waiting.has(next?.ticketId)) return;
+  if (!waiting.size) passed.value = [];
+  waiting.add(next?.ticketId);
+  await queued("door", async () => {
+    await check(next);
+    waiting.delete(next?.ticketId);
+    if (next && waiting.size) passed.value.push(outcome(next));
+  });
+}
+
+async function check(next: Code | null): Promise<void> {
   code.value = next;
   reset();
   if (!next) return;
+  eventId.value ??= await usualDoor();
   const found = await mutateAsync({ code: next, eventId: eventId.value }).catch(() => undefined);
   eventId.value ??= found?.event.id;
+}
+
+function outcome({ ticketId }: Code): string {
+  const kind = data.value ? verdict(data.value) : mayRetry.value ? "unknown" : "refused";
+  return `${data.value?.attendeeName ?? ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
 }
 
 function changeDoor(): void {
@@ -38,14 +62,18 @@ function changeDoor(): void {
   void admit(code.value);
 }
 
+watch(eventId, (id) => id && keepDoor(id), { immediate: true });
 onMounted(() => code.value && admit(code.value));
 </script>
 
 <template>
   <div class="page narrow stack">
     <PageTitle :title="t('ticketing.door')" unseen />
-    <p v-if="night" class="strong">{{ night.title }}</p>
+    <p v-if="night" class="strong">{{ night.title }} · {{ day(night) }}</p>
     <DoorVerdict :admission="data" :error="error" :is-checking="isLoading" />
+    <p v-for="one in passed" :key="one" class="notice strong">
+      {{ t("ticketing.justBefore", { verdict: one }) }}
+    </p>
     <p v-if="mayRetry && code">
       <button type="button" class="button" @click="admit(code)">{{ t("retry") }}</button>
     </p>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Who comes, to be searched by name, and as a file for a spreadsheet. */
-import { computed, ref, useTemplateRef } from "vue";
+import { computed, ref, useTemplateRef, watch } from "vue";
 import { body, ticketing } from "@/api/client";
 import { useKeptFocus } from "@/kit/focus";
 import FormField from "@/kit/components/FormField.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import MoreButton from "@/kit/components/MoreButton.vue";
-import { t } from "@/kit/language";
+import { searchKey, t } from "@/kit/language";
 import { moment } from "@/kit/time";
 import { save } from "@/ticketing/files";
 import { typeName } from "@/ticketing/offers";
@@ -24,8 +24,13 @@ useKeptFocus(useTemplateRef("section"));
 const loaded = computed(() => guests.data.value?.pages.flatMap((page) => page.items) ?? []);
 const total = computed(() => guests.data.value?.pages[0]?.totalItems ?? 0);
 const found = computed(() => {
-  const wanted = words.value.trim().toLocaleLowerCase();
-  return loaded.value.filter((one) => one.attendeeName.toLocaleLowerCase().includes(wanted));
+  const wanted = searchKey(words.value);
+  return loaded.value.filter((one) => searchKey(one.attendeeName).includes(wanted));
+});
+
+// Who is not loaded yet would seem not to be on the list.
+watch([() => words.value !== "", guests.data], ([isSearching]) => {
+  if (isSearching && guests.hasNextPage.value) void guests.loadNextPage().catch(() => undefined);
 });
 
 function download(): Promise<void> {

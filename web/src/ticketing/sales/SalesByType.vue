@@ -49,7 +49,11 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
   font: 700 var(--step-2) / 1.2 var(--display);
 }
 
+/* A shadow at the edge says that there is more; at the table's end the ground covers it. */
 .scroll {
   overflow-x: auto;
+  background:
+    linear-gradient(var(--ground), var(--ground)) right / 1.5rem 100% no-repeat local,
+    linear-gradient(to right, transparent, var(--line)) right / 1.5rem 100% no-repeat;
 }
 </style>

@@ -35,7 +35,7 @@ const sales = useSales(id);
           </RouterLink>
         </p>
       </header>
-      <LoadedData v-slot="{ data }" :query="sales">
+      <LoadedData v-if="!night.collaboratorIds.includes(userId)" v-slot="{ data }" :query="sales">
         <RefundOfAll v-if="night.status === 'CANCELLED' && data.revenue.amount" :event-id="id" />
         <SalesByType :sales="data" />
         <SalesByDay v-if="data.days.length" :days="data.days" />

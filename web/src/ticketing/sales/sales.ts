@@ -49,10 +49,9 @@ export function useRefund() {
       const asked = { params, body: { ticketIds: [ticketId] } };
       return body(ticketing.POST("/orders/{order_id}/refund", asked));
     },
-    onSuccess: () => {
-      tell(t("ticketing.refundOneBegun"));
-      return cache.invalidateQueries({ key: ["ticketing"] });
-    },
+    onSuccess: () => tell(t("ticketing.refundOneBegun")),
+    // Only the answer may have been lost.
+    onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
     onError: () => tell(t("problem.notSaved"), "bad"),
   });
 }

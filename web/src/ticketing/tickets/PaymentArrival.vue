@@ -6,7 +6,7 @@ import { useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import { announce, tell } from "@/kit/messages";
 import { keepTickets } from "@/ticketing/tickets/kept";
-import { forget } from "@/ticketing/buying/purchase";
+import { forget, recall } from "@/ticketing/buying/purchase";
 import { order, ticketsOf } from "@/ticketing/queries";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -38,7 +38,8 @@ async function wait(): Promise<void> {
 }
 
 async function look() {
-  const last = (await ticketsOf(eventId))[0];
+  // The last order may be one of another device.
+  const last = recall(eventId)?.hold ?? (await ticketsOf(eventId))[0];
   const found = last && (await order(last.orderId));
   if (!found) return "failed";
   if (found.status.value === "CANCELLED") return found.refunded ? "returned" : "failed";
