@@ -124,6 +124,13 @@ test.describe("written in New York", () => {
   }) => {
     await visit(page, "organization", "events/new");
     const [city, zone] = [page.getByLabel("City"), page.getByLabel("Time zone of the place")];
+    await city.fill("London");
+    await expect(zone).toHaveValue("Europe/London");
+    await page.getByRole("button", { name: "America/Toronto" }).click();
+    await expect(zone).toHaveValue("America/Toronto");
+    await page.getByRole("button", { name: "Set one in the city" }).click();
+    await expect(page.getByLabel("Longitude")).toHaveValue(/^-81\.2/);
+    for (const label of ["Latitude", "Longitude"]) await page.getByLabel(label).clear();
     // By its name at home, by other events in it, and not at all.
     const zones = { münchen: "Europe/Berlin", Cesena: "Europe/Rome", Xyzzy: "America/New_York" };
     for (const [name, expected] of Object.entries(zones)) {
@@ -131,7 +138,6 @@ test.describe("written in New York", () => {
       await expect(zone).toHaveValue(expected);
     }
     await expect(city).toHaveAccessibleDescription(/not known.*America\/New York/);
-    await page.getByText("Point on the map", { exact: true }).press("Enter");
     await page.getByLabel("Latitude").fill("38.72");
     await page.getByLabel("Longitude").fill("-9.14");
     await expect(zone).toHaveValue("Europe/Lisbon");

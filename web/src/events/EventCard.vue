@@ -55,6 +55,7 @@ const title = computed(() => event.title || t("event.untitled"));
 article {
   position: relative;
   display: grid;
+  grid-template-columns: minmax(0, 1fr);
   gap: var(--gap-small);
   content-visibility: auto;
   contain-intrinsic-size: auto 26rem;
@@ -79,6 +80,10 @@ article {
 .text {
   flex-wrap: nowrap;
   align-items: start;
+}
+
+.text > div {
+  min-inline-size: 0;
 }
 
 h3 {

@@ -39,8 +39,12 @@ async function share(): Promise<void> {
     >
       <AppIcon name="edit" />{{ t("edit") }}
     </RouterLink>
-    <RouterLink v-if="isMine" :to="{ name: 'sales', params: { id: event.eventId } }" class="button">
-      <AppIcon name="chart" />{{ t("event.sales") }}
+    <RouterLink
+      v-if="mayEdit"
+      :to="{ name: 'sales', params: { id: event.eventId } }"
+      class="button"
+    >
+      <AppIcon name="chart" />{{ t(isMine ? "event.sales" : "ticketing.guests") }}
     </RouterLink>
     <RouterLink
       v-if="userId && !mayEdit"

@@ -37,12 +37,15 @@ const event = useEvent(() => id.value);
               {{ t("event.cancelledLong") }}
             </p>
             <p v-else-if="data.status === 'DRAFT'" class="notice">{{ t("event.draftLong") }}</p>
+            <p v-else-if="data.status === 'COMPLETED'" class="notice">
+              {{ t(data.ongoing ? "event.ongoingLong" : "event.overLong") }}
+            </p>
             <PageTitle :title="data.title || t('event.untitled')" />
             <EventFacts :event="data" />
             <EventActions :event="data" />
           </header>
           <DeferredContent>
-            <BuyPanel v-if="data.status === 'PUBLISHED'" :event="data" />
+            <BuyPanel v-if="data.status === 'PUBLISHED' || data.status === 'DRAFT'" :event="data" />
             <section v-if="data.description" class="stack" :aria-label="t('event.about')">
               <h2>{{ t("event.about") }}</h2>
               <p class="prose">{{ data.description }}</p>

@@ -25,7 +25,7 @@ const emit = defineEmits<{ made: [id: string] }>();
 
 const router = useRouter();
 const saving = useSaving(start);
-const { id, form, saved, picture, state, isDraft, isUnsent, save } = saving;
+const { id, form, saved, picture, state, failure, isDraft, isUnsent, save } = saving;
 useLeaving(saving);
 
 const poster = ref(hasOwnPoster(start.event) ? (start.event.poster ?? "") : "");
@@ -46,7 +46,7 @@ async function publish(): Promise<void> {
   const isSaved = await save("PUBLISHED");
   isPublishing.value = false;
   if (!isSaved) {
-    const isInUse = saving.failure.value?.status === 409;
+    const isInUse = failure.value?.status === 409;
     return tell(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
   tell(t(wasDraft ? "editor.published" : "editor.changed"));
@@ -61,7 +61,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
 <template>
   <div class="editor">
     <form class="stack large" @submit.prevent>
-      <SaveState :state="state" class="state" />
+      <SaveState :state="state" :failure="failure" class="state" />
       <TextFields
         id="event-title"
         v-model:title="form.title"
@@ -87,6 +87,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
       <EventPreview :id="id" :form="form" :poster="poster" :is-draft="isDraft" />
       <PublishPanel
         v-if="isOwner || !isDraft"
+        :id="id"
         :form="form"
         :saved="saved"
         :has-poster="poster !== ''"

@@ -1,11 +1,13 @@
 <script setup lang="ts">
 /** What an event still lacks, and the step that makes it, or its changes, public. */
-import { computed } from "vue";
+import { computed, watch } from "vue";
 import { effects, missing, NEEDED, type Form, type Needed } from "@/events/editor/form";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
+import { useSold } from "@/ticketing/queries";
 
-const { form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
+const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
+  id: string;
   form: Form;
   saved: Form;
   hasPoster: boolean;
@@ -21,7 +23,12 @@ const listed = computed(() =>
 );
 const zone = computed(() => form.when.timeZone.replaceAll("_", " "));
 const told = computed(() => effects(saved, form));
-const sold = computed(() => saved.tickets.reduce((sum, ticket) => sum + ticket.sold, 0));
+const { sold, refetch } = useSold(() => id);
+// People buy while this page is open.
+watch(
+  [() => told.value.isMoved, () => told.value.withdrawn.length],
+  () => isDraft || void refetch(),
+);
 
 function go(name: Needed): void {
   const part = document.getElementById(`event-${name}`);
@@ -50,9 +57,9 @@ function publish(): void {
     </ul>
     <p v-if="isDraft" class="quiet small">{{ t("editor.publishHint") }}</p>
     <template v-else-if="isChanged">
-      <p v-if="told.isMoved" class="notice small">{{ t("editor.movedHint", { sold }) }}</p>
+      <p v-if="told.isMoved" class="notice small">{{ t("editor.movedHint", { sold: sold() }) }}</p>
       <p v-for="one in told.withdrawn" :key="one.id" class="notice bad small">
-        {{ t("editor.withdrawnHint", { name: one.name, sold: one.sold }) }}
+        {{ t("editor.withdrawnHint", { name: one.name, sold: sold(one.id) }) }}
       </p>
       <p v-if="!told.isMoved && !told.withdrawn.length" class="quiet small">
         {{ t("editor.quietHint") }}
@@ -75,7 +82,12 @@ h2 {
   font-size: var(--step-1);
 }
 
+li {
+  flex-wrap: nowrap;
+}
+
 svg {
+  flex: none;
   inline-size: 1.25rem;
   color: var(--accent);
 }

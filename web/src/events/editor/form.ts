@@ -120,6 +120,14 @@ export function merged(current: Form, earlier: Form, typed: Form): Form {
   return { ...result, tickets: [...tickets, ...others] };
 }
 
+const OWN_FIELDS = ["title", "description", "when", "place", "tags", "collaborators"] as const;
+
+/** Returns the fields of an event as it is stored now that were not changed in a form. */
+export function untouched(stored: Form, saved: Form, form: Form): Partial<Form> {
+  const names = OWN_FIELDS.filter((name) => isSame(form[name], saved[name]));
+  return Object.fromEntries(names.map((name) => [name, stored[name]]));
+}
+
 /** Returns types with the ids of those that were saved although no answer came. */
 export function recognized(tickets: TicketFields[], saved: TicketFields[]): TicketFields[] {
   const taken = new Set(tickets.map(({ id }) => id));
@@ -158,6 +166,6 @@ export function effects(saved: Form, form: Form): Effects {
     isMoved:
       !isSame(instants(saved.when), instants(form.when)) ||
       !isSame(locationOf(saved.place), locationOf(form.place)),
-    withdrawn: removed.filter(({ sold }) => sold),
+    withdrawn: removed,
   };
 }

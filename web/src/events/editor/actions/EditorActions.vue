@@ -1,6 +1,5 @@
 <script setup lang="ts">
 /** What else can be done with an event: doing it again, and calling it off. */
-import { computed } from "vue";
 import { useRouter } from "vue-router";
 import { useDuplicate } from "@/events/editor/actions/duplicate";
 import RemoveEvent from "@/events/editor/actions/RemoveEvent.vue";
@@ -17,10 +16,6 @@ const emit = defineEmits<{ removed: [] }>();
 
 const router = useRouter();
 const { mutate, isLoading } = useDuplicate();
-// Those that wait for their payment count as sold there.
-const sold = computed(() =>
-  start.types.reduce((sum, type) => sum + type.soldQuantity - type.heldQuantity, 0),
-);
 
 async function leave(): Promise<void> {
   emit("removed");
@@ -39,6 +34,6 @@ async function leave(): Promise<void> {
     >
       {{ t("editor.duplicate") }}
     </button>
-    <RemoveEvent v-if="id && isOwner" :id="id" :is-draft="isDraft" :sold="sold" @removed="leave" />
+    <RemoveEvent v-if="id && isOwner" :id="id" :is-draft="isDraft" @removed="leave" />
   </p>
 </template>

@@ -1,16 +1,20 @@
 <script setup lang="ts">
 /** Deletes a draft or cancels a public event, after saying what follows from it. */
-import { ref } from "vue";
+import { ref, watch } from "vue";
+import { Failure } from "@/api/failure";
 import { useRemoval } from "@/events/editor/actions/removal";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
+import { useSold } from "@/ticketing/queries";
 
-const { id, isDraft, sold } = defineProps<{ id: string; isDraft: boolean; sold: number }>();
+const { id, isDraft } = defineProps<{ id: string; isDraft: boolean }>();
 const emit = defineEmits<{ removed: [] }>();
 
 const isAsking = ref(false);
 const { mutateAsync, isLoading } = useRemoval();
+const { sold, refetch } = useSold(() => id);
+watch(isAsking, (asking) => asking && void refetch());
 
 async function remove(): Promise<void> {
   if (isLoading.value) return;
@@ -20,8 +24,10 @@ async function remove(): Promise<void> {
     else tell(t(isDraft ? "editor.deleted" : "editor.cancelled"));
     isAsking.value = false;
     emit("removed");
-  } catch {
-    tell(t("problem.notSaved"), "bad");
+  } catch (error) {
+    const isOther = error instanceof Failure && error.status === 409;
+    isAsking.value = !isOther;
+    tell(t(isOther ? "editor.notRemoved" : "problem.notSaved"), "bad");
   }
 }
 </script>
@@ -31,7 +37,7 @@ async function remove(): Promise<void> {
     {{ t(isDraft ? "editor.delete" : "editor.cancel") }}
   </button>
   <ModalDialog v-model="isAsking" :title="t(isDraft ? 'editor.deleteTitle' : 'editor.cancelTitle')">
-    <p>{{ isDraft ? t("editor.deleteHint") : t("editor.cancelHint", { sold }) }}</p>
+    <p>{{ isDraft ? t("editor.deleteHint") : t("editor.cancelHint", { sold: sold() }) }}</p>
     <p class="row">
       <button type="button" class="button danger" :aria-disabled="isLoading" @click="remove">
         {{ t(isDraft ? "editor.delete" : "editor.cancel") }}

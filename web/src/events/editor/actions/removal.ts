@@ -11,7 +11,9 @@ export function useRemoval() {
   return useMutation({
     /** Returns whether all that was paid is on its way back. */
     mutation: async ({ id, isPaidBack }: { id: string; isPaidBack: boolean }) => {
-      await body(events.DELETE("/{event_id}", { params: { path: { event_id: id } } }));
+      // A draft that has been published meanwhile would be cancelled.
+      const query = { ifStatus: isPaidBack ? "PUBLISHED" : "DRAFT" };
+      await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
       return !isPaidBack || payBack(id);
     },
     onSettled: () => cache.invalidateQueries({ key: ["events"] }, false),

@@ -1,5 +1,6 @@
-/** What is typed and not saved yet, kept on this device over a reload. */
+/** What is typed and not saved yet, kept on this device over a reload, until signing out. */
 import type { Form } from "@/events/editor/form";
+import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { userId } from "@/users/session";
 
 export interface Backup {
@@ -14,16 +15,16 @@ function key(eventId: string): string {
 
 export function keep(eventId: string, backup: Backup): void {
   try {
-    localStorage.setItem(key(eventId), JSON.stringify(backup));
+    if (userId.value) keepOwn(key(eventId), backup);
   } catch {
     // A full store loses the copy only: the page has it still, and warns before it is left.
   }
 }
 
 export function kept(eventId: string): Backup | null {
-  return JSON.parse(localStorage.getItem(key(eventId)) ?? "null") as Backup | null;
+  return own<Backup>(key(eventId));
 }
 
 export function forget(eventId: string): void {
-  localStorage.removeItem(key(eventId));
+  forgetOwn(key(eventId));
 }

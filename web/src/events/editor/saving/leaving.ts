@@ -3,12 +3,13 @@ import { onScopeDispose } from "vue";
 import { onBeforeRouteLeave, onBeforeRouteUpdate, type RouteLocation } from "vue-router";
 import type { Saving } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
+import { userId } from "@/users/session";
 
 const WAIT_MS = 3_000;
 
 export function useLeaving({ id, isDraft, isWhole, save, end }: Saving): void {
   async function mayLeave(to: RouteLocation): Promise<boolean> {
-    if (isWhole.value || (id.value && to.query.draft === id.value)) return true;
+    if (!userId.value || isWhole.value || (id.value && to.query.draft === id.value)) return true;
     const pause = new Promise((resolve) => setTimeout(resolve, WAIT_MS));
     if (isDraft.value) await Promise.race([save(), pause]);
     if (isWhole.value) return true;

@@ -7,7 +7,10 @@ import * as content from "@/events/editor/form";
 import type { Form } from "@/events/editor/form";
 import * as store from "@/events/editor/saving/store";
 import { ticketOf, type TicketFields, type TicketType } from "@/events/editor/tickets/tickets";
-import type { Event } from "@/events/queries";
+import { eventOf, type Event } from "@/events/queries";
+import { t } from "@/kit/language";
+import { tell } from "@/kit/messages";
+import { noteReplaced } from "@/kit/pictures";
 
 const PAUSE_MS = 1_000;
 const RETRY_MS = 4_000;
@@ -44,7 +47,9 @@ export function useSaving({ event, types }: Start) {
     () => isOver.value || (!isUnsent.value && content.isSame(form, saved.value)),
   );
   const state = computed<SaveState>(() => {
-    if (failure.value) return mayPass(failure.value) ? "failed" : "refused";
+    if (failure.value && !mayPass(failure.value)) return "refused";
+    // Only drafts are tried again by themselves.
+    if (failure.value) return isDraft.value ? "failed" : "changed";
     if (isLoading.value) return "saving";
     if (!id.value && !isStarted()) return "new";
     if (isUnsent.value) return isDraft.value ? "saving" : "changed";
@@ -53,7 +58,7 @@ export function useSaving({ event, types }: Start) {
 
   let timer = 0;
   let wait = RETRY_MS;
-  let triedAt = 0;
+  let tried: { title: string; at: number } | undefined;
   let isTicketLost = false;
   let queue: Promise<unknown> = Promise.resolve();
 
@@ -66,7 +71,7 @@ export function useSaving({ event, types }: Start) {
     clearTimeout(timer);
     const saving = queue.then(async () => {
       if (!id.value && !isStarted()) return true;
-      if (!isUnsent.value && wanted === status.value) return true;
+      if (!isUnsent.value && wanted === status.value && !failure.value) return true;
       try {
         await mutateAsync(wanted);
         failure.value = null;
@@ -84,17 +89,20 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function saveAll(wanted: string): Promise<void> {
+    const stored = id.value ? await catchUp() : undefined;
+    // What is public is changed when told to only.
+    if (wanted === "DRAFT" && !isDraft.value) return tell(t("editor.publishedElsewhere"));
     const sent = copy(next.value);
     const isMove = wanted !== status.value;
     const [before, after] = [saved.value, sent].map((one) => content.eventBody(one, status.value));
-    if (!id.value) await make(sent);
+    if (!stored) await make(sent);
     else if (!isMove && !content.isSame(before, after)) {
-      await store.changeEvent(id.value, sent, wanted);
+      await store.changeEvent(stored, sent, wanted);
     }
     if (picture.value) await sendPicture(picture.value);
     await sendTickets(sent);
     // Nothing is public before all of it is there.
-    if (isMove) await store.changeEvent(id.value, sent, wanted);
+    if (isMove) await store.changeEvent(stored ?? (await eventOf(id.value)), sent, wanted);
     status.value = wanted;
     saved.value = sent;
     for (const service of ["events", "ticketing"]) {
@@ -102,9 +110,20 @@ export function useSaving({ event, types }: Start) {
     }
   }
 
+  /** Takes over what others have changed meanwhile, in fields that were not changed here. */
+  async function catchUp(): Promise<Event> {
+    const stored = await eventOf(id.value);
+    const theirs = content.untouched(content.formOf(stored, [], ownZone), saved.value, form);
+    Object.assign(form, copy(theirs));
+    saved.value = { ...saved.value, ...theirs };
+    if (stored.status === "PUBLISHED") status.value = stored.status;
+    return stored;
+  }
+
   async function make(sent: Form): Promise<void> {
-    const lost = triedAt && (await store.findDraft(sent.title, triedAt));
-    triedAt ||= Date.now();
+    const lost = tried && (await store.findDraft(tried.title, tried.at));
+    if (lost) await store.changeEvent(await eventOf(lost), sent, "DRAFT");
+    else tried = { title: sent.title, at: Date.now() };
     const made = lost || (await store.makeDraft(sent));
     forget("");
     id.value = made;
@@ -112,6 +131,7 @@ export function useSaving({ event, types }: Start) {
 
   async function sendPicture(sent: Blob): Promise<void> {
     await store.setPoster(id.value, sent);
+    noteReplaced(id.value);
     if (picture.value === sent) picture.value = null;
   }
 

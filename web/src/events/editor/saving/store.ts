@@ -1,8 +1,10 @@
 /** Saving events, their posters and what is sold for them. */
 import { body, events, ticketing } from "@/api/client";
 import { Failure } from "@/api/failure";
-import { eventBody, type Form, type TicketChanges } from "@/events/editor/form";
+import { eventBody, isSame, type Form, type TicketChanges } from "@/events/editor/form";
 import { ticketBody, type TicketFields } from "@/events/editor/tickets/tickets";
+import { whenOf } from "@/events/editor/when/when";
+import type { Event } from "@/events/queries";
 import { userId } from "@/users/session";
 
 const SKEW_MS = 60_000;
@@ -28,9 +30,13 @@ export async function findDraft(title: string, since: number): Promise<string> {
   return items.find(isIt)?.eventId ?? "";
 }
 
-export function changeEvent(id: string, form: Form, status: string) {
-  const params = { path: { event_id: id } };
-  return body(events.PUT("/{event_id}", { params, body: eventBody(form, status) }));
+/** Saves a form over an event as it is stored; its time stays to the second unless it was changed. */
+export function changeEvent(stored: Event, form: Form, status: string) {
+  const params = { path: { event_id: stored.eventId } };
+  const isMoved = !isSame(form.when, whenOf(stored, form.when.timeZone));
+  const time = isMoved ? {} : { date: stored.date ?? null, endDate: stored.endDate ?? null };
+  const changed = { ...eventBody(form, status), ...time };
+  return body(events.PUT("/{event_id}", { params, body: changed }));
 }
 
 export function setPoster(id: string, picture: Blob) {

@@ -18,6 +18,8 @@ export interface TicketFields {
   /** Empty until it is saved. */
   id: string;
   name: string;
+  /** Other clients write it; it has no field here, and stays. */
+  description?: string | null;
   price: number | null;
   quantity: number | null;
   buyerLimit: number | null;
@@ -52,6 +54,7 @@ export function ticketOf(type: TicketType, { timeZone }: When): TicketFields {
     key: type.id,
     id: type.id,
     name: type.type,
+    description: type.description,
     // Services of an earlier version do not tell it: then it is asked for, and never saved as 0.
     price: type.lastPrice ?? null,
     quantity: type.totalQuantity,
@@ -72,6 +75,7 @@ export function ticketBody(
 ): TicketTypeBody {
   return {
     type: ticket.name.trim(),
+    description: ticket.description,
     price: ticket.price ?? 0,
     currency,
     quantity: ticket.quantity ?? 0,

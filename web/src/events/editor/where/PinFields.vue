@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A place's coordinates, for directions and for who searches near them. */
-import { computed, defineAsyncComponent, ref, watch } from "vue";
+import { computed, defineAsyncComponent, ref, useTemplateRef, watch } from "vue";
 import { isAddressFound, placeProblem, pointOf, type Place } from "@/events/editor/where/place";
 import type { Spot } from "@/events/map/spots";
 import AppIcon from "@/kit/components/AppIcon.vue";
@@ -8,9 +8,11 @@ import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 
-const { spots } = defineProps<{
+const { spots, middle = undefined } = defineProps<{
   /** Places that are known, to find one's way by. */
   spots: Spot[];
+  /** A point in the city, for who does not set a better one. */
+  middle?: { lat: number; lon: number };
 }>();
 const place = defineModel<Place>({ required: true });
 
@@ -55,14 +57,28 @@ async function locate(): Promise<void> {
   isLocating.value = false;
 }
 
+const summary = useTemplateRef("summary");
+
+function takeMiddle(): void {
+  point.value = middle;
+  isOpen.value = true;
+  summary.value?.focus();
+}
+
 function clear(): void {
   place.value.lat = place.value.lon = "";
 }
 </script>
 
 <template>
+  <p v-if="place.city.trim() && !point" class="notice row small">
+    {{ t("editor.noPin") }}
+    <button v-if="middle" type="button" class="button" @click="takeMiddle">
+      {{ t("editor.cityPin") }}
+    </button>
+  </p>
   <details :open="isOpen" @toggle="isOpen = ($event.target as HTMLDetailsElement).open">
-    <summary>{{ t("editor.pin") }}</summary>
+    <summary ref="summary">{{ t("editor.pin") }}</summary>
     <div class="stack">
       <p v-if="isOld" class="notice small">
         {{ t("editor.pinOld") }}

@@ -3,7 +3,13 @@
 import { computed } from "vue";
 import { suggested } from "@/events/editor/where/cities";
 import PinFields from "@/events/editor/where/PinFields.vue";
-import { isAddressFound, placeOf, placeProblem, type Place } from "@/events/editor/where/place";
+import {
+  isAddressFound,
+  placeOf,
+  placeProblem,
+  pointOf,
+  type Place,
+} from "@/events/editor/where/place";
 import { useZoneOfPlace } from "@/events/editor/where/zone";
 import { useEarlierPlaces, useWorldCities } from "@/events/editor/queries";
 import { useCities } from "@/events/queries";
@@ -18,7 +24,7 @@ const [withEvents, world] = [useCities(), useWorldCities()];
 const cities = computed(
   () => new Set([...withEvents.value, ...suggested(world.value, place.value.city)]),
 );
-const { isKnown, spots } = useZoneOfPlace(place, timeZone);
+const { isKnown, middle, spots, namesakes, meant } = useZoneOfPlace(place, timeZone);
 const zoneHint = computed(() => {
   if (!place.value.city.trim()) return "";
   const zone = timeZone.value.replaceAll("_", " ");
@@ -67,6 +73,19 @@ function fill(): void {
         />
       </FormField>
     </div>
+    <p v-if="namesakes.length > 1 && !pointOf(place)" class="row small">
+      {{ t("editor.namesakes") }}
+      <button
+        v-for="one in namesakes"
+        :key="one.timeZone"
+        type="button"
+        class="chip"
+        :aria-pressed="one.timeZone === timeZone"
+        @click="meant = one"
+      >
+        {{ one.timeZone.replaceAll("_", " ") }}
+      </button>
+    </p>
     <datalist id="known-places">
       <option v-for="{ location } in places" :key="location?.name ?? ''" :value="location?.name">
         {{ location?.city }}
@@ -75,7 +94,7 @@ function fill(): void {
     <datalist id="known-cities">
       <option v-for="city in cities" :key="city" :value="city" />
     </datalist>
-    <PinFields v-model="place" :spots="spots" />
+    <PinFields v-model="place" :spots="spots" :middle="middle" />
   </fieldset>
 </template>
 

@@ -1,4 +1,6 @@
 /** Finding a city by what is typed, whatever its capitals and accents. */
+import { searchKey } from "@/kit/language";
+
 export interface City {
   name: string;
   lat: number;
@@ -10,26 +12,28 @@ export interface City {
 
 const MAX_SUGGESTED = 8;
 
-function keyOf(name: string): string {
-  return name.trim().toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
-}
-
 /** Returns the world's larger cities, the largest first. */
 export async function loadCities(): Promise<City[]> {
   const { default: rows } = await import("virtual:cities");
-  return rows.map(([name, lat, lon, timeZone]) => ({ name, lat, lon, timeZone, key: keyOf(name) }));
+  return rows.map(([name, lat, lon, timeZone]) => ({
+    name,
+    lat,
+    lon,
+    timeZone,
+    key: searchKey(name),
+  }));
 }
 
-/** Returns the city of a name; of namesakes the one in `timeZone`, else the largest. */
-export function cityCalled(cities: City[], name: string, timeZone: string): City | undefined {
-  const key = keyOf(name);
-  const namesakes = cities.filter((city) => city.key === key);
-  return namesakes.find((city) => city.timeZone === timeZone) ?? namesakes[0];
+/** Returns the cities of a name, the largest first, one for each time zone. */
+export function citiesCalled(cities: City[], name: string): City[] {
+  const key = searchKey(name);
+  const all = cities.filter((city) => city.key === key);
+  return all.filter((city) => city === all.find((one) => one.timeZone === city.timeZone));
 }
 
 /** Returns the names of the largest cities that begin with something. */
 export function suggested(cities: City[], typed: string): string[] {
-  const key = keyOf(typed);
+  const key = searchKey(typed);
   const found = key ? cities.filter((city) => city.key.startsWith(key)) : [];
   return found.slice(0, MAX_SUGGESTED).map(({ name }) => name);
 }
