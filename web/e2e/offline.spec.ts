@@ -81,3 +81,18 @@ test("a new version is told of, and comes with the next page", async ({ page }) 
   await expect(page.getByRole("heading", { name: "Explore", level: 1 })).toBeVisible();
   expect(await page.evaluate(() => "isOld" in window)).toBe(false);
 });
+
+test("signing out without a network ends the session once there is one", async ({
+  page,
+  context,
+}) => {
+  await ready(page);
+  const cookies = async () => (await context.cookies()).map(({ name }) => name);
+  await context.setOffline(true);
+  await page.getByRole("button", { name: "Your account" }).click();
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await expect(page.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
+  expect(await cookies()).toContain("eventonight_session");
+  await context.setOffline(false);
+  await expect.poll(cookies).not.toContain("eventonight_session");
+});

@@ -93,6 +93,8 @@ test("a page that cannot be drawn says so, and is there again on another try", a
 });
 
 test("a page about what is gone has a heading that says so, and a way on", async ({ page }) => {
+  // Ids that name other routes of a service are nobody's.
+  expect((await page.request.get("/en/events/tags")).status()).toBe(404);
   for (const path of ["events", "users"]) {
     await page.goto(`/en/${path}/00000000-0000-4000-8000-000000000000`);
     const heading = page.getByRole("heading", { name: "This is not here any more.", level: 1 });
@@ -152,6 +154,31 @@ test("of two quick presses on a heart the last one counts", async ({ page }) => 
   await heart.click();
   pressedTwice();
   await expect.poll(() => statuses.toSorted()).toEqual([200, 201]);
+});
+
+test("a like that is made or taken back already counts as done", async ({ page }) => {
+  const likes = page.waitForResponse(/\/users\/.*\/likes/);
+  await visit(page, "member", "EVENT");
+  await (await likes).finished();
+  const heart = page.getByRole("button", { name: /^Like / });
+  const was = await heart.getAttribute("aria-pressed");
+  // Each request arrives twice, and the second is answered.
+  await page.route(/\/events\/.*\/likes/, async (route) => {
+    if (route.request().method() !== "GET") await route.fetch();
+    await route.continue();
+  });
+  for (const now of [String(was !== "true"), String(was)]) {
+    const counted = page.waitForResponse((one) => /\/events\/.*\/likes\?/.test(one.url()));
+    await heart.click();
+    await counted;
+    await expect(heart).toHaveAttribute("aria-pressed", now);
+  }
+});
+
+test("a first page whose script stays away says so", async ({ page }) => {
+  await page.route("**/SignInPage*", (route) => route.fulfill({ status: 404 }));
+  await page.goto("/en/sign-in");
+  await expect(page.getByRole("link", { name: /Try again/ })).toBeVisible();
 });
 
 test("the way back from a guest ends at that guest", async ({ page }) => {

@@ -19,11 +19,20 @@ router.onError(async (_error, to) => {
   );
   const last = Number(sessionStorage.getItem("reloaded"));
   if (!isReached || Date.now() - last < 60_000) {
-    return tell(t(isReached ? "problem.other" : "problem.unsent"), "bad");
+    const words = t(isReached ? "problem.other" : "problem.unsent");
+    return router.currentRoute.value.matched.length ? tell(words, "bad") : showAlone(words);
   }
   sessionStorage.setItem("reloaded", String(Date.now()));
   location.assign(to.fullPath);
 });
+
+/** Says something where there is no first page, and so no app, with a link that tries again. */
+function showAlone(words: string): void {
+  const link = Object.assign(document.createElement("a"), { href: "", textContent: words });
+  const main = Object.assign(document.createElement("main"), { className: "page" });
+  main.append(link);
+  document.body.replaceChildren(main);
+}
 
 void restore();
 const app = createApp(App)

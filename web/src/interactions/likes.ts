@@ -2,6 +2,7 @@
 import { defineQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions } from "@/api/client";
 import { queued } from "@/api/queue";
+import { passIfDone } from "@/interactions/refusals";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
@@ -38,8 +39,12 @@ export function useLikeToggle() {
       const path = { event_id: eventId, user_id: userId.value };
       return queued<unknown>(eventId, () =>
         liked
-          ? body(interactions.POST("/events/{event_id}/likes", { params: { path } }))
-          : body(interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } })),
+          ? body(interactions.POST("/events/{event_id}/likes", { params: { path } })).catch(
+              passIfDone,
+            )
+          : body(
+              interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } }),
+            ).catch(passIfDone),
       );
     },
     onMutate: ({ eventId, liked }) => {

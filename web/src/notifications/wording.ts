@@ -9,17 +9,17 @@ export interface Wording {
   personId: string;
   eventId: string;
   avatar: string;
-  to: { name: string; params?: Record<string, string> };
+  to: { name: string; params?: Record<string, string>; hash?: string };
 }
 
-type Place = "event" | "person" | "tickets" | "sales";
+type Place = "event" | "reviews" | "person" | "tickets" | "sales";
 
 const PLACES: Record<Kind, Place> = {
   like: "event",
   follow: "person",
-  review: "event",
+  review: "reviews",
   new_event: "event",
-  "review-answered": "event",
+  "review-answered": "reviews",
   "event-changed": "event",
   "event-cancelled": "event",
   reminder: "event",
@@ -42,6 +42,7 @@ export function wording({ type, metadata }: Pick<Notification, "type" | "metadat
   const eventId = text("eventId");
   const places = {
     event: { name: "event", params: { id: eventId } },
+    reviews: { name: "event", params: { id: eventId }, hash: "#reviews" },
     person: { name: "user", params: { id: personId } },
     sales: { name: "sales", params: { id: eventId } },
     tickets: { name: "tickets" },

@@ -1,7 +1,7 @@
 /** Forms whose problems stand next to their fields, and the first wrong one gets the focus. */
 import { nextTick, ref, type Ref } from "vue";
 import { Failure } from "@/api/failure";
-import { t } from "@/kit/language";
+import { language, t } from "@/kit/language";
 
 /** What is wrong, by the name of its field; an empty name is the form as a whole. */
 export type Problems = Record<string, string>;
@@ -51,9 +51,9 @@ function unfitFields(form: HTMLFormElement): Problems {
   return Object.fromEntries(unfit.map((one) => [one.name, unfitness(one)]));
 }
 
-function unfitness({ validity, validationMessage }: HTMLInputElement): string {
+function unfitness({ validity }: HTMLInputElement): string {
   if (validity.valueMissing) return t("users.missing");
-  return validity.typeMismatch ? t("users.notAnEmail") : validationMessage;
+  return t(validity.typeMismatch ? "users.notAnEmail" : "users.unfit");
 }
 
 /** Returns what a refusal means to people. */
@@ -63,7 +63,10 @@ export function toldOf({ status, message, field, wait }: Failure): Problems {
     return { "": t("users.wait", { minutes, seconds: wait }) };
   }
   const name = field.split(".").at(-1) ?? "";
-  if (status === 400 && message) return { [name]: message.replace(`${field}: `, "") };
+  // Services say what they expected in English only.
+  const isRead = message && language.value === "en";
+  if (status === 400)
+    return { [name]: isRead ? message.replace(`${field}: `, "") : t("users.unfit") };
   if (status === 0) return { "": t("problem.unsent") };
   return { "": t(status === 503 ? "problem.busy" : "problem.other") };
 }

@@ -8,6 +8,7 @@
 import createClient from "openapi-fetch";
 import { computed, readonly, shallowRef } from "vue";
 import { body, reach } from "@/api/answers";
+import { queued } from "@/api/queue";
 import type { components, paths } from "@/api/types/users";
 import { forgetAllOwn, keepOwn, own } from "@/kit/ownStorage";
 
@@ -20,6 +21,8 @@ const PATIENCE_MS = 4_000;
 const LAST = "session";
 // Says only that there may be a cookie, so that strangers' pages need not ask.
 const HINT = "signed-in";
+// Says that there is a cookie which ought to be gone; only the service can take it.
+const UNFINISHED = "signing-out";
 
 const api = createClient<paths>({ baseUrl: "/api/users", fetch: (request) => reach(request) });
 const tabs = new BroadcastChannel("session");
@@ -80,7 +83,7 @@ export function restore(): Promise<void> {
 }
 
 async function restoreOnce(): Promise<void> {
-  if (!mayBeSignedIn()) return;
+  if (!mayBeSignedIn()) return void finishSignOut();
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
   await Promise.race([renew().catch(() => ""), late]);
   if (mayBeSignedIn()) current.value ??= own<Session>(LAST);
@@ -91,6 +94,7 @@ async function restoreOnce(): Promise<void> {
  * @throws {Failure} 401 for wrong credentials, 403 where a step at Keycloak is missing.
  */
 export async function signIn(credentials: Credentials): Promise<void> {
+  await finishSignOut();
   enter(await body(api.POST("/session", { body: credentials })), true);
 }
 
@@ -99,14 +103,25 @@ export async function signIn(credentials: Credentials): Promise<void> {
  * @throws {Failure} 400 with the field that is refused.
  */
 export async function register(registration: Registration): Promise<void> {
+  await finishSignOut();
   enter(await body(api.POST("/session/registration", { body: registration })), true);
 }
 
-/** Ends the session everywhere; without a connection, on this machine at least. */
+/** Ends the session everywhere; without a connection, on this machine, and the rest once there is one. */
 export async function signOut(): Promise<void> {
-  await api.DELETE("/session").catch(() => undefined);
+  localStorage.setItem(UNFINISHED, "yes");
+  await finishSignOut();
   leaveForGood();
   tabs.postMessage("left");
+}
+
+/** Has the cookie and its session ended, if that is still to do; one request at a time. */
+function finishSignOut(): Promise<unknown> {
+  return queued("session", async () => {
+    if (!localStorage.getItem(UNFINISHED)) return;
+    const answer = await api.DELETE("/session").catch(() => undefined);
+    if (answer?.response.ok) localStorage.removeItem(UNFINISHED);
+  });
 }
 
 /** Leaves nothing behind for the next one at this device, what was typed included. */
@@ -128,6 +143,7 @@ function enter(found: Session, isNew = false): string {
   current.value = found;
   keepOwn(LAST, { ...found, accessToken: "", expiresIn: 0 } satisfies Session);
   localStorage.setItem(HINT, "yes");
+  if (isNew) localStorage.removeItem(UNFINISHED);
   if (isNew) tabs.postMessage("entered");
   return found.accessToken;
 }
@@ -140,5 +156,6 @@ function leave(): void {
   for (const call of leaving) call();
 }
 
+window.addEventListener("online", () => void finishSignOut());
 // The hint of another tab may come later than its message.
 tabs.onmessage = ({ data }) => (data === "left" ? leaveForGood() : renew().catch(() => ""));

@@ -2,6 +2,7 @@
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions } from "@/api/client";
 import { queued } from "@/api/queue";
+import { passIfDone } from "@/interactions/refusals";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
@@ -52,7 +53,7 @@ export function useTieChange(tie: Tie) {
   const cache = useQueryCache();
   return useMutation({
     mutation: ({ otherId, wanted }: { otherId: string; wanted: boolean }) =>
-      queued<unknown>(otherId, () => change(tie, otherId, wanted)),
+      queued<unknown>(otherId, () => change(tie, otherId, wanted).catch(passIfDone)),
     onMutate: ({ otherId, wanted }) => cache.setQueryData(key(tie, otherId), wanted),
     onError: (_error, { otherId, wanted }) => {
       cache.setQueryData(key(tie, otherId), !wanted);

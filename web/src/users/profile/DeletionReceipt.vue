@@ -5,7 +5,7 @@ import { onUnmounted } from "vue";
 import { body, users } from "@/api/client";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
-import { t, type Key } from "@/kit/language";
+import { t, tOr } from "@/kit/language";
 import { moment } from "@/kit/time";
 
 const { id } = defineProps<{ id: string }>();
@@ -21,7 +21,7 @@ const timer = setInterval(() => {
 onUnmounted(() => clearInterval(timer));
 
 function nameOf(service: string): string {
-  return t(`users.part.${service}` as Key);
+  return tOr(`users.part.${service}`, service);
 }
 
 /** Returns what there was any of. */
@@ -45,16 +45,18 @@ function found(removed: Record<string, number>): [string, number][] {
       <section v-for="one in data.services" :key="one.service" class="panel stack small">
         <h2>{{ nameOf(one.service) }}</h2>
         <p class="quiet small">{{ moment(one.reportedAt) }}</p>
-        <!-- Kinds and reasons are the services' own words. -->
-        <ul v-if="found(one.removed).length" class="stack small" lang="en">
-          <li v-for="[kind, count] in found(one.removed)" :key="kind">{{ kind }}: {{ count }}</li>
+        <ul v-if="found(one.removed).length" class="stack small">
+          <li v-for="[kind, count] in found(one.removed)" :key="kind">
+            {{ tOr(`users.removed.${kind.replaceAll(" ", "-")}`, kind) }}: {{ count }}
+          </li>
         </ul>
         <p v-else>{{ t("users.nothingThere") }}</p>
         <template v-if="one.kept.length">
           <h3>{{ t("users.kept") }}</h3>
-          <ul class="stack small" lang="en">
+          <ul class="stack small">
             <li v-for="part in one.kept" :key="part.kind">
-              {{ part.kind }}: {{ part.count }} ({{ part.reason }})
+              {{ tOr(`users.kept.${part.kind}`, `${part.kind} (${part.reason})`) }}:
+              {{ part.count }}
             </li>
           </ul>
         </template>

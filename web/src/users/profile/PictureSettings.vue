@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import PictureCrop from "@/users/profile/PictureCrop.vue";
 import { changed, session, userId } from "@/users/session";
+import { noteReplaced } from "@/kit/pictures";
 import UserAvatar from "@/users/UserAvatar.vue";
 
 const cache = useQueryCache();
@@ -22,6 +23,7 @@ const { mutate, isLoading } = useMutation({
     return body(users.POST("/{user_id}/avatar", { params, ...options }));
   },
   onSuccess: ({ avatarUrl }) => {
+    noteReplaced(userId.value);
     if (session.value) changed({ profile: { ...session.value.profile, avatar: avatarUrl } });
     picture.value = null;
     void cache.invalidateQueries({ key: ["users", userId.value] });

@@ -9,7 +9,7 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import type { User } from "@/users/queries";
 import UserAvatar from "@/users/UserAvatar.vue";
-import { userId } from "@/users/session";
+import { isOrganization, userId } from "@/users/session";
 
 const { user } = defineProps<{ user: User }>();
 const isOwn = computed(() => user.id === userId.value);
@@ -44,7 +44,11 @@ function shortened(address: string): string {
         </RouterLink>
         <template v-else>
           <FollowButton :user-id="user.id" />
-          <RouterLink :to="{ name: 'chat', query: { with: user.id } }" class="button">
+          <RouterLink
+            v-if="isOrganization || user.role === 'organization'"
+            :to="{ name: 'chat', query: { with: user.id } }"
+            class="button"
+          >
             <AppIcon name="chat" />{{ t("users.write") }}
           </RouterLink>
           <BlockButton :user-id="user.id" />

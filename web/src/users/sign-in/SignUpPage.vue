@@ -32,6 +32,8 @@ const { problems, isSending, submit } = useSending(
 
 function read({ code, field }: Failure): Problems | undefined {
   if (code === "already-registered") return { username: t("users.taken") };
+  if (field === "email") return { email: t("users.notAnEmail") };
+  if (field === "username") return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };
 }
 </script>

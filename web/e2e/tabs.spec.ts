@@ -1,0 +1,83 @@
+/** What is open twice: a page that is old undoes nothing, and signing out leaves no other open. */
+import { expect, test, type Page } from "@playwright/test";
+import { sideways } from "./kit/layout";
+import { settled } from "./kit/pages";
+import { newcomer, PASSWORD } from "./kit/people";
+
+const mark = Date.now().toString(36);
+const LONG = "Donaudampfschifffahrt".repeat(4);
+
+test.describe.configure({ mode: "serial" });
+
+let one: Page;
+let other: Page;
+let eventPath = "";
+
+async function save(page: Page, label: string, text: string): Promise<void> {
+  const saved = page.waitForResponse((answer) => answer.request().method() === "PUT");
+  await page.getByLabel(label, { exact: true }).fill(text);
+  await saved;
+  await expect(page.getByText("Saved", { exact: true })).toBeVisible();
+}
+
+test.beforeAll(async ({ browser }) => {
+  one = await newcomer(browser, "Organization", `tabs-${mark}`);
+  await one.getByRole("link", { name: "Begin a draft" }).click();
+  await one.getByLabel("Title").fill("Twice");
+  await expect(one).toHaveURL(/draft=/);
+  eventPath = `/en/events/${new URL(one.url()).searchParams.get("draft")}`;
+  other = await one.context().newPage();
+  await other.goto(one.url());
+  await settled(other);
+});
+
+test("two tabs that write one draft keep each other's fields", async () => {
+  await save(one, "Name of the place", LONG);
+  await save(other, "Title", LONG);
+  await expect(other.getByLabel("Name of the place")).toHaveValue(LONG);
+  await save(one, "City", "Berlin");
+  await expect(one.getByLabel("Title")).toHaveValue(LONG);
+});
+
+test("a draft that was published in another tab is not deleted", async () => {
+  const poster = { name: "poster.png", mimeType: "image/png", buffer: await one.screenshot() };
+  await one.getByLabel("Poster", { exact: true }).setInputFiles(poster);
+  await one.getByRole("button", { name: "Use this part" }).click();
+  await expect(one.getByRole("dialog")).toBeHidden();
+  await one.getByLabel("Date", { exact: true }).fill("2099-06-01");
+  await one.getByLabel("Begins at").fill("22:00");
+  await one.getByRole("button", { name: "Publish" }).click();
+  await expect(one).toHaveURL(eventPath);
+  await other.getByRole("button", { name: "Delete draft" }).click();
+  await other.getByRole("dialog").getByRole("button", { name: "Delete draft" }).click();
+  await expect(other.getByText(/^Nothing was done/).first()).toBeVisible();
+  const event = await one.request.get(eventPath.replace("/en", "/api"));
+  expect((await event.json()).status).toBe("PUBLISHED");
+});
+
+test("one long word makes no page wider than a phone", async () => {
+  await one.setViewportSize({ width: 320, height: 640 });
+  for (const path of [eventPath, `${eventPath}/edit`, `${eventPath}/sales`, "/en/insights"]) {
+    await one.goto(path);
+    await settled(one);
+    expect(await one.evaluate(sideways), path).toBe(0);
+  }
+});
+
+test("Keycloak's page leads back to the app, and is signed out with it", async () => {
+  await other.goto("/en/settings");
+  await other.getByRole("link", { name: /account page/i }).click();
+  await other.locator("#username").fill(`organization-tabs-${mark}`);
+  await other.locator("#password").fill(PASSWORD);
+  await other.keyboard.press("Enter");
+  const logo = other.getByRole("banner").getByRole("link");
+  await expect(logo).toBeVisible();
+  await expect(other).toHaveTitle("EvenToNight");
+  const accountPage = other.url();
+  await logo.click();
+  await other.getByRole("button", { name: "Your account" }).click();
+  await other.getByRole("button", { name: "Sign out" }).click();
+  await expect(other.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
+  await other.goto(accountPage);
+  await expect(other.locator("#password")).toBeVisible();
+});
