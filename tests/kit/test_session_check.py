@@ -171,7 +171,7 @@ def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
         verifier=Verdict(),
         sessions=sessions,
         health=Health("changed", {}),
-        dependencies=dict.fromkeys(("calendars", "events", "tickets", "refunds")),
+        dependencies=dict.fromkeys(("calendars", "events", "tickets", "checkouts", "refunds")),
     )
     with TestClient(app) as opened:
         yield opened
