@@ -202,11 +202,15 @@ def test_a_killed_part_is_started_again_and_status_says_so(running: Command, nam
     os.kill(running.part(name)["pid"], signal.SIGKILL)
     waited(lambda: running.part(name)["restarts"] > restarts)
     waited(lambda: running.part(name)["state"] == "running")
-    code, table = running("status")
-    assert code == 0, table
-    assert f"restarted {restarts + 1} time" in next(
-        line for line in table.splitlines() if line.split()[0] == name
-    )
+
+    def is_told() -> bool:
+        # Services that need the part notice its absence, and its return, a little later.
+        code, table = running("status")
+        row = next(line for line in table.splitlines() if line.split()[0] == name)
+        assert f"restarted {restarts + 1} time" in row
+        return code == 0
+
+    waited(is_told)
     host = running.setup.site.host
     health = f"http://127.0.0.1:{running.ports['gateway']}/health/ready"
     trusted = authorities.public()
