@@ -122,7 +122,7 @@ test("the door lets a ticket in once, on a bad line too", async () => {
   await expect(organization.getByRole("status").getByText(/^Come in/)).toBeAttached();
   const another = await organization.context().newPage();
   await another.goto(code.pathname + code.search);
-  await expect(another.getByText("Already in")).toBeVisible();
+  await expect(another.getByRole("heading", { name: "Already in" })).toBeVisible();
 });
 
 test("a new password says that the calendar's address stays as it is", async () => {

@@ -10,7 +10,9 @@ const WIDTHS = [320, 1280];
 const ROLES: Role[] = ["organization", "member", "visitor"];
 // Dates, times and money are written by the browser.
 const FORMATTED = new Set([
-  ..."minute minutes hour hours day days ago yesterday tomorrow in GMT US".split(" "),
+  ..."minute minutes hour hours day days ago yesterday tomorrow in GMT CET CEST WET WEST BST EET EEST US".split(
+    " ",
+  ),
   ...Array.from({ length: 12 }, (_, month) => new Date(2026, 0, 1 + 32 * month)).flatMap((date) =>
     (["short", "long"] as const).flatMap((form) =>
       date.toLocaleDateString("en-GB", { month: form, weekday: form }).split(/\W+/),
