@@ -46,21 +46,26 @@ const event = useEvent(() => id.value);
           </header>
           <DeferredContent>
             <BuyPanel v-if="data.status === 'PUBLISHED' || data.status === 'DRAFT'" :event="data" />
-            <section v-if="data.description" class="stack" :aria-label="t('event.about')">
-              <h2>{{ t("event.about") }}</h2>
-              <p class="prose">{{ data.description }}</p>
-            </section>
-            <ul v-if="data.tags?.length" class="row small tags" :aria-label="t('filter.tags')">
-              <li v-for="tag in data.tags" :key="tag">
-                <RouterLink :to="{ name: 'explore', query: { tags: tag } }" class="chip">{{
-                  tagName(tag)
-                }}</RouterLink>
-              </li>
-            </ul>
-            <PlaceMap :event="data" />
-            <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
-            <EventReviews v-if="data.status === 'COMPLETED'" :event="data" />
-          </DeferredContent>
+            <DeferredContent>
+              <section v-if="data.description" class="stack" :aria-label="t('event.about')">
+                <h2>{{ t("event.about") }}</h2>
+                <p class="prose">{{ data.description }}</p>
+              </section>
+              <ul v-if="data.tags?.length" class="row small tags" :aria-label="t('filter.tags')">
+                <li v-for="tag in data.tags" :key="tag">
+                  <RouterLink :to="{ name: 'explore', query: { tags: tag } }" class="chip">{{
+                    tagName(tag)
+                  }}</RouterLink>
+                </li>
+              </ul>
+              <PlaceMap :event="data" />
+              <DeferredContent>
+                <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
+                <EventReviews
+                  v-if="data.status === 'COMPLETED'"
+                  :event="data"
+                /> </DeferredContent></DeferredContent
+          ></DeferredContent>
         </div>
       </article>
     </LoadedData>
