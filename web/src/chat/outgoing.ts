@@ -3,6 +3,7 @@ import { useMutation, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, reactive, shallowRef } from "vue";
 import { body, chat } from "@/api/client";
 import { Failure } from "@/api/failure";
+import { queued } from "@/api/queue";
 import type { Message } from "@/chat/queries";
 import type { Outgoing } from "@/chat/thread";
 import { onSignOut, userId } from "@/users/session";
@@ -17,7 +18,6 @@ export const drafts = reactive(new Map<string, string>());
 const outgoing = shallowRef<Outgoing[]>([]);
 /** Conversations that began on this page, by partner. */
 const begun = new Map<string, string>();
-let line: Promise<unknown> = Promise.resolve();
 
 onSignOut(() => {
   outgoing.value = [];
@@ -94,11 +94,7 @@ async function persist(one: Outgoing): Promise<void> {
 export function useOutgoing(partnerId: string) {
   const cache = useQueryCache();
   const { mutate } = useMutation({
-    mutation: (one: Outgoing) => {
-      const sent = line.then(() => persist(one));
-      line = sent.catch(() => undefined);
-      return sent;
-    },
+    mutation: (one: Outgoing) => queued("chat", () => persist(one)),
     onError: (error, { key }) => {
       const status = error instanceof Failure ? error.status : 0;
       note(key, {

@@ -2,6 +2,7 @@
 /** What an event still lacks, and the step that makes it, or its changes, public. */
 import { computed, watch } from "vue";
 import { effects, missing, NEEDED, type Form, type Needed } from "@/events/editor/form";
+import { zoneLabel } from "@/events/editor/when/when";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useSold } from "@/ticketing/queries";
@@ -21,7 +22,7 @@ const lacking = computed(() => missing(form, hasPoster, new Date().toISOString()
 const listed = computed(() =>
   NEEDED.filter((name) => name !== "tickets" || form.tickets.length > 0),
 );
-const zone = computed(() => form.when.timeZone.replaceAll("_", " "));
+const zone = computed(() => zoneLabel(form.when.timeZone));
 const told = computed(() => effects(saved, form));
 const { sold, refetch } = useSold(() => id);
 // People buy while this page is open.

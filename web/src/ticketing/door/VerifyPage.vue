@@ -10,7 +10,7 @@ import { t } from "@/kit/language";
 import { day } from "@/kit/time";
 import { read, useAdmission, verdict, type Code } from "@/ticketing/door/admission";
 import CodeScanner from "@/ticketing/door/CodeScanner.vue";
-import { keepDoor, usualDoor } from "@/ticketing/door/door";
+import { keepDoor, usualDoor } from "@/ticketing/door/doorEvent";
 import DoorVerdict from "@/ticketing/door/DoorVerdict.vue";
 import { userId } from "@/users/session";
 

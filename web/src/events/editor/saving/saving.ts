@@ -2,6 +2,7 @@
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from "vue";
 import { Failure } from "@/api/failure";
+import { queued } from "@/api/queue";
 import { forget, keep, kept } from "@/events/editor/saving/backup";
 import * as content from "@/events/editor/form";
 import type { Form } from "@/events/editor/form";
@@ -60,7 +61,8 @@ export function useSaving({ event, types }: Start) {
   let wait = RETRY_MS;
   let tried: { title: string; at: number } | undefined;
   let isTicketLost = false;
-  let queue: Promise<unknown> = Promise.resolve();
+  // A new event has no id to queue by.
+  const editor = crypto.randomUUID();
 
   function isStarted(): boolean {
     return next.value.title !== "" || picture.value !== null;
@@ -69,7 +71,7 @@ export function useSaving({ event, types }: Start) {
   /** Saves what there is to save, after what is being saved; returns whether that went well. */
   function save(wanted = status.value): Promise<boolean> {
     clearTimeout(timer);
-    const saving = queue.then(async () => {
+    return queued(editor, async () => {
       if (!id.value && !isStarted()) return true;
       if (!isUnsent.value && wanted === status.value && !failure.value) return true;
       try {
@@ -84,8 +86,6 @@ export function useSaving({ event, types }: Start) {
       }
       return true;
     });
-    queue = saving;
-    return saving;
   }
 
   async function saveAll(wanted: string): Promise<void> {

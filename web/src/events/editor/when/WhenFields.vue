@@ -2,7 +2,7 @@
 /** When an event is, by the clock at its place. */
 import { computed } from "vue";
 import HourChoice from "@/events/editor/when/HourChoice.vue";
-import { beginOf, endOf, whenProblem, type When } from "@/events/editor/when/when";
+import { beginOf, endOf, whenProblem, zoneLabel, type When } from "@/events/editor/when/when";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { day } from "@/kit/time";
@@ -65,7 +65,7 @@ const endHint = computed(() =>
     <FormField v-slot="{ bind }" :label="t('editor.timeZone')" :hint="t('editor.timeZoneHint')">
       <select v-bind="bind" v-model="when.timeZone">
         <option v-for="zone in zones" :key="zone" :value="zone">
-          {{ zone.replaceAll("_", " ") }}
+          {{ zoneLabel(zone) }}
         </option>
       </select>
     </FormField>

@@ -84,3 +84,8 @@ export function weeksLater(when: When, today: string): When {
   const later = (day: string) => day && daysLater(day, 7 * weeks);
   return { ...when, day: later(when.day), endDay: later(when.endDay) };
 }
+
+/** Returns a time zone's name as people read it: `America/New York`. */
+export function zoneLabel(timeZone: string): string {
+  return timeZone.replaceAll("_", " ");
+}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Where an event is; places of earlier events fill in their address. */
 import { computed } from "vue";
+import { zoneLabel } from "@/events/editor/when/when";
 import { suggested } from "@/events/editor/where/cities";
 import PinFields from "@/events/editor/where/PinFields.vue";
 import {
@@ -10,7 +11,7 @@ import {
   pointOf,
   type Place,
 } from "@/events/editor/where/place";
-import { useZoneOfPlace } from "@/events/editor/where/zone";
+import { useZoneOfPlace } from "@/events/editor/where/timeZone";
 import { useEarlierPlaces, useWorldCities } from "@/events/editor/queries";
 import { useCities } from "@/events/queries";
 import FormField from "@/kit/components/FormField.vue";
@@ -27,7 +28,7 @@ const cities = computed(
 const { isKnown, middle, spots, namesakes, meant } = useZoneOfPlace(place, timeZone);
 const zoneHint = computed(() => {
   if (!place.value.city.trim()) return "";
-  const zone = timeZone.value.replaceAll("_", " ");
+  const zone = zoneLabel(timeZone.value);
   return t(isKnown.value ? "editor.cityZone" : "editor.cityUnknown", { zone });
 });
 const problem = computed(() => placeProblem(place.value));
@@ -83,7 +84,7 @@ function fill(): void {
         :aria-pressed="one.timeZone === timeZone"
         @click="meant = one"
       >
-        {{ one.timeZone.replaceAll("_", " ") }}
+        {{ zoneLabel(one.timeZone) }}
       </button>
     </p>
     <datalist id="known-places">
