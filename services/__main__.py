@@ -9,8 +9,8 @@ from collections.abc import Awaitable, Callable
 
 if __name__ == "__main__":
     # Libraries import these wherever they are installed, and do without them where they are not.
-    # No service runs them: coloured tracebacks, httpx's command line, a second HTTP client.
-    sys.modules.update(dict.fromkeys(("rich", "httpx._main", "aiohttp")))  # type: ignore[arg-type]
+    # No service runs them: coloured tracebacks, httpx's command line.
+    sys.modules.update(dict.fromkeys(("rich", "httpx._main")))  # type: ignore[arg-type]
 
 import msgspec
 import uvloop
@@ -198,4 +198,6 @@ async def _await(work: Awaitable[None]) -> None:
 
 
 if __name__ == "__main__":
+    unused = catalogue.UNUSED_PACKAGES.get(sys.argv[-1], ())
+    sys.modules.update(dict.fromkeys(unused))  # type: ignore[arg-type]
     sys.exit(main())

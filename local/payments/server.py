@@ -227,7 +227,10 @@ async def serve(
     secret_key, secret = keys
     store = Store(state / "payments.db")
     app = build(Provider(store, Sessions(store, address), secret_key))
-    server = Server(app, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False)
+    # Idle connections count, too, and each replica of ticketing keeps up to a hundred after a rush.
+    server = Server(
+        app, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False, backlog=4_096
+    )
     telling = asyncio.create_task(Webhooks(store, shop, secret).run())
     try:
         await server.serve()

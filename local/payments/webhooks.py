@@ -4,8 +4,9 @@ import asyncio
 import hashlib
 import hmac
 import time
+from http import HTTPStatus
 
-import httpx
+import aiohttp
 
 from local.payments.store import Store
 
@@ -30,20 +31,21 @@ class Webhooks:
 
     async def run(self) -> None:
         """Deliver until cancelled."""
-        async with httpx.AsyncClient(timeout=TIMEOUT_SECONDS) as client:
+        async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(TIMEOUT_SECONDS)) as client:
             while True:
                 events = self._store.due(IN_FLIGHT)
                 await asyncio.gather(*(self._deliver(client, *event) for event in events))
                 if not events:
                     await asyncio.sleep(POLL_SECONDS)
 
-    async def _deliver(self, client: httpx.AsyncClient, event_id: str, body: str) -> None:
+    async def _deliver(self, client: aiohttp.ClientSession, event_id: str, body: str) -> None:
         headers = {"stripe-signature": self.signature(body), "content-type": "application/json"}
         try:
-            response = await client.post(self._url, content=body, headers=headers)
-        except httpx.HTTPError:
+            async with client.post(self._url, data=body, headers=headers) as response:
+                await response.read()
+        except (aiohttp.ClientError, TimeoutError):
             return
-        if response.is_success:
+        if response.status < HTTPStatus.MULTIPLE_CHOICES:
             self._store.told(event_id)
 
     def signature(self, body: str) -> str:

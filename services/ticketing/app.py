@@ -41,6 +41,7 @@ def build(settings: Settings) -> Service:
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
     new, rates = HttpNewEvents(settings.events_url, context), CentralBankRates()
     types = TicketTypeUseCases(**in_a_rush, rates=rates, new_events=new, provider=paid_by)
+    makers, addresses = documents(settings), TicketAddresses(app, keys)
     watches = {"refunds": refunds.run, "prices": types.run, "sale watch": SaleWatch(**ports).run}
     return context.service(
         API,
@@ -52,12 +53,11 @@ def build(settings: Settings) -> Service:
             "types": types,
             "refunds": refunds,
             "sales": SalesUseCases(**ports, books=MongoSales(database)),
-            "tickets": TicketUseCases(
-                **ports, **documents(settings), keys=keys, addresses=TicketAddresses(app, keys)
-            ),
+            "tickets": TicketUseCases(**ports, **makers, keys=keys, addresses=addresses),
             "back": back,
         },
         checks={"payments": paid_by.ping} if paid_by else {},
+        close=[paid_by.close] if paid_by else [],
         prepare=[link_key.prepare, keys.prepare],
         jobs={**checkouts.jobs, **watches, "ticket keys": keys.renew},
         indexes=INDEXES,

@@ -17,10 +17,12 @@ def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
     assert process.returncode == 0
 
 
-@pytest.mark.parametrize("context", ["notifications", "ticketing"])
-def test_a_service_imports_no_library_that_only_other_programs_run(context: str) -> None:
+@pytest.mark.parametrize(
+    ("context", "unused"), [("notifications", "aiohttp"), ("ticketing", "PIL")]
+)
+def test_a_service_imports_no_library_that_it_does_not_run(context: str, unused: str) -> None:
     command = [sys.executable, "-v", "-m", "services", "openapi", context]
     said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
     imported = set(re.findall(r"^import '(\w+)", said, re.MULTILINE))
     assert "litestar" in imported
-    assert not imported & {"rich", "pygments", "aiohttp"}
+    assert not imported & {"rich", "pygments", unused}

@@ -9,7 +9,7 @@ import os
 import shutil
 import subprocess
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -72,10 +72,19 @@ async def mock_at(port: int) -> AsyncIterator[None]:
         await process.wait()
 
 
+@asynccontextmanager
+async def provider_at(port: int) -> AsyncIterator[StripePayments]:
+    provider = StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
+    try:
+        yield provider
+    finally:
+        await provider.close()
+
+
 @pytest.fixture(scope="module")
 async def provider() -> AsyncIterator[StripePayments]:
-    async with mock_at(port := free_port()):
-        yield StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
+    async with mock_at(port := free_port()), provider_at(port) as made:
+        yield made
 
 
 def paid_order() -> Order:
@@ -108,16 +117,36 @@ async def test_a_parameter_that_stripe_does_not_know_is_refused(
 
 
 async def test_the_provider_is_down_from_a_call_that_fails_until_it_answers() -> None:
+    async with provider_at(port := free_port()) as provider:
+        await provider.ping()
+        with pytest.raises(UnavailableError):
+            await provider.open(paid_order(), CANCEL)
+        with pytest.raises(APIConnectionError):
+            await provider.ping()
+        async with mock_at(port):
+            await provider.ping()
+        await provider.ping()  # it is gone again, and not asked
+
+
+@pytest.mark.parametrize("then", ["hangs up", "hangs"])
+async def test_an_answer_that_breaks_off_is_asked_for_again_and_then_an_outage(
+    then: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(stripe, "TIMEOUT_SECONDS", 1.0)
+    asked = []
+
+    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer):
+            asked.append(await reader.read(65_536))
+            writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")
+            if then == "hangs":
+                await reader.read()
+
     port = free_port()
-    provider = StripePayments("sk_test_123", "whsec_x", f"http://127.0.0.1:{port}")
-    await provider.ping()
-    with pytest.raises(UnavailableError):
-        await provider.open(paid_order(), CANCEL)
-    with pytest.raises(APIConnectionError):
-        await provider.ping()
-    async with mock_at(port):
-        await provider.ping()
-    await provider.ping()  # it is gone again, and not asked
+    async with await asyncio.start_server(answer, "127.0.0.1", port), provider_at(port) as provider:
+        with pytest.raises(UnavailableError):
+            await provider.open(paid_order(), CANCEL)
+    assert len(asked) == 2
 
 
 def test_the_least_that_stripe_charges_is_known_of_usual_currencies() -> None:

@@ -3,7 +3,6 @@
 from typing import TypedDict
 
 from services.ticketing.application.tickets import Printer, Wallet
-from services.ticketing.gateways.apple_wallet import AppleWallet
 from services.ticketing.gateways.pdf import PdfPrinter
 from services.ticketing.gateways.provider import TicketingSettings
 
@@ -22,6 +21,9 @@ def documents(settings: TicketingSettings) -> Documents:
         SettingsError: the certificate cannot sign passes.
     """
     simulated = settings.payments_provider == "simulated"
-    certificate, key = settings.wallet_certificate, settings.wallet_key
-    wallet = AppleWallet(certificate, key, simulated=simulated) if certificate else None
+    wallet = None
+    if settings.wallet_certificate:
+        from services.ticketing.gateways.apple_wallet import AppleWallet  # noqa: PLC0415 - 4 MiB
+
+        wallet = AppleWallet(settings.wallet_certificate, settings.wallet_key, simulated=simulated)
     return Documents(printer=PdfPrinter(simulated=simulated), wallet=wallet)

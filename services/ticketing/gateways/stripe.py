@@ -7,7 +7,10 @@ import contextlib
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
+from urllib.request import getproxies
 
+import aiohttp
+import msgspec
 import stripe
 from msgspec.structs import replace
 
@@ -50,6 +53,19 @@ OUTAGES = (stripe.APIConnectionError, stripe.RateLimitError, stripe.APIError)
 log = logs.get(__name__)
 
 
+class _HttpClient(stripe.AIOHTTPClient):
+    """The library's client on aiohttp: with its client on httpx a hold took twice the time."""
+
+    async def request_async(
+        self, method: str, url: str, headers: Mapping[str, str], post_data: Any = None
+    ) -> tuple[bytes, int, Mapping[str, str]]:
+        """Return an answer; one that breaks off is a failed connection, too, and is asked again."""
+        try:
+            return await super().request_async(method, url, headers, post_data)
+        except (aiohttp.ClientError, TimeoutError) as error:
+            raise stripe.APIConnectionError(repr(error), should_retry=True) from error  # type: ignore[no-untyped-call]
+
+
 class StripePayments:
     """Sessions, refunds and news of one account.
 
@@ -61,13 +77,19 @@ class StripePayments:
 
     def __init__(self, secret_key: str, webhook_secret: str, url: str = "") -> None:
         self._webhook_secret = webhook_secret
+        proxy = None if url else getproxies().get("https")
+        self._http = _HttpClient(aiohttp.ClientTimeout(TIMEOUT_SECONDS), proxy=proxy)
         self._client = stripe.StripeClient(
             secret_key,
             base_addresses={"api": url} if url else None,
-            http_client=stripe.HTTPXClient(timeout=TIMEOUT_SECONDS),
+            http_client=self._http,
             max_network_retries=1,
         )
         self._has_failed = False
+
+    async def close(self) -> None:
+        """Close the connections to the provider."""
+        await self._http.close_async()  # type: ignore[no-untyped-call]
 
     async def ping(self) -> None:
         """Raise while the provider fails; as it rations reads, only a failed call has it asked."""
@@ -152,7 +174,10 @@ class StripePayments:
             InvalidError: it is not the provider's, or too old.
         """
         try:
-            event = stripe.Webhook.construct_event(body, signature, self._webhook_secret).to_dict()
+            stripe.WebhookSignature.verify_header(
+                body, signature, self._webhook_secret, stripe.Webhook.DEFAULT_TOLERANCE
+            )
+            event = msgspec.json.decode(body)
         except (ValueError, TypeError, stripe.SignatureVerificationError) as error:
             words = "stripe-signature: expected the provider's, not older than five minutes"
             raise InvalidError(words, field="stripe-signature") from error
