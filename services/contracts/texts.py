@@ -113,7 +113,7 @@ def plain(field: str, value: str, longest: int) -> str:
         InvalidError: names the field.
     """
     text = line(field, value, longest)
-    if value.strip() != text or any(is_invisible(character) for character in text):
+    if value.strip() != text or (not text.isascii() and any(map(is_invisible, text))):
         raise InvalidError(f"{field}: must not contain invisible characters", field=field)
     return text
 

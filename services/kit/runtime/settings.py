@@ -47,7 +47,7 @@ class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
     bind: Text = "127.0.0.1"
     log_level: Literal["debug", "info", "warning", "error"] = "info"
     log_format: Literal["json", "console"] = "json"
-    # The gateway logs every request; a service those that failed or were slow, and one in so many.
+    # The gateway logs every request; a service one in so many, and see `ServiceMiddleware`.
     log_every: Annotated[int, msgspec.Meta(ge=1, le=1_000_000)] = 100
     # How long to go on once told to end: until proxies send nothing more on connections they keep.
     linger_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 0.0

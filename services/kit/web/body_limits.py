@@ -49,6 +49,17 @@ class BodyBudget:
         self._held -= size
 
 
+def _length(headers: RawHeaders) -> int | None:
+    """Return how many bytes a body has, ``None`` where only its end will tell."""
+    length: int | None = 0
+    for name, value in headers:
+        if name == b"transfer-encoding":
+            return None
+        if name == b"content-length":
+            length = int(value) if value.isdigit() else None
+    return length
+
+
 class LimitedBody:
     """The body of one request, read within the limits; releases its budget when the block ends.
 
@@ -63,10 +74,8 @@ class LimitedBody:
         self._budget = budget
         self._size = 0
         self._asks_first = (b"expect", b"100-continue") in headers
-        self.pending = any(
-            name == b"transfer-encoding" or (name == b"content-length" and value != b"0")
-            for name, value in headers
-        )
+        self._length = _length(headers)
+        self.pending = self._length != 0
         self._started = asyncio.get_running_loop().time() if self.pending else 0.0
 
     def __enter__(self) -> Self:
@@ -102,8 +111,9 @@ class LimitedBody:
         size = len(message["body"])
         self._budget.take(size)
         self._size += size
-        self.pending = message.get("more_body", False)
-        return message
+        # The server would tell of the end by one more, empty part: a trip to its thread and back.
+        self.pending = message.get("more_body", False) and self._size != self._length
+        return {**message, "more_body": self.pending}
 
     async def _next(self) -> Any:
         return await self._receive()

@@ -41,7 +41,8 @@ METHODS = frozenset({"GET", "POST", "PUT", "DELETE", "PATCH", "HEAD"})
 QUIET_ROUTES = frozenset(
     {"/health", "/health/live", "/health/ready", "/health/serving", "/metrics"}
 )
-FIRST_ERROR = 400
+FIRST_ERROR, FIRST_FAILURE = 400, 500
+NOTABLE_PER_SECOND = 50
 SLOW_SECONDS = 0.5
 # Ids of requests are no secrets, and randomness for each would cost more than the rest of it.
 PROCESS = secrets.token_hex(8)
@@ -57,7 +58,8 @@ class ServiceMiddleware:
     Args:
         app: the service.
         service: label of the metrics.
-        log_every: of the requests that neither fail nor are slow, one in so many is logged.
+        log_every: one in so many requests is logged. So is each that ends in 5xx, and the first
+            fifty in a second that are refused or slow.
         is_draining: tells whether the process ends soon. Then each response ends its connection, or
             a proxy might send a request on it at the moment it is closed, and nobody would know
             whether that had its effect.
@@ -76,6 +78,7 @@ class ServiceMiddleware:
         self._log_every = log_every
         self._is_draining = is_draining
         self._served = 0
+        self._second = self._notable = 0
         self._budget = BodyBudget()
         self._tracer = tracing.tracer_of(service)
 
@@ -133,11 +136,21 @@ class ServiceMiddleware:
         if self._tracer is not None:
             self._tracer.record_request(method, route, status)
         self._served += 1
-        is_told = status >= FIRST_ERROR or seconds > SLOW_SECONDS
-        if route not in QUIET_ROUTES and (is_told or self._served % self._log_every == 0):
+        if route not in QUIET_ROUTES and self._is_logged(status, seconds):
             log.info(
                 "request", method=method, route=route, status=status, ms=round(seconds * 1000, 1)
             )
+
+    def _is_logged(self, status: int, seconds: float) -> bool:
+        """Tell whether a request gets a line; a flood of refusals must not become one of lines."""
+        if status >= FIRST_FAILURE or self._served % self._log_every == 0:
+            return True
+        if status < FIRST_ERROR and seconds <= SLOW_SECONDS:
+            return False
+        second = int(time.monotonic())
+        self._notable = self._notable + 1 if second == self._second else 1
+        self._second = second
+        return self._notable <= NOTABLE_PER_SECOND
 
 
 class HeadAsGet:

@@ -1,5 +1,6 @@
 """The shell around every request."""
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -12,7 +13,7 @@ from services import catalogue
 from services.contracts.errors import NotFoundError
 from services.kit.runtime import metrics
 from services.kit.runtime.settings import load
-from services.kit.web import error_responses
+from services.kit.web import error_responses, middleware
 from services.kit.web.middleware import HeadAsGet, ServiceMiddleware
 
 
@@ -53,6 +54,27 @@ def test_a_process_that_ends_soon_ends_each_connection() -> None:
     with TestClient(edge) as caller:
         assert "connection" not in caller.get("/words").headers
         assert caller.get("/words").headers["connection"] == "close"
+
+
+def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    @get("/fails", sync_to_thread=False)
+    def fails() -> Response[str]:
+        return Response("", status_code=503)
+
+    statuses, now = [], [0.0]
+    log = SimpleNamespace(info=lambda _, **line: statuses.append(line["status"]))
+    monkeypatch.setattr(middleware, "log", log)
+    clock = SimpleNamespace(monotonic=lambda: now[0], perf_counter=lambda: 0.0)
+    monkeypatch.setattr(middleware, "time", clock)
+    app = Litestar([words, fails], openapi_config=None)
+    with TestClient(ServiceMiddleware(app, service="edge-flood", log_every=1_000)) as caller:
+        for path in ["/words", *["/nowhere"] * 60, "/fails"]:
+            caller.get(path)
+        now[0] += 1
+        caller.get("/nowhere")
+    assert statuses == [*[404] * middleware.NOTABLE_PER_SECOND, 503, 404]
 
 
 @pytest.mark.parametrize("path", ["/words", "/here", "/nowhere", "/there"])
