@@ -274,7 +274,7 @@ async def test_a_hold_of_two_types_takes_both_or_none(context: Context) -> None:
     )
     context.types.rows[few.id] = few
     with pytest.raises(ConflictError):
-        await context.checkouts._hold(draft, {many.id: many, few.id: few}, "club", at_once=False)
+        await context.checkouts._hold(draft, {many.id: many, few.id: few}, "club")
     context.check()
     assert context.types.rows[many.id].free == 10
 
@@ -288,6 +288,19 @@ async def test_the_same_key_is_one_purchase_and_another_body_is_refused(context:
         await context.buy(sold.id, 2, key="k")
     other = await context.buy(sold.id, 1, BRUNO, key="k")
     assert other.id != orders[0].id
+
+
+@pytest.mark.parametrize("since", ["sold out", "withdrawn"])
+async def test_a_key_finds_its_purchase_when_no_new_one_could_be_made(
+    context: Context, since: str
+) -> None:
+    sold = await context.sell(price=0.0)
+    order = await context.buy(sold.id, 10 if since == "sold out" else 1, key="k")
+    if since == "withdrawn":
+        del context.types.rows[sold.id]
+    assert await context.buy(sold.id, len(order.tickets), key="k") == order
+    with pytest.raises(KeyReusedError):
+        await context.buy(sold.id, 2, key="k")
 
 
 async def test_what_costs_nothing_is_good_at_once(context: Context) -> None:

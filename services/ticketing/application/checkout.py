@@ -117,12 +117,11 @@ class CheckoutUseCases(PaymentUseCases):
         asked = purchase.checked()
         wanted = replace(asked, success_url=self.back.checked(asked.success_url))
         order_id = _order_id(wanted.user_id, key)
-        order = await self._known(order_id, wanted) if key else None
-        if order is None:
-            async with self._turns:
-                order = await self._place(order_id, wanted, has_key=key is not None)
+        order = await self._place(order_id, wanted, has_key=key is not None)
         if order.status == "PENDING":
-            await self._check_unpaid_again(order)
+            # A page costs as much as ten refusals: who still waits for an answer comes first.
+            async with self._turns:
+                await self._check_unpaid_again(order)
             return await self._with_page(order, has_key=key is not None)
         if order.status == "CANCELLED":
             raise ConflictError("this purchase has ended: begin another one, with a new key")
@@ -135,25 +134,35 @@ class CheckoutUseCases(PaymentUseCases):
         return order
 
     async def _place(self, order_id: str, wanted: Purchase, *, has_key: bool) -> Order:
-        types = await self.types.look({item.type_id for item in wanted.items})
+        """Return a new order, or the one that the same purchase made before."""
+        types: Mapping[str, TicketType] = {}
         try:
-            self._check_types(wanted, types)
-            event = await self._event_of(types)
-            order = await self._draft(order_id, wanted, types, event)
-            if order.status == "PENDING":
-                await self._check_unpaid(order)
-            return await self._hold(order, types, event.creator_id, at_once=has_key)
-        except ConflictError:
+            async with self._turns:
+                types = await self.types.look({item.type_id for item in wanted.items})
+                self._check_types(wanted, types)
+                known = await self._known(order_id, wanted) if has_key else None
+                return known or await self._place_new(order_id, wanted, types)
+        except (ConflictError, InvalidError, NotFoundError) as refusal:
             # The same purchase, sent twice: the other one has the tickets.
+            may_be_held = any(one.held or one.free for one in types.values())
             if has_key:
                 known = await self._known(order_id, wanted)
-            elif any(one.held or one.free for one in types.values()):
+            elif may_be_held and isinstance(refusal, ConflictError):
                 known = await self._unpaid(wanted)
             else:
                 known = None
             if known is None:
                 raise
             return known
+
+    async def _place_new(
+        self, order_id: str, wanted: Purchase, types: Mapping[str, TicketType]
+    ) -> Order:
+        event = await self._event_of(types)
+        order = await self._draft(order_id, wanted, types, event)
+        if order.status == "PENDING":
+            await self._check_unpaid(order)
+        return await self._hold(order, types, event.creator_id)
 
     async def _unpaid(self, wanted: Purchase) -> Order | None:
         """Return the same purchase as it was made before, if it can still be paid."""
@@ -222,9 +231,7 @@ class CheckoutUseCases(PaymentUseCases):
             if types[type_id].free < count:
                 raise _sold_out()
 
-    async def _hold(
-        self, order: Order, types: Mapping[str, TicketType], creator_id: str, *, at_once: bool
-    ) -> Order:
+    async def _hold(self, order: Order, types: Mapping[str, TicketType], creator_id: str) -> Order:
         limited = any(one.buyer_limit is not None for one in types.values())
 
         async def work() -> Order | ConflictError:
@@ -233,7 +240,7 @@ class CheckoutUseCases(PaymentUseCases):
             if refusal is not None:
                 return refusal
             told = outgoing_messages.order_changed(None, order, creator_id=creator_id)
-            stored = await self.store(None, order, *told, at_once=at_once or limited)
+            stored = await self.store(None, order, *told, at_once=limited)
             return order if stored else _sold_out()
 
         held = await self.transaction(work)

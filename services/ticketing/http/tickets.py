@@ -18,6 +18,7 @@ from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.http import schemas
 from services.ticketing.http.addresses import ReturnAddress
+from services.ticketing.http.pacing import paced
 from services.ticketing.http.parameters import (
     STATUSES,
     Choice,
@@ -63,6 +64,7 @@ class CheckoutController(Controller):
     @post(
         "/",
         guards=[check_names],
+        middleware=[paced],
         security=BEARER,
         responses=documented(400, 401, 403, 404, 409, 422, 429, 503),
         summary="Buy tickets",

@@ -46,12 +46,19 @@ class MongoOrders:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._get = mongo.SharedRead(self._get_each)
         self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_TOGETHER)
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_TOGETHER)
 
     async def get(self, order_id: str) -> Order | None:
-        """Return an order, ``None`` where there is none."""
-        return await self._find({"_id": order_id})
+        """Return an order, ``None`` where there is none; outside a transaction for many callers."""
+        return await self._get(order_id)
+
+    async def _get_each(self, order_ids: Sequence[str]) -> Sequence[Order | None]:
+        query = {"_id": {"$in": list(order_ids)}}
+        rows = self._rows.find(query, session=mongo.session()).limit(len(order_ids))
+        found = {row["_id"]: from_document(row, Order) async for row in rows}
+        return [found.get(order_id) for order_id in order_ids]
 
     async def of_ticket(self, ticket_id: str) -> Order | None:
         """Return a ticket's order, ``None`` where there is none."""
@@ -69,14 +76,15 @@ class MongoOrders:
         """Store an order; `at_once`: others of the same group commit have to see it.
 
         Raises:
-            ConflictError: there is one of this id.
+            ConflictError: there is one of this id. A group that finds so at its end is halved
+                until this caller is alone.
         """
         row = _document(order)
-        if not at_once:
-            await mongo.insert(self._rows, [row])
-            return
         try:
-            await self._rows.insert_one(row, session=mongo.session())
+            if at_once:
+                await self._rows.insert_one(row, session=mongo.session())
+            else:
+                await mongo.insert(self._rows, [row])
         except DuplicateKeyError as error:
             raise ConflictError("this purchase is being made already") from error
 
