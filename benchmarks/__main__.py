@@ -24,6 +24,7 @@ NAMES = (
     "interactions",
     "live",
     "sales",
+    "rush",
 )
 RESULTS = ROOT / ".cache" / "benchmarks"
 

@@ -4,7 +4,7 @@ import asyncio
 import itertools
 import json
 import time
-from collections import defaultdict
+import uuid
 from functools import partial
 from urllib.parse import urlsplit
 
@@ -20,14 +20,10 @@ from services.ticketing.storage.stores import INDEXES
 
 COUNT, LINES = 400, 32
 SALES, TURNS = 240, 5
-RUSH, PLACES = 1_000, 100
 BUYERS = 20
 OTHERS = ("users", "events", "media", "interactions", "chat", "notifications")
-LATE = 0.95
 MANY = 900_000
 DRIVER_BAR, HOLDS_BAR, SALES_BAR = Bar("at least", 0.5), Bar("at least", 100), Bar("at least", 60)
-LOSERS_BAR, BROWSE_BAR, EXACT = Bar("at most", 500), Bar("at most", 200), Bar("at most", 0)
-ANSWERS = {201, 409}
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 
@@ -55,12 +51,12 @@ class Sale:
         """Have new buyers from now on: tokens live for minutes, and unpaid tickets are limited."""
         self._buyers = [await self._stand.client.register() for _ in range(BUYERS)]
 
-    def purchases(self, type_id: str, count: int) -> list[bytes]:
-        """Return so many purchases, by all buyers in turn."""
+    def purchases(self, type_id: str, count: int, *, keyed: bool = False) -> list[bytes]:
+        """Return so many purchases, by all buyers in turn; `keyed`: with idempotency keys."""
         turns = itertools.cycle(self._buyers)
-        return [self._purchase(type_id, next(turns)) for _ in range(count)]
+        return [self._purchase(type_id, next(turns), keyed=keyed) for _ in range(count)]
 
-    def _purchase(self, type_id: str, buyer: Person) -> bytes:
+    def _purchase(self, type_id: str, buyer: Person, *, keyed: bool) -> bytes:
         body = {
             "userId": buyer.id,
             "items": [{"ticketTypeId": type_id, "attendeeName": "Ada"}],
@@ -68,22 +64,22 @@ class Sale:
             "cancelUrl": "http://localhost/y",
         }
         headers = {**buyer.auth, "Content-Type": "application/json"}
+        if keyed:
+            headers["Idempotency-Key"] = uuid.uuid4().hex
         return http_client.request("POST", "/checkout-sessions", headers, json.dumps(body).encode())
 
 
 async def measure(stand: Stand) -> list[Figure]:
-    """Return how fast tickets are sold, and how buyers fare in a rush."""
+    """Return how fast tickets are sold."""
     database = Mongo(stand.url("ticketing", "MONGO_URL"), service="bench")
     try:
         processes.pin(stand.pid("ticketing"), processes.SERVER_CORE)
         processes.pin(stand.pid("payments"), processes.other_core())
-        event_id = await stand.client.create_event(stand.organizer)
-        sale = Sale(stand, event_id)
+        sale = Sale(stand, await stand.client.create_event(stand.organizer))
         await sale.invite()
         return [
             *await _beside_the_driver(stand, database, sale),
             *await _paid(stand, database, sale),
-            *await _rush(stand, database, sale, event_id),
         ]
     finally:
         await database.close()
@@ -182,37 +178,3 @@ async def _sold(stand: Stand, sale: Sale, type_id: str) -> None:
         http_client.connections(stand.port("payments"), LINES) as pages,
     ):
         await asyncio.gather(*map(work, lines, pages))
-
-
-async def _rush(stand: Stand, database: Mongo, sale: Sale, event_id: str) -> list[Figure]:
-    """Have very many want few tickets at once, while others look at what is sold."""
-    type_id = await sale.sell(0, PLACES)
-    waits: defaultdict[int, list[float]] = defaultdict(list)
-    look = http_client.request("GET", f"/events/{event_id}/ticket-types", {})
-
-    async def buy(line: Connection, asked: bytes) -> None:
-        started = time.perf_counter()
-        status = await line.status(asked)
-        waits[status].append((time.perf_counter() - started) * 1000)
-
-    async with (
-        http_client.connections(stand.port("ticketing"), RUSH) as lines,
-        http_client.connections(stand.port("ticketing"), 4) as others,
-    ):
-        looks = http_client.at_a_rate(others, look, 200, per_second=50, seconds=2)
-        looking = asyncio.create_task(looks)
-        await asyncio.gather(*map(buy, lines, sale.purchases(type_id, RUSH)))
-        seen = await looking
-    row = await database["ticket_types"].find_one({"_id": type_id}) or {}
-    wrong = abs(row["sold"] - PLACES) + sum(len(waits[one]) for one in waits.keys() - ANSWERS)
-    what = f"{RUSH} buyers at once for {PLACES} tickets"
-    return [
-        Figure(f"{what}, sold wrongly or failed", [wrong], "count", EXACT),
-        Figure(f"{what}, losers told, p95", [figures.quantile(waits[409], LATE)], "ms", LOSERS_BAR),
-        Figure(
-            "looking at what is sold meanwhile, p95",
-            [figures.quantile(seen, LATE) * 1000],
-            "ms",
-            BROWSE_BAR,
-        ),
-    ]

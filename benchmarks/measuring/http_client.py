@@ -4,6 +4,7 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from http import HTTPStatus
 from typing import Self
 
 from benchmarks.measuring.processes import cpu_seconds
@@ -75,6 +76,17 @@ async def until_open(port: int) -> None:
         return True
 
     await eventually(opens)
+
+
+async def until_ready(port: int) -> None:
+    """Wait until a service listens on a port and reaches all that it needs."""
+    await until_open(port)
+
+    async def is_ready() -> bool:
+        async with connections(port, 1) as (line,):
+            return await line.status(request("GET", "/health/ready", {})) == HTTPStatus.OK
+
+    await eventually(is_ready)
 
 
 @asynccontextmanager

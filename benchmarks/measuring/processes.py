@@ -42,12 +42,12 @@ def cpu_seconds(root: int) -> float:
     return total / TICKS
 
 
-def pin(root: int, core: int) -> None:
-    """Keep every thread of a process tree on one core."""
+def pin(root: int, *cores: int) -> None:
+    """Keep every thread of a process tree on some cores."""
     for pid in tree(root):
         with suppress(OSError):
             for thread in Path(f"/proc/{pid}/task").iterdir():
-                os.sched_setaffinity(int(thread.name), {core})
+                os.sched_setaffinity(int(thread.name), cores)
 
 
 @contextmanager
@@ -103,10 +103,15 @@ async def program(module: str, settings: Mapping[str, str]) -> AsyncIterator[Pro
     try:
         yield Program(process)
     finally:
-        with suppress(ProcessLookupError):
-            process.terminate()
-        async with asyncio.timeout(STOP_SECONDS):
-            await process.wait()
+        await end(process)
+
+
+async def end(process: asyncio.subprocess.Process) -> None:
+    """Tell a process to end, and wait until it has."""
+    with suppress(ProcessLookupError):
+        process.terminate()
+    async with asyncio.timeout(STOP_SECONDS):
+        await process.wait()
 
 
 def _stat(pid: int) -> list[str]:

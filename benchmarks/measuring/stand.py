@@ -1,15 +1,22 @@
 """The product and its servers, running for the length of the benchmarks."""
 
+import asyncio
+import gc
 import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
-from benchmarks.measuring import processes
-from client import PASSWORD, Client, Person
-from servers import Servers
+from benchmarks import ROOT
+from benchmarks.measuring import http_client, processes
+from client import PASSWORD, Client, Person, eventually
+from servers import Servers, free_port
+from services.catalogue import SERVICES
 
 STORES = ("mongod", "rabbitmq")
+# Of one core, for all services together.
+CALM_SHARE = 0.15
+CALM_SECONDS = 180
 
 
 @dataclass(frozen=True)
@@ -38,6 +45,33 @@ class Stand:
         """Return an address that a service is told, like its ``MONGO_URL``."""
         return self.servers.environment(service)[setting]
 
+    @asynccontextmanager
+    async def replica(self, service: str) -> AsyncIterator[int]:
+        """Run one more replica of a service on both cores for a block's length; yield its port."""
+        part, port = self.servers.supervisor.parts[service], free_port()
+        with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("wb") as log:
+            environment = {**os.environ, **part.environment, "PORT": str(port)}
+            process = await asyncio.create_subprocess_exec(
+                *part.command, cwd=ROOT, env=environment, stdout=log
+            )
+        try:
+            processes.pin(process.pid, processes.SERVER_CORE, processes.other_core())
+            await http_client.until_ready(port)
+            yield port
+        finally:
+            await processes.end(process)
+
+    async def calm(self) -> None:
+        """Wait until the services have done what earlier load left: they hardly run any more."""
+        pids = [self.pid(name) for name in SERVICES]
+
+        async def is_calm() -> bool:
+            before = sum(map(processes.cpu_seconds, pids))
+            await asyncio.sleep(1)
+            return sum(map(processes.cpu_seconds, pids)) - before < CALM_SHARE
+
+        await eventually(is_calm, seconds=CALM_SECONDS)
+
 
 @asynccontextmanager
 async def standing() -> AsyncIterator[Stand]:
@@ -45,6 +79,8 @@ async def standing() -> AsyncIterator[Stand]:
     servers = Servers()
     try:
         await servers.everything()
+        # A pause of the collector in the load would count as a wait for the product.
+        gc.freeze()
         os.sched_setaffinity(0, {processes.other_core()})
         for name in STORES:
             processes.pin(servers.supervisor.standing[name].pid, processes.other_core())

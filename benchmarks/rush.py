@@ -1,0 +1,106 @@
+"""A thousand buyers at once for a hundred tickets on three replicas, while others look on.
+
+Where there is a bar, the services that only hear of orders stand still, as in `sales`: the two
+cores are for ticketing, its stores and the provider. One more rush is beside all of them.
+"""
+
+import asyncio
+import itertools
+import time
+from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import AsyncExitStack
+from typing import NamedTuple
+
+from benchmarks.measuring import figures, http_client, processes
+from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring.http_client import Connection
+from benchmarks.measuring.rounds import ROUNDS
+from benchmarks.measuring.stand import Stand
+from benchmarks.sales import OTHERS, Sale
+
+BUYERS, PLACES = 1_000, 100
+LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
+LATE = 0.95
+BOUGHT, SOLD_OUT = 201, 409
+LOSERS_BAR, BROWSE_BAR, EXACT = Bar("at most", 500), Bar("at most", 200), Bar("at most", 0)
+
+
+class Kind(NamedTuple):
+    """A kind of rush; the web app sends idempotency keys, older clients do not."""
+
+    name: str
+    price: int
+    keyed: bool
+    held: Sequence[str] = OTHERS
+
+
+KINDS = (
+    Kind("free, without keys", 0, keyed=False),
+    Kind("for money, with keys", 15, keyed=True),
+    Kind("free, beside all other services", 0, keyed=False, held=()),
+)
+
+
+class Rush(NamedTuple):
+    """How many answers of one rush were wrong, and how long 95 % waited, in milliseconds."""
+
+    wrong: int
+    losers: float
+    browsing: float
+
+
+async def measure(stand: Stand) -> list[Figure]:
+    """Return how buyers fare who get no ticket, and those who only look."""
+    processes.pin(stand.pid("ticketing"), processes.SERVER_CORE, processes.other_core())
+    async with stand.replica("ticketing") as second, stand.replica("ticketing") as third:
+        ports = (stand.port("ticketing"), second, third)
+        return [figure for kind in KINDS for figure in await _figures(stand, ports, kind)]
+
+
+async def _figures(stand: Stand, ports: Sequence[int], kind: Kind) -> list[Figure]:
+    event_id = await stand.client.create_event(stand.organizer)
+    sale, look = Sale(stand, event_id), f"/events/{event_id}/ticket-types"
+    await sale.invite()
+    rushes = []
+    for _ in range(ROUNDS + 1):
+        purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
+        await stand.calm()
+        with processes.held(*map(stand.pid, kind.held)):
+            rushes.append(await _rush(ports, purchases, http_client.request("GET", look, {})))
+    # In the first one, the replicas open their connections to the database.
+    _, losers, browsing = zip(*rushes[1:], strict=True)
+    losers_bar, browse_bar = (LOSERS_BAR, BROWSE_BAR) if kind.held else (None, None)
+    return [
+        Figure(f"{kind.name}: wrong answers", [sum(one.wrong for one in rushes)], "count", EXACT),
+        Figure(f"{kind.name}: losers told, p95", losers, "ms", losers_bar),
+        Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", browse_bar),
+    ]
+
+
+async def _rush(ports: Sequence[int], purchases: Sequence[bytes], look: bytes) -> Rush:
+    waits: defaultdict[int, list[float]] = defaultdict(list)
+
+    async def buy(line: Connection, asked: bytes) -> None:
+        started = time.perf_counter()
+        status = await line.status(asked)
+        waits[status].append(time.perf_counter() - started)
+
+    async with AsyncExitStack() as opened:
+        buyers = await _connect(opened, ports, BUYERS)
+        # One for each look, so that none waits for the one before.
+        lookers = await _connect(opened, ports, LOOKS_PER_SECOND * LOOKING_SECONDS)
+        looks = http_client.at_a_rate(
+            lookers, look, 200, per_second=LOOKS_PER_SECOND, seconds=LOOKING_SECONDS
+        )
+        seen, _ = await asyncio.gather(looks, asyncio.gather(*map(buy, buyers, purchases)))
+    wrong = abs(len(waits[BOUGHT]) - PLACES) + BUYERS - len(waits[BOUGHT]) - len(waits[SOLD_OUT])
+    return Rush(wrong, *(1_000 * figures.quantile(one, LATE) for one in (waits[SOLD_OUT], seen)))
+
+
+async def _connect(opened: AsyncExitStack, ports: Sequence[int], count: int) -> list[Connection]:
+    """Return connections to the replicas in turn, which are closed with the stack."""
+    lines: list[Connection] = []
+    for port in itertools.islice(itertools.cycle(ports), count):
+        lines += await opened.enter_async_context(http_client.connections(port, 1))
+    return lines
