@@ -34,7 +34,7 @@ class Relation:
         revision = await self._count(target, 1, early=early)
         if revision is not None:
             if f"{target}:{user_id}" in self._rows:
-                raise ConflictError("this is so already")
+                raise ConflictError("this is so already", code="no-change")
             self._rows[f"{target}:{user_id}"] = target, user_id, at, hidden
         return revision
 

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 from datetime import date, timedelta
+from functools import partial
 from typing import Any
 
 import pytest
@@ -198,6 +199,23 @@ async def test_what_is_not_allowed_changes_nothing(
     with pytest.raises(kind):
         await ask(context)
     assert context.outbox.types == before
+
+
+async def test_what_another_client_has_done_already_is_refused_as_no_change(
+    context: Context,
+) -> None:
+    await context.follows.block(ANNA, "anna", "bruno")
+    for change in (
+        partial(context.likes.like, ANNA, "next"),
+        partial(context.likes.unlike, ANNA, "next", "anna"),
+        partial(context.follows.follow, ANNA, "anna", "club"),
+        partial(context.follows.unfollow, ANNA, "anna", "club"),
+        partial(context.follows.unblock, ANNA, "anna", "bruno"),
+    ):
+        await change()
+        with pytest.raises((ConflictError, NotFoundError)) as refused:
+            await change()
+        assert refused.value.code == "no-change"
 
 
 async def test_a_like_counts_once_and_is_told_with_a_growing_version(context: Context) -> None:

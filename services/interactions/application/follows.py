@@ -30,7 +30,7 @@ class FollowUseCases(Ports):
             raise ConflictError("nobody follows themselves")
         user = await known(self.users, user_id)
         if await self.follows.exists(followed_id, user_id):
-            raise ConflictError("you follow this user already")
+            raise ConflictError("you follow this user already", code="no-change")
         followed = FollowCreated(
             followed_id=followed_id,
             follower_id=user_id,
@@ -59,7 +59,7 @@ class FollowUseCases(Ports):
 
         async def work() -> None:
             if not await self._end(followed_id, user_id):
-                raise NotFoundError("you do not follow this user")
+                raise NotFoundError("you do not follow this user", code="no-change")
 
         await self.group_commit(work)
 
@@ -162,7 +162,7 @@ class FollowUseCases(Ports):
             removed = await self.blocks.remove(blocked_id, user_id)
             revision = await self.follows.touch(user_id)
             if removed is None or revision is None:
-                raise NotFoundError("you do not block this user")
+                raise NotFoundError("you do not block this user", code="no-change")
             unblocked = BlockDeleted(blocker_id=user_id, blocked_id=blocked_id)
             await self.outbox.append(unblocked, key=user_id, version=revision)
 

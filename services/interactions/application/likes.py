@@ -29,7 +29,7 @@ class LikeUseCases(Ports):
         if await self.blocks.exists(user_id, creator_id):
             raise NotFoundError("no such event")
         if await self.likes.exists(event_id, user_id):
-            raise ConflictError("you like this event already")
+            raise ConflictError("you like this event already", code="no-change")
         liked = LikeCreated(
             creator_id=creator_id,
             event_id=event_id,
@@ -67,7 +67,7 @@ class LikeUseCases(Ports):
             return True
 
         if not await self.group_commit(work):
-            raise NotFoundError("you do not like this event")
+            raise NotFoundError("you do not like this event", code="no-change")
 
     async def of_event(self, event_id: str, asked: Window) -> People:
         """Return who likes an event.

@@ -3,6 +3,6 @@ import { Failure } from "@/api/failure";
 
 /** Lets a like, follow or block pass that another client has made, or taken back, already. */
 export function passIfDone(error: unknown): void {
-  // The contract has no codes for these, and the same statuses for other refusals.
-  if (!(error instanceof Failure && /already$|^you do not /.test(error.message))) throw error;
+  // Other refusals have the same statuses.
+  if (!(error instanceof Failure && error.code === "no-change")) throw error;
 }
