@@ -7,7 +7,7 @@ was expected. What nobody can see is no text: a name of zero-width spaces is ref
 import re
 import unicodedata
 from datetime import UTC, datetime
-from functools import cache
+from functools import cache, lru_cache
 from ipaddress import IPv4Address, IPv6Address
 from typing import Final
 from urllib.parse import SplitResult, urlsplit
@@ -149,6 +149,7 @@ def web_address(field: str, value: str) -> str:
     return text
 
 
+@lru_cache(maxsize=64)  # in a rush everybody names the same ones
 def _is_web_address(text: str) -> bool:
     if not _PLAIN_ADDRESS.fullmatch(text) and (
         not text.isprintable() or any(_is_foreign(character) for character in text)

@@ -18,6 +18,7 @@ import pytest
 import zxingcpp
 from joserfc.jwk import KeySet
 
+from benchmarks.measuring.http_client import connections, request
 from client import Client, Person, eventually
 
 ROOT = Path(__file__).parents[2]
@@ -338,6 +339,14 @@ async def test_an_events_accounts_are_printed(
     assert run.returncode == 0
     assert f"event {event_id}" in told.decode()
     assert "It adds up." in told.decode()
+
+
+async def test_the_simulation_answers_beside_the_idle_connections_of_many_replicas(
+    product: Client,
+) -> None:
+    port = product.servers.setup.site.ports["payments"]
+    async with connections(port, 300) as lines, asyncio.timeout(5):
+        assert await lines[-1].status(request("GET", "/nothing", {})) == 404
 
 
 async def test_the_keys_of_tickets_are_a_jwk_set(product: Client) -> None:
