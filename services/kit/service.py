@@ -31,9 +31,6 @@ HEADER_MILLISECONDS = 10_000
 # Idle and slow connections count too, so there must be many more than requests are ever under way.
 CONNECTIONS = 4_096
 RESERVED_FDS = 512
-# So many new objects start the collector. At the default of 700 it runs within single requests, and
-# goes through all that wait in a rush again and again.
-YOUNG_OBJECTS = 20_000
 
 log = logs.get(__name__)
 
@@ -95,7 +92,6 @@ async def run(*served: tuple[Service, ServerSettings]) -> None:
     # What is there by now stays: the collector need not look at it again, 50 ms each time.
     gc.collect()
     gc.freeze()
-    gc.set_threshold(YOUNG_OBJECTS)
     async with asyncio.TaskGroup() as group:
         for service, settings in served:
             group.create_task(_serve(service, settings, stop))
