@@ -14,7 +14,9 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
+import aiohttp
 import httpx
 import obstore
 from aiormq.channel import Channel
@@ -82,7 +84,8 @@ def install(control: Path) -> None:
     """Wrap the doors of this process; before anything is connected."""
     points = CrashPoints(control)
     monitoring.register(_Commands(points))
-    _wrap(points, httpx.AsyncClient, "send", _request)
+    _wrap(points, httpx.AsyncClient, "send", lambda _, sent, **__: _request(sent.method, sent.url))
+    _wrap(points, aiohttp.ClientSession, "_request", lambda _, verb, url, **__: _request(verb, url))
     for name in ("put_async", "delete_async"):
         _wrap(points, obstore, name, lambda *_, name=name, **__: f"s3 {name}")
     for name in ("basic_publish", "basic_ack", "basic_nack", "basic_reject"):
@@ -103,10 +106,10 @@ def _wrap(points: CrashPoints, owner: Any, name: str, label: Label) -> None:
     setattr(owner, name, wrapped)
 
 
-def _request(_: httpx.AsyncClient, request: httpx.Request, **__: Any) -> str | None:
-    if request.method in READS:
+def _request(method: str, url: object) -> str | None:
+    if method.upper() in READS:
         return None
-    return f"http {request.method} {request.url.path}"
+    return f"http {method.upper()} {urlsplit(str(url)).path}"
 
 
 if __name__ == "__main__":
