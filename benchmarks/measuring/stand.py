@@ -16,7 +16,8 @@ from services.catalogue import SERVICES
 STORES = ("mongod", "rabbitmq")
 # Of one core, for all services together.
 CALM_SHARE = 0.15
-CALM_SECONDS = 180
+# The thousands of orders of `sales` take a slow machine minutes to tell of.
+CALM_SECONDS = 600
 
 
 @dataclass(frozen=True)
