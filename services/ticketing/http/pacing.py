@@ -1,7 +1,7 @@
 """Pacing: of requests that arrive all at once, a few begin in each iteration of the event loop.
 
 An iteration that begins a thousand takes a third of a second. Every answer of the database waits
-for it, so the first buyers' transaction would, and so would whoever only looks at what is sold.
+for it, and so would whoever only looks at what is sold. Buyers are answered no sooner by this.
 """
 
 import asyncio
