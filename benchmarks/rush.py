@@ -1,7 +1,7 @@
 """A thousand buyers at once for a hundred tickets on three replicas, while others look on.
 
-Where there is a bar, the services that only hear of orders stand still, as in `sales`: the two
-cores are for ticketing, its stores and the provider. One more rush is beside all of them.
+In two kinds of it the services that only hear of orders stand still, as in `sales`: the two
+cores are for ticketing, its stores and the provider. The third is beside all of them.
 """
 
 import asyncio
@@ -70,11 +70,10 @@ async def _figures(stand: Stand, ports: Sequence[int], kind: Kind) -> list[Figur
             rushes.append(await _rush(ports, purchases, http_client.request("GET", look, {})))
     # In the first one, the replicas open their connections to the database.
     _, losers, browsing = zip(*rushes[1:], strict=True)
-    losers_bar, browse_bar = (LOSERS_BAR, BROWSE_BAR) if kind.held else (None, None)
     return [
         Figure(f"{kind.name}: wrong answers", [sum(one.wrong for one in rushes)], "count", EXACT),
-        Figure(f"{kind.name}: losers told, p95", losers, "ms", losers_bar),
-        Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", browse_bar),
+        Figure(f"{kind.name}: losers told, p95", losers, "ms", LOSERS_BAR),
+        Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", BROWSE_BAR),
     ]
 
 
