@@ -23,7 +23,7 @@ from services.interactions.application.ports import Scope
 from services.interactions.storage import relations, reviews
 from services.interactions.storage.relations import MongoRelation
 from services.interactions.storage.reviews import MongoReviews
-from services.kit import context
+from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
@@ -88,7 +88,9 @@ async def _like_once(stand: Stand, database: Mongo, url: str, auth: dict[str, st
     await http_client.once(stand.port("interactions"), request, 201)
     bare = Mongo(url, service="bench")
     try:
-        await bare.ensure_indexes({**context.INDEXES, **relations.INDEXES, **reviews.INDEXES})
+        await bare.ensure_indexes(
+            {**database_context.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+        )
         message = await database["outbox"].find_one({"key": event["_id"]}) or {}
         await bare["outbox"].insert_one(message)
         await bare["events"].insert_many(_events(COMMITS))
@@ -127,7 +129,9 @@ async def _storm(stand: Stand) -> list[Figure]:
     """
     url = f"{await stand.servers.mongodb()}/storm?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="bench")
-    await database.ensure_indexes({**context.INDEXES, **relations.INDEXES, **reviews.INDEXES})
+    await database.ensure_indexes(
+        {**database_context.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+    )
     other = database.reopened()
     replicas = [LikeUseCases(**ports(one)) for one in (database, other)]
     (event,) = _events(1)

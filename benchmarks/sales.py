@@ -14,7 +14,7 @@ from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.processes import Program
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
-from services.kit import context
+from services.kit import database_context
 from services.kit.storage.mongo import Mongo
 from services.ticketing.storage.stores import INDEXES
 
@@ -91,7 +91,7 @@ async def _beside_the_driver(stand: Stand, database: Mongo, sale: Sale) -> list[
     await http_client.once(stand.port("ticketing"), first, 201)
     url = f"{await stand.servers.mongodb()}/bare_sales?authSource=admin&replicaSet=rs0"
     bare = Mongo(url, service="bench")
-    await bare.ensure_indexes({**context.INDEXES, **INDEXES})
+    await bare.ensure_indexes({**database_context.INDEXES, **INDEXES})
     query = {"tickets.typeId": type_id}
     order = await database["orders"].find_one(query) or {}
     await bare["orders"].insert_one(order)

@@ -23,7 +23,7 @@ from services.events.application import outgoing_messages
 from services.events.domain.event import Event
 from services.events.storage import documents
 from services.events.storage.events import INDEXES
-from services.kit import context
+from services.kit import database_context
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Mongo
 
@@ -94,7 +94,7 @@ async def _copy(stand: Stand, event_id: str) -> str:
     url = f"{await stand.servers.mongodb()}/bare?authSource=admin&replicaSet=rs0"
     source, target = Mongo(stand.url("events", "MONGO_URL"), service="b"), Mongo(url, service="b")
     try:
-        await target.ensure_indexes({**context.INDEXES, **INDEXES})
+        await target.ensure_indexes({**database_context.INDEXES, **INDEXES})
         row = await source["events"].find_one({"_id": event_id})
         news = await source["outbox"].count_documents({"key": event_id})
         if row is None or news != 1:

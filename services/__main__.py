@@ -5,12 +5,12 @@ import importlib
 import json
 import os
 import sys
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 
 if __name__ == "__main__":
     # Libraries import these wherever they are installed, and do without them where they are not.
-    # No service runs them: coloured tracebacks, httpx's command line.
-    sys.modules.update(dict.fromkeys(("rich", "httpx._main")))  # type: ignore[arg-type]
+    # No service runs them: coloured tracebacks, httpx's command line, Litestar's other models.
+    sys.modules.update(dict.fromkeys(("rich", "httpx._main", "pydantic", "attrs")))  # type: ignore[arg-type]
 
 import msgspec
 import uvloop
@@ -193,11 +193,20 @@ def main(arguments: list[str] | None = None) -> int:
     return 0
 
 
+def _import_without(service: str, packages: Sequence[str]) -> None:
+    """Import a service as if packages were not installed; tracing may import them afterwards."""
+    hidden = [name for name in packages if name not in sys.modules]
+    sys.modules.update(dict.fromkeys(hidden))  # type: ignore[arg-type]
+    catalogue.app_module(service)
+    for name in hidden:
+        del sys.modules[name]
+
+
 async def _await(work: Awaitable[None]) -> None:
     await work
 
 
 if __name__ == "__main__":
-    unused = catalogue.UNUSED_PACKAGES.get(sys.argv[-1], ())
-    sys.modules.update(dict.fromkeys(unused))  # type: ignore[arg-type]
+    if sys.argv[-1] in catalogue.UNUSED_PACKAGES:
+        _import_without(sys.argv[-1], catalogue.UNUSED_PACKAGES[sys.argv[-1]])
     sys.exit(main())

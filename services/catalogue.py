@@ -20,7 +20,10 @@ CONTEXTS = ("users", "events", "media", "interactions", "chat", "ticketing", "no
 WEB = "web"
 SERVICES = (*CONTEXTS, WEB)
 # What a service's libraries import wherever it is installed, and that service never runs.
-UNUSED_PACKAGES = {"notifications": ("aiohttp",)}
+UNUSED_PACKAGES = {
+    "notifications": ("aiohttp", "requests", "websocket", "opentelemetry"),
+    "ticketing": ("requests",),
+}
 
 # Documents are generated from the built application; nothing of this is ever connected to.
 EXAMPLE_ENVIRONMENT = {

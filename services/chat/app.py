@@ -11,7 +11,7 @@ from services.chat.storage import conversations, messages, users
 from services.chat.storage.conversations import MongoConversations
 from services.chat.storage.messages import MongoMessages
 from services.chat.storage.users import MongoUsers
-from services.kit.context import PictureContext, PictureSettings
+from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks

@@ -15,7 +15,7 @@ from services.events.storage.events import COLLECTION, INDEXES, PROFILES, MongoE
 from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
 from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
-from services.kit.context import PictureContext, PictureSettings
+from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.runtime import time_zones
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit

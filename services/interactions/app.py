@@ -15,7 +15,7 @@ from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
 from services.interactions.storage.reviews import MongoReviews
-from services.kit.context import DatabaseContext, DatabaseSettings
+from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.replica import MongoPeople, MongoReplica

@@ -9,9 +9,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequenc
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from granian.constants import HTTPModes, Interfaces
-from granian.http import HTTP1Settings
-from granian.server.embed import Server
 from litestar import Litestar
 from litestar.types import ASGIApp
 
@@ -26,8 +23,6 @@ INITIAL_BACKOFF = 0.2
 MAX_BACKOFF = 3.0
 HEALTHY_SECONDS = 30.0
 CLOSE_SECONDS = 5.0
-# For a request's head, and for the next request; whoever keeps connections does so for less.
-HEADER_MILLISECONDS = 10_000
 # Idle and slow connections count too, so there must be many more than requests are ever under way.
 CONNECTIONS = 4_096
 RESERVED_FDS = 512
@@ -181,22 +176,11 @@ def _server(service: Service, settings: ServerSettings) -> Any:
         log_every=settings.log_every,
         is_draining=lambda: service.health.draining,
     )
-    if service.sockets is not None:
-        return service.sockets.server(
-            app, address=settings.bind, port=settings.port, connections=_connections()
-        )
-    return Server(
-        app,
-        address=settings.bind,
-        port=settings.port,
-        interface=Interfaces.ASGI,
-        http=HTTPModes.http1,
-        http1_settings=HTTP1Settings(header_read_timeout=HEADER_MILLISECONDS),
-        websockets=False,
-        backlog=1_024,
-        backpressure=_connections(),
-        log_enabled=False,
-    )
+    if service.sockets is None:
+        from services.kit.web.server import server  # noqa: PLC0415 - 5 MiB
+    else:
+        server = service.sockets.server
+    return server(app, address=settings.bind, port=settings.port, connections=_connections())
 
 
 def _connections() -> int:

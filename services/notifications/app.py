@@ -1,6 +1,6 @@
 """Wires the notifications service."""
 
-from services.kit.context import DatabaseContext
+from services.kit.database_context import DatabaseContext
 from services.kit.live.broadcasts import open_cache
 from services.kit.live.sockets import Sockets
 from services.kit.runtime import http_client

@@ -1,6 +1,6 @@
 """Wires the ticketing service."""
 
-from services.kit.context import DatabaseContext
+from services.kit.database_context import DatabaseContext
 from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
 from services.kit.web.cursors import Cursors

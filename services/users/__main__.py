@@ -11,7 +11,7 @@ import sys
 
 import uvloop
 
-from services.kit.context import DatabaseContext
+from services.kit.database_context import DatabaseContext
 from services.kit.runtime.settings import SettingsError, addresses, load
 from services.users.app import Settings
 from services.users.application.account_deletion import Departures

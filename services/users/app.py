@@ -1,6 +1,6 @@
 """Wires the users service."""
 
-from services.kit.context import PictureContext, PictureSettings
+from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.runtime.settings import Peers, addresses
 from services.kit.service import Service
 from services.kit.web.client_address import ProxyCount, TrustedProxies

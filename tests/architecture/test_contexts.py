@@ -13,7 +13,7 @@ import yaml
 from local import ports
 from services import catalogue
 from services.contracts.messages import MESSAGES
-from services.kit.context import DatabaseSettings
+from services.kit.database_context import DatabaseSettings
 
 ROOT = Path(__file__).parents[2]
 NAMES = sorted(

@@ -17,7 +17,7 @@ from services.chat.storage.conversations import MongoConversations
 from services.chat.storage.messages import MongoMessages
 from services.chat.storage.users import MongoUsers
 from services.contracts.errors import InvalidError
-from services.kit import context
+from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.group_commit import GroupCommit
@@ -54,7 +54,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     other = database.reopened()
     found = [ports(database), ports(other)]
     own = {**conversations.INDEXES, **messages.INDEXES, **users.INDEXES, **BLOCK_INDEXES}
-    await database.ensure_indexes({**context.INDEXES, **own})
+    await database.ensure_indexes({**database_context.INDEXES, **own})
     for name, role in (("club", "organization"), ("anna", "member"), ("bruno", "member")):
         await found[0]["users"].put(name, User(role=role, name=name, search_name=name), 1)
     yield found

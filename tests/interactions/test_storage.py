@@ -30,7 +30,7 @@ from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
 from services.interactions.storage.reviews import MongoReviews
-from services.kit import context
+from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox
@@ -75,7 +75,12 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     other = database.reopened()
     found = [ports(database), ports(other)]
     await database.ensure_indexes(
-        {**context.INDEXES, **purchase_times.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+        {
+            **database_context.INDEXES,
+            **purchase_times.INDEXES,
+            **relations.INDEXES,
+            **reviews.INDEXES,
+        }
     )
     for name in (*PEOPLE, "club", "band"):
         await found[0]["users"].put(name, User(role="member", name=name), 1)

@@ -18,11 +18,16 @@ def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
 
 
 @pytest.mark.parametrize(
-    ("context", "unused"), [("notifications", "aiohttp"), ("ticketing", "PIL")]
+    ("context", "unused"),
+    [
+        ("notifications", {"aiohttp", "requests", "websocket", "granian"}),
+        ("ticketing", {"PIL", "requests"}),
+        ("media", {"PIL", "pymongo"}),
+    ],
 )
-def test_a_service_imports_no_library_that_it_does_not_run(context: str, unused: str) -> None:
+def test_a_service_imports_no_library_that_it_does_not_run(context: str, unused: set[str]) -> None:
     command = [sys.executable, "-v", "-m", "services", "openapi", context]
     said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
     imported = set(re.findall(r"^import '(\w+)", said, re.MULTILINE))
     assert "litestar" in imported
-    assert not imported & {"rich", "pygments", unused}
+    assert not imported & {"rich", "pygments", "pydantic", *unused}

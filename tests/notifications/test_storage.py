@@ -13,7 +13,7 @@ import pytest
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
 from notifications.fakes import Sockets
-from services.kit import context
+from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Mongo
@@ -48,7 +48,7 @@ def ports(database: Mongo) -> dict[str, Any]:
 async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     """The ports of two processes on one database."""
     other = database.reopened()
-    await database.ensure_indexes({**context.INDEXES, **INDEXES})
+    await database.ensure_indexes({**database_context.INDEXES, **INDEXES})
     yield [ports(database), ports(other)]
     await other.close()
 

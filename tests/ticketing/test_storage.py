@@ -11,7 +11,7 @@ from prometheus_client import REGISTRY
 
 from client import eventually
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
-from services.kit import context
+from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.runtime.clock import utc_now
@@ -87,7 +87,7 @@ class Replica:
 @pytest.fixture
 async def replicas(mongo_url: str) -> AsyncIterator[list[Replica]]:
     made = [Replica(mongo_url) for _ in range(REPLICAS)]
-    await made[0].database.ensure_indexes({**context.INDEXES, **INDEXES})
+    await made[0].database.ensure_indexes({**database_context.INDEXES, **INDEXES})
     event = Event(creator_id="club", status="PUBLISHED", title="Notte")
     await made[0].ports["events"].put(EVENT, event, 1)
     yield made

@@ -8,7 +8,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import AbstractContextManager, suppress
 from types import MappingProxyType
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import msgspec
 from aio_pika.abc import AbstractChannel, AbstractConnection, AbstractIncomingMessage
@@ -19,13 +19,15 @@ from services.contracts.messages import Envelope, Message, decode
 from services.kit import tracing
 from services.kit.messaging import dlq, publisher
 from services.kit.messaging.broker import CONNECT_SECONDS, Broker
-from services.kit.messaging.inbox import DuplicateMessageError, Inbox
-from services.kit.messaging.partition_shares import PartitionShares
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import parse_instant, utc_now
-from services.kit.storage import mongo
+from services.kit.runtime.outages import is_outage
 from services.kit.storage.ports import Transaction
+
+if TYPE_CHECKING:  # they stand on MongoDB's driver, which a context without a database leaves out
+    from services.kit.messaging.inbox import Inbox
+    from services.kit.messaging.partition_shares import PartitionShares
 
 # The broker counts a delivery for all that a dead process held: others must not pay for one.
 PREFETCH = 1
@@ -36,6 +38,10 @@ MAX_BACKOFF = 5.0
 MAX_PROCESSING_SECONDS = 600.0
 
 log = logs.get(__name__)
+
+
+class DuplicateMessageError(Exception):
+    """The message has had its effect already."""
 
 
 class Delivery(msgspec.Struct, frozen=True):
@@ -74,10 +80,10 @@ class Consumer:
         handlers: Mapping[type[Message], Handler],
         *,
         service: str,
-        inbox: Inbox | None = None,
+        inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
         grouped: Mapping[type[Message], Transaction] = MappingProxyType({}),
-        shares: PartitionShares | None = None,
+        shares: "PartitionShares | None" = None,
     ) -> None:
         self._shares = shares
         self._grouped = grouped
@@ -210,7 +216,7 @@ class Consumer:
                 async with asyncio.timeout(MAX_ATTEMPT_SECONDS):
                     await self._once(payload, delivery, handler)
             except Exception as error:
-                if not _is_outage(error):
+                if not (isinstance(error, UnavailableError) or is_outage(error)):
                     raise
                 self.paused_by = f"{type(error).__name__}: {error}"[:200]
                 metrics.CONSUMED.labels(*self._labels, "retried").inc()
@@ -249,10 +255,6 @@ class Consumer:
         with suppress(ValueError):  # other publishers may have clocks that write another form
             age = utc_now() - parse_instant(delivery.occurred_at)
             metrics.DELIVERY.labels(self._service).observe(max(age.total_seconds(), 0.0))
-
-
-def _is_outage(error: BaseException) -> bool:
-    return isinstance(error, UnavailableError | TimeoutError) or mongo.is_outage(error)
 
 
 def _deliveries(message: AbstractIncomingMessage) -> int:

@@ -5,6 +5,7 @@ from datetime import timedelta
 from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
+from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -17,10 +18,6 @@ INDEXES: mongo.Indexes = {
         IndexModel("receivedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="expiry")
     ]
 }
-
-
-class DuplicateMessageError(Exception):
-    """The message has had its effect already."""
 
 
 class Inbox:

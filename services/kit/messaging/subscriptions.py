@@ -5,15 +5,17 @@ They are known without building a service, so that the broker's topology is deri
 
 import functools
 from collections.abc import Awaitable, Callable
-from typing import Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from services.contracts.messages import Message
 from services.contracts.topology import Queue
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer, Delivery, Handler
-from services.kit.messaging.inbox import Inbox
-from services.kit.messaging.partition_shares import PartitionShares
 from services.kit.storage.ports import Transaction
+
+if TYPE_CHECKING:  # as in `consumer`
+    from services.kit.messaging.inbox import Inbox
+    from services.kit.messaging.partition_shares import PartitionShares
 
 U = TypeVar("U")
 M = TypeVar("M", bound=Message)
@@ -106,10 +108,10 @@ class Subscriptions(Generic[U]):
         use_cases: U,
         broker: Broker,
         *,
-        inbox: Inbox | None = None,
+        inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
         group_commit: Transaction | None = None,
-        shares: PartitionShares | None = None,
+        shares: "PartitionShares | None" = None,
     ) -> list[Consumer]:
         """Return a consumer per physical queue; see `Consumer` for what each is given."""
         grouped = dict.fromkeys(self._grouped, group_commit) if group_commit is not None else {}

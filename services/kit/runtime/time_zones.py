@@ -27,5 +27,5 @@ def zone_of(country_code: str) -> str | None:
 
 
 async def prepare() -> None:
-    """Read the borders, which takes a second, before the first request needs them."""
+    """Read the borders, a tenth of a second and 33 MiB, before the first request needs them."""
     await asyncio.to_thread(zone_at, 0.0, 0.0)

@@ -23,7 +23,7 @@ from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
 
 from services.kit import tracing
-from services.kit.runtime import cancellation, logs, metrics
+from services.kit.runtime import cancellation, logs, metrics, outages
 from services.kit.runtime.batching import Batcher
 
 Document = dict[str, Any]
@@ -187,6 +187,7 @@ class SharedRead(Generic[Key, Found]):
         return (await self._read([key]))[0]
 
 
+@outages.is_outage.register(errors.PyMongoError)
 def is_outage(error: BaseException) -> bool:
     """Tell whether the database cannot serve for now, so that trying again later makes sense."""
     if isinstance(error, errors.OperationFailure):

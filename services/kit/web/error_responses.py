@@ -11,7 +11,7 @@ from litestar.exceptions.http_exceptions import RequestEntityTooLarge
 from services.contracts import errors
 from services.contracts.errors import RefusedError, TooManyRequestsError, UnavailableError
 from services.kit.runtime import logs
-from services.kit.storage import mongo
+from services.kit.runtime.outages import is_outage
 from services.kit.web import multipart, validation_messages
 
 STATUS: dict[type[RefusedError], HTTPStatus] = {
@@ -95,7 +95,7 @@ def error_response(error: Exception) -> ErrorResponse:
         return ErrorResponse(HTTPStatus.BAD_REQUEST, "invalid", "body: nested too deeply")
     if isinstance(error, UnicodeDecodeError):
         return ErrorResponse(HTTPStatus.BAD_REQUEST, "invalid", "body: expected UTF-8 text")
-    if mongo.is_outage(error) or isinstance(error, TimeoutError):
+    if is_outage(error):
         log.warning("the database does not answer", error=str(error))
         return ErrorResponse(
             HTTPStatus.SERVICE_UNAVAILABLE, "unavailable", "the database does not answer"

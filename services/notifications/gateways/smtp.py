@@ -8,7 +8,7 @@ from email.utils import formataddr, formatdate, make_msgid
 from typing import Literal
 
 from services.contracts.errors import UnavailableError
-from services.kit.context import DatabaseSettings
+from services.kit.database_context import DatabaseSettings
 from services.kit.runtime import logs
 from services.kit.runtime.settings import Port
 from services.notifications.application.wording import Words

@@ -8,7 +8,7 @@ import msgspec
 from services.contracts import new_event
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import EventCreated
-from services.kit.context import DatabaseContext
+from services.kit.database_context import DatabaseContext
 from services.ticketing.domain import events
 from services.ticketing.domain.events import Event
 

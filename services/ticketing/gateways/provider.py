@@ -4,7 +4,7 @@ from typing import Annotated, Literal
 
 import msgspec
 
-from services.kit.context import DatabaseSettings
+from services.kit.database_context import DatabaseSettings
 from services.kit.runtime.settings import SettingsError, Url
 from services.ticketing.gateways.stripe import StripePayments
 

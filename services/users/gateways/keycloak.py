@@ -26,7 +26,7 @@ from services.contracts.errors import (
     UnavailableError,
 )
 from services.contracts.roles import PLATFORM
-from services.kit.context import DatabaseContext, DatabaseSettings
+from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
 from services.users.application.ports import (

@@ -17,7 +17,8 @@ from client import eventually
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import EventCancelled, UserDeleted, decode
 from services.kit.messaging import inbox, outbox
-from services.kit.messaging.inbox import DuplicateMessageError, Inbox
+from services.kit.messaging.consumer import DuplicateMessageError
+from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox, Relay
 from services.kit.runtime import clock
 from services.kit.runtime.cancellation import cancel_and_wait
