@@ -25,7 +25,7 @@ from services.contracts.errors import ConflictError, UnavailableError
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
 from services.ticketing.gateways import stripe
-from services.ticketing.gateways.stripe import StripePayments
+from services.ticketing.gateways.stripe import StripePayments, proxy_to_stripe
 from ticketing.test_orders import order_of
 
 MOCK = "github.com/stripe/stripe-mock@v0.203.0"
@@ -161,3 +161,19 @@ def test_the_simulation_takes_what_is_sent_and_nothing_else() -> None:
     session = stripe._session(paid_order(), CANCEL)
     assert set(session) <= SESSION_PARAMETERS
     assert {"payment_intent", "amount", "metadata"} == REFUND_PARAMETERS
+
+
+@pytest.mark.parametrize(
+    ("environment", "expected"),
+    [
+        ({}, None),
+        ({"https_proxy": "http://one", "all_proxy": "http://other"}, "http://one"),
+        ({"all_proxy": "http://other", "no_proxy": "example.com"}, "http://other"),
+        ({"https_proxy": "http://one", "no_proxy": "example.com,.stripe.com"}, None),
+    ],
+)
+def test_stripe_is_called_by_the_proxy_that_the_environment_names(
+    environment: dict[str, str], expected: str | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("os.environ", environment)
+    assert proxy_to_stripe() == expected

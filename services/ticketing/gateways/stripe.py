@@ -7,7 +7,8 @@ import contextlib
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
-from urllib.request import getproxies
+from urllib.parse import urlsplit
+from urllib.request import getproxies, proxy_bypass
 
 import aiohttp
 import msgspec
@@ -66,6 +67,13 @@ class _HttpClient(stripe.AIOHTTPClient):
             raise stripe.APIConnectionError(repr(error), should_retry=True) from error  # type: ignore[no-untyped-call]
 
 
+def proxy_to_stripe() -> str | None:
+    """Return the proxy that ``HTTPS_PROXY`` or ``ALL_PROXY`` names, unless ``NO_PROXY`` forbids."""
+    proxies = getproxies()
+    is_direct = proxy_bypass(urlsplit(stripe.DEFAULT_API_BASE).netloc)
+    return None if is_direct else proxies.get("https", proxies.get("all"))
+
+
 class StripePayments:
     """Sessions, refunds and news of one account.
 
@@ -77,7 +85,7 @@ class StripePayments:
 
     def __init__(self, secret_key: str, webhook_secret: str, url: str = "") -> None:
         self._webhook_secret = webhook_secret
-        proxy = None if url else getproxies().get("https")
+        proxy = None if url else proxy_to_stripe()
         self._http = _HttpClient(aiohttp.ClientTimeout(TIMEOUT_SECONDS), proxy=proxy)
         self._client = stripe.StripeClient(
             secret_key,
