@@ -2,8 +2,9 @@
 
 One relay per service publishes pending rows while it holds a lease, and stops before the lease can
 end, so that two relays never publish at once. Order is kept per key: rows of a key go out by
-version, whatever the writers' clocks said. A change stream wakes the relay at once; polling is what
-it relies on. A published row keeps its metadata until it expires, and loses its body.
+version, whatever the writers' clocks said. Commits of its own process wake the relay at once, those
+of other replicas by a change stream; polling is what it relies on. A published row keeps its
+metadata until it expires, and loses its body.
 """
 
 import asyncio
@@ -128,7 +129,7 @@ class Relay:
         database: the service's own.
         publish: hands a message to the broker and returns once it is confirmed.
         service: label of the metrics.
-        committed: set when there is something to publish; by default only the database tells.
+        committed: set when this process has committed something to publish.
     """
 
     def __init__(
@@ -174,7 +175,9 @@ class Relay:
         if not self._good_until:
             await asyncio.sleep(POLL_SECONDS)
             return
-        self._listening.set()
+        # An open stream has the database look at every write of every service, a tenth of its cost.
+        if self._lease.is_contested:
+            self._listening.set()
         await _within(POLL_SECONDS, self._wake.wait)
         self._listening.clear()
 
@@ -275,15 +278,17 @@ class Relay:
     async def _listen(self) -> None:
         """Wake the relay on inserts; without a change stream polling still serves.
 
-        The stream is read only while there is nothing to publish: a busy relay looks anyway.
+        The stream is read only while there is nothing to publish: a busy relay looks anyway. One
+        that is not read for a while is closed, or it would later tell of all that came meanwhile.
         Each step of the stream has the driver's time limit to itself: iterating over it would put
         one limit on the whole wait for the next insert, and end the stream of an idle service.
         """
         while True:
+            await self._listening.wait()
             try:
                 async with await self._rows.watch(INSERTS, max_await_time_ms=1_000) as changes:
-                    while changes.alive:
-                        await self._listening.wait()
+                    self._wake.set()  # for what was inserted before it was open
+                    while changes.alive and await _within(POLL_SECONDS, self._listening.wait):
                         if await changes.try_next() is not None:
                             self._wake.set()
             except PyMongoError as error:
@@ -320,9 +325,11 @@ class _ConfirmationMarker:
         self._marking.append(asyncio.create_task(self._mark(ids)))
 
 
-async def _within(seconds: float, wait: Callable[[], Awaitable[object]]) -> None:
+async def _within(seconds: float, wait: Callable[[], Awaitable[object]]) -> bool:
+    """Wait for something, and tell whether it came in time."""
     try:
         async with asyncio.timeout(seconds):
             await wait()
     except TimeoutError:
-        return
+        return False
+    return True

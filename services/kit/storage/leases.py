@@ -14,6 +14,8 @@ from services.kit.storage.mongo import Mongo
 COLLECTION = "leases"
 TERM = timedelta(seconds=6)
 FORGET_SECONDS = 3_600
+# Longer than a rollout takes from the end of one replica to the start of the next.
+CONTESTED = timedelta(minutes=2)
 
 INDEXES: mongo.Indexes = {
     COLLECTION: [IndexModel("expiresAt", expireAfterSeconds=FORGET_SECONDS, name="expiry")]
@@ -29,43 +31,43 @@ class Lease:
         term: how long a claim lasts without renewal.
 
     The owner's name tells people which process it is: host, process id, something random.
+    `is_contested` tells its holder whether, within two minutes before the last claim, another
+    process asked for the lease or this one got it: the service may have several replicas.
     """
 
     def __init__(self, database: Mongo, name: str, *, term: timedelta = TERM) -> None:
         self._leases = database[COLLECTION]
         self._name = name
-        self._term_ms = int(term.total_seconds() * 1000)
+        self._term = term
         self.seconds = term.total_seconds()
         self.owner = f"{socket.gethostname()}:{os.getpid()}:{uuid.uuid4().hex[:12]}"
         ended = {"$lt": [{"$ifNull": ["$expiresAt", datetime.fromtimestamp(0, UTC)]}, "$$NOW"]}
-        self._may_hold = {"$or": [{"$eq": ["$owner", self.owner]}, ended]}
+        holds = {"$eq": ["$owner", self.owner]}
+        may_hold = {"$or": [holds, ended]}
+        until = {"$add": ["$$NOW", int(self.seconds * 1000)]}
+        # One update decides and renews by the server's time: clocks of processes may differ.
+        self._claim = {
+            "owner": {"$cond": [may_hold, self.owner, "$owner"]},
+            "expiresAt": {"$cond": [may_hold, until, "$expiresAt"]},
+            "contestedAt": {"$cond": [holds, "$contestedAt", "$$NOW"]},
+        }
+        self.is_contested = False
 
     async def claim(self) -> bool:
         """Take or renew the lease; ``False`` while another process holds it."""
-        # One update decides and renews by the server's time: clocks of processes may differ.
         try:
             held = await self._leases.find_one_and_update(
                 {"_id": self._name},
-                [
-                    {
-                        "$set": {
-                            "owner": {"$cond": [self._may_hold, self.owner, "$owner"]},
-                            "expiresAt": {
-                                "$cond": [
-                                    self._may_hold,
-                                    {"$add": ["$$NOW", self._term_ms]},
-                                    "$expiresAt",
-                                ]
-                            },
-                        }
-                    }
-                ],
+                [{"$set": self._claim}],
                 upsert=True,
                 return_document=ReturnDocument.AFTER,
             )
         except DuplicateKeyError:  # two processes made a lease that nobody had held before
             return False
-        return held is not None and held["owner"] == self.owner
+        if held is None or held["owner"] != self.owner:
+            return False
+        self.is_contested = held["expiresAt"] - self._term - held["contestedAt"] < CONTESTED
+        return True
 
     async def release(self) -> None:
         """Give the lease back, if it is held."""

@@ -12,6 +12,7 @@ import pytest
 from prometheus_client import REGISTRY
 from pymongo.asynchronous.change_stream import AsyncChangeStream
 from pymongo.errors import PyMongoError
+from pymongo.read_concern import ReadConcern
 
 from client import eventually
 from services.contracts.errors import UnavailableError
@@ -23,7 +24,7 @@ from services.kit.messaging.outbox import Outbox, Relay
 from services.kit.runtime import clock
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
-from services.kit.storage import intents, mongo
+from services.kit.storage import intents, leases, mongo
 from services.kit.storage.intents import Intents, Sweeper
 from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Mongo
@@ -373,6 +374,30 @@ async def test_a_relay_without_the_lease_does_not_read_the_change_stream(
         await cancel_and_wait(running)
     assert not looks
     assert not collected.seen
+
+
+async def test_a_relay_reads_the_change_stream_only_while_there_is_another_replica(
+    store: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(outbox, "POLL_SECONDS", 0.05)
+    running = asyncio.create_task(Relay(store, Collected().publish, service="t").run())
+    admin = store.database.client.get_database("admin", read_concern=ReadConcern("local"))
+
+    async def is_watched(*, expected: bool) -> bool:
+        watched = {"ns": f"{store.database.name}.outbox", "cursor.tailable": True}
+        steps = [{"$currentOp": {"idleCursors": True}}, {"$match": watched}]
+        found = await admin.aggregate(steps)
+        return bool(await found.to_list()) is expected
+
+    try:
+        await eventually(partial(is_watched, expected=True))
+        long_ago = utc_now() - leases.CONTESTED
+        await store["leases"].update_one({}, {"$set": {"contestedAt": long_ago}})
+        await eventually(partial(is_watched, expected=False))
+        assert not await Lease(store, "outbox-relay").claim()
+        await eventually(partial(is_watched, expected=True))
+    finally:
+        await cancel_and_wait(running)
 
 
 async def _are(found: list[None], count: int) -> bool:
