@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 from prometheus_client import REGISTRY
 
 from client import eventually
@@ -128,7 +129,7 @@ async def test_a_rush_without_the_guard_is_noticed(
     """The control of the test before: what is only looked at before the hold is sold twice."""
 
     async def unguarded(self: MongoTicketTypes, change: StockChange) -> bool:
-        return await guarded(self, change) or await guarded(self, StockChange(change.type_id, 0, 0))
+        return await guarded(self, change) or await guarded(self, replace(change, held=0, sold=0))
 
     guarded = MongoTicketTypes.take
     sold = await sell(replicas[0])
@@ -144,7 +145,7 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
     sold, types = await sell(replicas[0]), replicas[0].ports["types"]
 
     async def take() -> None:
-        assert await types.take(StockChange(sold.id, held=5, sold=0))
+        assert await types.take(StockChange(sold.id, held=5, sold=0, currency="USD"))
 
     async def shrink() -> None:
         await types.save((await types.get(sold.id)).resized(3))
@@ -153,6 +154,36 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
     await asyncio.gather(commit(take), commit(shrink))
     found = await types.get(sold.id)
     assert (found.capacity, found.held, found.free) == (5, 5, 0)
+
+
+@pytest.mark.parametrize("buyers", [1, 3])
+async def test_nothing_is_held_in_a_currency_that_was_changed_after_the_buyer_looked(
+    replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, buyers: int
+) -> None:
+    sold = await sell(replicas[0], currency="EUR")
+    await replicas[1].selling.change(
+        as_caller("club"), sold.id, Terms(price=100, quantity=50, currency="JPY")
+    )
+
+    async def as_it_was(*_: object) -> dict[str, TicketType]:
+        return {sold.id: sold}
+
+    monkeypatch.setattr(MongoTicketTypes, "look", as_it_was)
+    assert await rush([replicas[0]] * REPLICAS, sold.id, buyers) == {"sold-out": buyers}
+    assert await replicas[0].ports["orders"].currency(EVENT) is None
+
+
+async def test_a_statement_is_in_the_currency_of_the_orders_and_notices_a_second_one(
+    replicas: list[Replica],
+) -> None:
+    one = replicas[0]
+    await one.selling.withdraw(as_caller("club"), (await sell(one, currency="EUR")).id)
+    sold = await sell(one, currency="JPY", price=100)
+    order, _ = await one.buy(sold.id, "anna"), await one.buy(sold.id, "ben")
+    statement = await one.statement()
+    assert (statement.currency, statement.problems) == ("JPY", [])
+    await one.ports["orders"].save(replace(order, currency="EUR"))
+    assert (await one.statement()).problems == ["PROBLEM orders in EUR and JPY were added up"]
 
 
 async def test_one_key_sent_twenty_times_at_once_is_one_order(replicas: list[Replica]) -> None:

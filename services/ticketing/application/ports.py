@@ -93,7 +93,7 @@ class TicketTypes(Protocol):
         ...
 
     async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: there are not that many, and none is."""
+        """Count tickets as held and sold; ``False``: not that many are on sale in its currency."""
         ...
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
@@ -368,7 +368,7 @@ class Ports:
         for change in orders.stock_changes(before, changed):
             if not await self.types.take(change):
                 for one in taken:
-                    await self.types.take(StockChange(one.type_id, -one.held, -one.sold))
+                    await self.types.take(replace(one, held=-one.held, sold=-one.sold))
                 return False
             taken.append(change)
         if before is None:

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 import msgspec
 
 from services.ticketing.application.ports import Ports
-from services.ticketing.domain.money import DIGITS, major
+from services.ticketing.domain.money import DEFAULT_CURRENCY, DIGITS, major
 from services.ticketing.domain.orders import SOLD, Order, places
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -84,7 +84,8 @@ def _statement(
     unpaid = [order for order in orders if order.total and not order.payment.received]
     return Statement(
         event_id=event_id,
-        currency=next((one.currency for one in types), "USD"),
+        # Types that were withdrawn before the first order may have another one.
+        currency=next((one.currency for one in [*orders, *reversed(types)]), DEFAULT_CURRENCY),
         types=types,
         received=sum(order.payment.received for order in orders),
         refunded=sum(order.payment.refunded for order in orders),
@@ -92,7 +93,7 @@ def _statement(
         owed=owed,
         unpaid=sum(ticket.status in SOLD for order in unpaid for ticket in order.tickets),
         misplaced=_places(types, orders),
-        miscounted=_money(ledger, owed),
+        miscounted=[*_money(ledger, owed), *_currencies(orders)],
     )
 
 
@@ -105,6 +106,11 @@ def _places(types: Sequence[TicketType], orders: Sequence[Order]) -> Sequence[st
         or one.capacity != one.free + one.held + one.sold
         or one.free < 0
     ]
+
+
+def _currencies(orders: Sequence[Order]) -> Sequence[str]:
+    found = sorted({order.currency for order in orders})
+    return [f"PROBLEM orders in {' and '.join(found)} were added up"] if len(found) > 1 else []
 
 
 def _money(ledger: Mapping[str, int], owed: int) -> Sequence[str]:

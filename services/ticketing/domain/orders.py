@@ -311,11 +311,12 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
 
 
 class StockChange(msgspec.Struct, frozen=True):
-    """How many more tickets of a type are held and sold than before."""
+    """How many more tickets of a type are held and sold than before, and in which currency."""
 
     type_id: str
     held: int
     sold: int
+    currency: str
 
     @property
     def taken(self) -> int:
@@ -330,7 +331,8 @@ def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]
         were_held, were_sold = places(before.tickets)
         held.subtract(were_held)
         sold.subtract(were_sold)
-    changes = [StockChange(key, held[key], sold[key]) for key in sorted({*held, *sold})]
+    type_ids = sorted({*held, *sold})
+    changes = [StockChange(key, held[key], sold[key], changed.currency) for key in type_ids]
     return [change for change in changes if change.held or change.sold]
 
 

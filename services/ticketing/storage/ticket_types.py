@@ -118,13 +118,13 @@ class MongoTicketTypes:
         return None if row is None else from_document(row, TicketType)
 
     async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: there are not that many, and none is."""
+        """Count tickets as held and sold; ``False``: not that many are on sale in its currency."""
         known = mongo.shared()
         if known is not None and change.type_id in known:
             return await self._take_next(change, known[change.type_id])
         query: Document = {"_id": change.type_id}
         if change.taken > 0:
-            query |= {**OPEN, "free": {"$gte": change.taken}}
+            query |= {**_on_sale(change), "free": {"$gte": change.taken}}
         row = await self._rows.find_one_and_update(
             query,
             {"$inc": _counted(change)},
@@ -141,7 +141,7 @@ class MongoTicketTypes:
         if row is None:
             return False
         if change.taken > 0:
-            is_on_sale = all(row[name] == wanted for name, wanted in OPEN.items())
+            is_on_sale = all(row[name] == wanted for name, wanted in _on_sale(change).items())
             if not is_on_sale or row["free"] < change.taken:
                 return False
         row["free"] -= change.taken
@@ -189,6 +189,11 @@ class MongoTicketTypes:
         stages = [{"$match": OPEN}, {"$group": {"_id": None, **sums}}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return {state: rows[0][state] if rows else 0 for state in sums}
+
+
+def _on_sale(change: StockChange) -> Document:
+    """Return what a type must be like; its currency may have changed since the buyer looked."""
+    return {**OPEN, "currency": change.currency}
 
 
 def _counted(change: StockChange) -> Mapping[str, int]:
