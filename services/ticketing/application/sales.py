@@ -10,7 +10,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.orders import Order, Ticket, TicketStatus
-from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.ticket_types import TicketType, currency_of
 
 Attendee = tuple[Order, Ticket]
 
@@ -37,11 +37,13 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     """What was sold for an event.
 
     Args:
+        currency: of all orders; types that were withdrawn before the first may have another.
         types: withdrawn ones among them.
         totals: by type and status.
         days: the last ones with a sale, the first first.
     """
 
+    currency: str
     types: Sequence[TicketType]
     totals: Sequence[Total]
     days: Sequence[Day]
@@ -82,8 +84,10 @@ class SalesUseCases(Ports):
         """
         event = await self.event(event_id)
         event.check_seller(caller.user_id)
+        types, ordered_in = await self.types.every(event_id), await self.orders.currency(event_id)
         return Sales(
-            types=await self.types.every(event_id),
+            currency=ordered_in or currency_of(types),
+            types=types,
             totals=await self.books.totals(event_id),
             days=await self.books.days(event_id, event.time_zone or "UTC"),
         )

@@ -5,9 +5,9 @@ from collections.abc import Mapping, Sequence
 import msgspec
 
 from services.ticketing.application.ports import Ports
-from services.ticketing.domain.money import DEFAULT_CURRENCY, DIGITS, major
+from services.ticketing.domain.money import DIGITS, major
 from services.ticketing.domain.orders import SOLD, Order, places
-from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.ticket_types import TicketType, currency_of
 
 
 class Statement(msgspec.Struct, frozen=True, kw_only=True):
@@ -84,8 +84,7 @@ def _statement(
     unpaid = [order for order in orders if order.total and not order.payment.received]
     return Statement(
         event_id=event_id,
-        # Types that were withdrawn before the first order may have another one.
-        currency=next((one.currency for one in [*orders, *reversed(types)]), DEFAULT_CURRENCY),
+        currency=orders[0].currency if orders else currency_of(types),
         types=types,
         received=sum(order.payment.received for order in orders),
         refunded=sum(order.payment.refunded for order in orders),

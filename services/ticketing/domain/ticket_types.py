@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
+from services.ticketing.domain.money import DEFAULT_CURRENCY
 
 # The names that existing clients offer; any other may be given, too.
 KNOWN_NAMES: Final = ("STANDARD", "VIP")
@@ -90,6 +91,11 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return the type with another capacity, never below what is held and sold."""
         capacity = max(quantity, self.held + self.sold)
         return replace(self, capacity=capacity, free=capacity - self.held - self.sold)
+
+
+def currency_of(types: Sequence[TicketType]) -> str:
+    """Return the currency in which an event's tickets are sold; withdrawn types do not count."""
+    return next((one.currency for one in types if not one.is_withdrawn), DEFAULT_CURRENCY)
 
 
 def name(value: str) -> str:

@@ -5,7 +5,6 @@ from typing import Final
 
 from services.kit.web.schemas import PageView, View
 from services.ticketing.application.sales import Attendee, Sales, Total
-from services.ticketing.domain.money import DEFAULT_CURRENCY
 from services.ticketing.domain.orders import SOLD, TicketStatus
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.http import schemas
@@ -69,7 +68,7 @@ class AttendeePage(PageView[AttendeeView], frozen=True, kw_only=True):
 
 def sales(event_id: str, found: Sales) -> SalesView:
     """Return how the sale of an event goes."""
-    currency = next((one.currency for one in found.types), DEFAULT_CURRENCY)
+    currency = found.currency
     good = [total for total in found.totals if total.status in SOLD]
     return SalesView(
         event_id=event_id,
