@@ -194,6 +194,13 @@ class Interest(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     creator_id: str | None = None
 
 
+class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """What somebody hides from others."""
+
+    hides_likes: bool = False
+    hides_attendance: bool = False
+
+
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """What is copied here of an event; dates are texts in UTC."""
 

@@ -38,7 +38,7 @@ from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.notifications import NotificationUseCases
-from services.notifications.domain import Event, Interest, Kind
+from services.notifications.domain import Event, Interest, Kind, Privacy
 
 
 class UseCases(NamedTuple):
@@ -58,7 +58,7 @@ chat_subscriptions = subscriptions.beside("notifications_chat_queue")
 async def _liked(use_cases: UseCases, message: LikeCreated, delivery: Delivery) -> None:
     ids = message.user_id, message.event_id, message.creator_id
     await _interested(use_cases, *ids, delivery=delivery)
-    if not message.hidden:
+    if not (message.hidden or (await _privacy(use_cases, message.user_id)).hides_likes):
         await _tell_creator(use_cases, "like", message, eventName=message.event_name)
     await use_cases.notifications.suggest(message.user_id, message.creator_id)
 
@@ -118,14 +118,21 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
 
 
 @subscriptions.on(PrivacyUpdated)
-async def _hidden(use_cases: UseCases, message: PrivacyUpdated, _: Delivery) -> None:
+async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery) -> None:
     """Take back what others were told of somebody who hides it from now on."""
+    privacy = Privacy(hides_likes=message.hides_likes, hides_attendance=message.hides_attendance)
+    await use_cases.notifications.privacy.put(message.user_id, privacy, delivery.version)
     withdraw = use_cases.notifications.notifications.withdraw
     if message.hides_likes:
         await withdraw("like", message.user_id)
     if message.hides_attendance:
         await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
         await withdraw("friend-goes", message.user_id)
+
+
+async def _privacy(use_cases: UseCases, user_id: str) -> Privacy:
+    """Return what somebody hides by now: what they did just before may be told after it."""
+    return await use_cases.notifications.privacy.get(user_id) or Privacy()
 
 
 @subscriptions.on(ReviewCreated)
@@ -227,6 +234,8 @@ async def _holds_tickets(
 @subscriptions.on(AttendanceCreated)
 async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) -> None:
     """Tell those who follow somebody where they go."""
+    if (await _privacy(use_cases, message.user_id)).hides_attendance:
+        return
     metadata = {
         "eventId": message.event_id,
         "eventName": message.event_name,

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from fakes import Blocks, Clock, Database, Intents, Outbox
+from fakes import Blocks, Clock, Database, Intents, Outbox, Replica
 from notifications.fakes import (
     Announcements,
     Events,
@@ -77,6 +77,7 @@ class Context:
             events=Events(self.database),
             announcements=Announcements(self.database),
             blocks=Blocks(self.database),
+            privacy=Replica(self.database),
             subscriptions=Subscriptions(self.database),
             live=self.sockets,
             transaction=self.database.transaction,
@@ -407,7 +408,13 @@ async def test_nothing_is_left_of_who_leaves_and_nothing_comes_late(context: Con
     await context.told(UserDeleted(id="anna"))
     assert context.sockets.expelled == {"anna"}
     (receipt,) = [one.message for one in context.outbox.sent if isinstance(one.message, UserErased)]
-    assert receipt.removed == {"notifications": 5, "interests": 3, "blocks": 0, "devices": 0}
+    assert receipt.removed == {
+        "notifications": 5,
+        "interests": 3,
+        "blocks": 0,
+        "privacy": 0,
+        "devices": 0,
+    }
     for message in (follow(), like(), WRITTEN, follow("club", "anna")):
         await context.told(message)
     assert await context.announce() == 1
@@ -514,6 +521,20 @@ async def test_who_hides_is_named_to_nobody(context: Context) -> None:
     await context.told(msgspec.structs.replace(like(event_id="next"), hidden=True))
     assert await context.listed(CLUB) == []
     assert (await context.notifications.newer(as_caller("carla"), None, 9)).items == []
+
+
+async def test_nor_by_what_they_did_just_before_and_is_told_later(context: Context) -> None:
+    await context.told(follow("carla", "anna"))
+    await context.told(PrivacyUpdated(user_id="anna", hides_likes=True, hides_attendance=True))
+    await context.told(like())
+    names = {"event_name": "Notte", "user_name": "Anna", "user_avatar": ""}
+    await context.told(AttendanceCreated(event_id="e", user_id="anna", **names))
+    await context.announce()
+    assert await context.listed(CLUB) == []
+    assert (await context.notifications.newer(as_caller("carla"), None, 9)).items == []
+    await context.told(PrivacyUpdated(user_id="anna", hides_likes=False, hides_attendance=True))
+    await context.told(like(event_id="next"))
+    assert await context.listed(CLUB) == [("like", False)]
 
 
 async def test_who_blocks_somebody_reads_no_more_where_they_go(context: Context) -> None:

@@ -22,6 +22,7 @@ from services.notifications.domain import (
     List,
     Notification,
     Preferences,
+    Privacy,
     PushedKind,
     Subscription,
 )
@@ -310,6 +311,7 @@ class Ports:
     events: Events
     announcements: Announcements
     blocks: Blocks
+    privacy: Replica[Privacy]
     subscriptions: Subscriptions
     live: Live
     transaction: Transaction

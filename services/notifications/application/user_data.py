@@ -25,6 +25,7 @@ class UserData(Ports):
                 "notifications": await self.notifications.remove(user_id),
                 "interests": await self.interests.forget(user_id),
                 "blocks": await self.blocks.forget_user(user_id),
+                "privacy": await self.privacy.delete(user_id),
                 "devices": await self.subscriptions.forget(user_id=user_id),
             }
         )
@@ -45,6 +46,9 @@ class UserData(Ports):
         for block in await self.blocks.of(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
+        yield Section(name="privacy", about="What others are not told of you.")
+        if privacy := await self.privacy.get(user_id):
+            yield Item(msgspec.to_builtins(privacy))
         yield Section(name="devices", about="Where news is pushed to.")
         for device in await self.subscriptions.of(user_id):
             yield Item({"endpoint": device.endpoint})

@@ -3,7 +3,8 @@
 from typing import TypedDict
 
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
+from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks, MongoReplica
+from services.notifications.domain import Privacy
 from services.notifications.storage import audience, channels, notifications, subscriptions
 from services.notifications.storage.audience import MongoAnnouncements, MongoEvents, MongoInterests
 from services.notifications.storage.notifications import MongoNotifications
@@ -26,6 +27,7 @@ class Stores(TypedDict):
     events: MongoEvents
     announcements: MongoAnnouncements
     blocks: MongoBlocks
+    privacy: MongoReplica[Privacy]
     subscriptions: MongoSubscriptions
 
 
@@ -37,5 +39,6 @@ def stores(database: Mongo) -> Stores:
         "events": MongoEvents(database),
         "announcements": MongoAnnouncements(database),
         "blocks": MongoBlocks(database),
+        "privacy": MongoReplica(database, "privacy", Privacy),
         "subscriptions": MongoSubscriptions(database),
     }
