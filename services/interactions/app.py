@@ -60,4 +60,5 @@ def build(settings: Settings) -> Service:
             "insights": insights,
         },
         indexes={**purchase_times.INDEXES, **relations.INDEXES, **reviews.INDEXES},
+        cached={USERS: ""},
     )

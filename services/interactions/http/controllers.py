@@ -23,6 +23,7 @@ from services.interactions.http.schemas import (
     ReviewList,
     Statistics,
 )
+from services.kit.caching.response_cache import Public, cacheable, mark_public, with_etag
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor
 
@@ -59,7 +60,12 @@ class EventController(Controller):
         await likes.unlike(caller, event_id, user_id)
         return Done(message="Like removed", status_code=200)
 
-    @get("/likes", responses=documented(400, 404, 503), summary="Who likes an event")
+    @get(
+        "/likes",
+        middleware=[with_etag],
+        responses=documented(400, 404, 503),
+        summary="Who likes an event",
+    )
     async def likers(
         self,
         event_id: FromPath[str],
@@ -217,6 +223,7 @@ class OrganizationController(Controller):
 
     @get(
         "/reviews/statistics",
+        middleware=[cacheable],
         responses=documented(404, 503),
         summary="How an organization is rated",
     )
@@ -224,7 +231,10 @@ class OrganizationController(Controller):
         self, organization_id: FromPath[str], reviews: NamedDependency[ReviewUseCases]
     ) -> Statistics:
         """Return the average, and how many gave each rating."""
-        return Statistics(**schemas.statistics(await reviews.statistics(organization_id)))
+        ratings = await reviews.statistics(organization_id)
+        # Whoever is signed in may have written a review just now.
+        mark_public(Public(made_from=(organization_id,), is_writer=lambda _: True))
+        return Statistics(**schemas.statistics(ratings))
 
     @get(
         "/insights",

@@ -92,6 +92,16 @@ def cacheable(app: ASGIApp) -> ASGIApp:
     return serve
 
 
+def with_etag(app: ASGIApp) -> ASGIApp:
+    """Middleware of a route whose responses must not be kept, but need not be sent twice."""
+
+    async def serve(scope: Scope, receive: Receive, send: Send) -> None:
+        asked = cast("HTTPScope", scope)
+        await _send(await _respond(app, asked, receive), asked, send)
+
+    return serve
+
+
 class ResponseCache:
     """The kept responses of one process; the least recently used go first.
 
