@@ -244,6 +244,45 @@ async def test_an_older_client_that_lost_its_line_has_the_rest_and_a_new_page_no
             assert numbers(page) == [4]
 
 
+async def test_an_older_client_has_the_rest_though_another_page_of_it_stayed(cache: str) -> None:
+    journal = Journal()
+    async with (
+        replicas(journal, cache, 1) as (only,),
+        phone(only.url, token="anna") as staying,
+        phone(only.url, token="anna") as one,
+    ):
+        one.lose_line()
+        only.sockets.push({"anna": journal.append("anna")})
+        await one.has_heard("like", seconds=5)
+        assert (numbers(one), numbers(staying), one.connections) == ([1], [1], 2)
+
+
+async def test_sockets_that_come_and_go_at_once_are_limited_and_go_as_one(
+    cache: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    journal, everybody = Journal(), asyncio.Barrier(MAX_SOCKETS + 5)
+
+    async def has_left(user_id: str, _: str) -> bool:
+        if user_id == "anna":
+            await everybody.wait()
+        return False
+
+    monkeypatch.setattr(journal, "has_left", has_left)
+    async with replicas(journal, cache, 1) as (only,), phone(only.url, token="bruno") as other:
+        many = [Phone(only.url, {"token": "anna", "cursor": 0}) for _ in range(everybody.parties)]
+        ends = await asyncio.gather(*(one.connect() for one in many), return_exceptions=True)
+        await asyncio.gather(*(one.hang_up() for one in many))
+        assert ends.count(None) == MAX_SOCKETS
+        async with phone(only.url, token="carla"):
+            pass
+        await eventually(lambda: _has_gone(other, "carla"))
+        assert [data["userId"] for data in other.events("user-offline")] == ["anna", "carla"]
+
+
+async def _has_gone(watcher: Phone, user_id: str) -> bool:
+    return any(data["userId"] == user_id for data in watcher.events("user-offline"))
+
+
 @pytest.mark.parametrize("sent", ["told", "untold"])
 async def test_a_long_body_is_refused_at_once(cache: str, sent: str) -> None:
     async def pieces() -> AsyncIterator[bytes]:

@@ -43,8 +43,10 @@ class Presence:
         return not await self._is_elsewhere(user_id, lambda commands: commands.sadd(mine, user_id))
 
     async def remove(self, user_id: str) -> bool:
-        """Note that somebody is not connected here, and tell whether they are nowhere now."""
-        self._here.discard(user_id)
+        """Note that somebody is not connected here, and tell whether that was their last place."""
+        if user_id not in self._here:
+            return False
+        self._here.remove(user_id)
         mine = _users(self._replica)
         return not await self._is_elsewhere(user_id, lambda commands: commands.srem(mine, user_id))
 

@@ -52,6 +52,8 @@ SWEEPS_PER_NOTE = 3
 # Whoever loads a page anew is not away.
 ABSENCE_SECONDS = 1.0
 STRANGER_SECONDS = 10.0
+# Older clients try five times, three seconds apart.
+RETURN_SECONDS = 30.0
 CLOSE_SECONDS = 5.0
 PATH = "/socket.io/"
 # Of a page that was left: whoever comes next has read the lists.
@@ -82,6 +84,8 @@ class _Connection:
     line: Line | None
     requests: int = 0
     correspondents: set[str] = field(default_factory=set)
+    # Other pages of the session that lost their line: what each had, and until when it may return.
+    cut_off: list[tuple[int, float]] = field(default_factory=list)
 
 
 class Sockets:
@@ -179,8 +183,7 @@ class Sockets:
         """Admit a client, or refuse it in words that it shows."""
         given, identity = await self._admitted(environ, auth)
         user_id = identity.as_user()
-        if len(self._readers.sockets(user_id)) >= MAX_SOCKETS:
-            raise RefusedConnectionError(f"at most {MAX_SOCKETS} connections at once")
+        self._check_room(user_id)
         renews = given.cursor is not None
         connection = _Connection(
             identity,
@@ -194,6 +197,7 @@ class Sockets:
             if await self._journal.has_left(user_id, identity.session):
                 raise RefusedConnectionError("you are not signed in any more")
             cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
+            self._check_room(user_id)  # others came meanwhile; nothing waits from here to `add`
             self._connections[socket] = connection
             newest = await self._readers.add(user_id, socket)
         except mongo.FAILURES:
@@ -207,6 +211,15 @@ class Sockets:
         # It runs once this has returned and the client knows that it is connected.
         self._begin(self._welcome(socket, start, renews=renews))
 
+    def _check_room(self, user_id: str) -> None:
+        if len(self._readers.sockets(user_id)) >= MAX_SOCKETS:
+            raise RefusedConnectionError(f"at most {MAX_SOCKETS} connections at once")
+
+    def _pages(self, user_id: str, session: str) -> list[_Connection]:
+        """Return the WebSockets that a session has here."""
+        here = [self._connections.get(socket) for socket in self._readers.sockets(user_id)]
+        return [one for one in here if one and one.line and one.identity.session == session]
+
     async def _left_off(self, user_id: str, session: str) -> int | None:
         """Return up to which number an older client had everything, if it is one that comes back.
 
@@ -214,8 +227,12 @@ class Sockets:
         """
         if not session:
             return None
-        here = [self._connections.get(socket) for socket in self._readers.sockets(user_id)]
-        same = [one for one in here if one and one.line and one.identity.session == session]
+        same, now = self._pages(user_id, session), time.monotonic()
+        for one in same:
+            while one.cut_off:
+                position, until = one.cut_off.pop()
+                if now < until:
+                    return position
         alive = await asyncio.gather(*(one.line.is_alive() for one in same if one.line))
         lost = [one for one, answers in zip(same, alive, strict=True) if not answers]
         confirmed = [one.line.confirmed for one in lost if one.line]
@@ -264,6 +281,9 @@ class Sockets:
         self._readers.remove(connection.user_id, socket)
         line, session = connection.line, connection.identity.session
         if line is not None and session and not connection.renews:
+            # What is stored for the session goes on with a page that stays.
+            if not line.has_left and (others := self._pages(connection.user_id, session)):
+                others[0].cut_off.append((line.confirmed, time.monotonic() + RETURN_SECONDS))
             with suppress(*mongo.FAILURES):
                 position = NEWEST if line.has_left else line.confirmed
                 await self._journal.keep_positions({session: position})
