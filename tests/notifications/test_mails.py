@@ -151,7 +151,7 @@ class Post:
         self.replicas = one, replace(one)
 
     async def tell(self, kind: ListedKind, *about: str, user_id: str = "anna") -> None:
-        metadata = {"eventId": about[-1], "eventName": "Notte"}
+        metadata = {"eventId": about[-1], "eventName": "Notte", "date": NIGHT.date}
         news = notification(kind, user_id, metadata, about, self.clock())
         await self.database.transaction(lambda: self.stored.append([news]))
 
@@ -196,6 +196,20 @@ async def test_what_is_read_or_not_true_any_more_is_not_mailed(post: Post) -> No
     assert await post.send(minutes=6) == []
     await post.tell("event-changed", "gone")
     assert await post.send(minutes=6) == []
+
+
+async def test_nobody_is_reminded_of_a_night_that_was_moved_meanwhile(post: Post) -> None:
+    await post.tell("reminder", "e")
+    await stores(post.database)["events"].put("e", Event(date="2027-01-05T20:00:00"), 2)
+    assert await post.send(minutes=6) == []
+
+
+async def test_nothing_is_mailed_of_somebody_who_was_blocked_meanwhile(post: Post) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset({"new_event"})))
+    await stores(post.database)["blocks"].told("anna", "club", 1, active=True)
+    for mails, organization in enumerate(("club", "band")):
+        await post.tell("new_event", organization, "e")
+        assert len(await post.send(minutes=30)) == mails
 
 
 @pytest.mark.parametrize("kind", ["like", "follow"])

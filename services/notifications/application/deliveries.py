@@ -84,10 +84,12 @@ class Deliveries(Ports, ABC):
         events = await self.events.get_many(ids)
         interests = await self.interests.get_many([*filter(None, map(_interest, found))])
         ended = {key for key, interest in interests.items() if not interest.active}
+        blocks = await self.blocks.of(recipient.user_id) if found else ()
+        apart = {block.other(recipient.user_id) for block in blocks}
         news: dict[tuple[str, ...], Item] = {}
         for one in found:
             event = events.get(one.metadata.get("eventId", ""))
-            if _interest(one) not in ended and _is_news(one, event):
+            if _interest(one) not in ended and apart.isdisjoint(one.about) and _is_news(one, event):
                 # Of several changes of an event, the last one says it all.
                 about = (one.type, *one.about) if one.type == "event-changed" else (one.id,)
                 news.setdefault(about, Item(one.id, one.type, one.metadata, event))
@@ -103,6 +105,8 @@ def _interest(one: Notification) -> str | None:
 
 def _is_news(one: Notification, event: Event | None) -> bool:
     """Tell whether something is still as it was told, and somebody else's doing."""
+    if one.type == "reminder" and event is not None and one.metadata["date"] != event.date:
+        return False  # another one comes before the new date
     if one.type in {"reminder", "event-changed", "new_event"}:
         return event is not None and event.is_public
     return one.metadata.get("senderId") != one.user_id
