@@ -385,7 +385,7 @@ async def test_a_relay_reads_the_change_stream_only_while_there_is_another_repli
 
     async def is_watched(*, expected: bool) -> bool:
         watched = {"ns": f"{store.database.name}.outbox", "cursor.tailable": True}
-        steps = [{"$currentOp": {"idleCursors": True}}, {"$match": watched}]
+        steps: list[Any] = [{"$currentOp": {"idleCursors": True}}, {"$match": watched}]
         found = await admin.aggregate(steps)
         return bool(await found.to_list()) is expected
 
