@@ -148,6 +148,8 @@ class Sessions:
     def refund(self, payment_id: str, amount: int | None = None) -> Object:
         """Pay money back, all that is left by default."""
         payment = self._payment(payment_id)
+        if self.get(payment["session"])["payment_status"] != "paid":
+            raise RefusedError("This payment has no successful charge to refund")
         left = payment["amount"] - payment["amount_refunded"]
         if left == 0:
             raise RefusedError("Charge has been refunded", code="charge_already_refunded")

@@ -80,7 +80,7 @@ class TicketTypes:
 
     async def take(self, change: StockChange) -> bool:
         one = self.rows[change.type_id]
-        is_on_sale = one.is_open and not one.is_withdrawn and one.currency == change.currency
+        is_on_sale = one.is_open and not one.is_withdrawn and change.version in {None, one.version}
         if change.taken > 0 and (one.free < change.taken or not is_on_sale):
             return False
         self.rows[one.id] = replace(

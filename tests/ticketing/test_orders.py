@@ -111,6 +111,32 @@ def test_a_free_ticket_outlives_the_refund_of_those_bought_with_it() -> None:
     assert not told(paid, REFUNDED).has_tickets("ACTIVE")
 
 
+@pytest.mark.parametrize(
+    ("refunds", "good"),
+    [
+        ((999,), [1_000, 1_000, 2_000]),
+        ((1_000,), [1_000, 2_000]),
+        ((500, 1_500), [1_000, 2_000]),
+        ((2_000,), [1_000, 1_000]),
+        ((3_999,), [1_000]),
+        ((1_000, 4_000), []),
+    ],
+)
+@pytest.mark.parametrize("paid_first", [True, False])
+def test_a_refund_at_the_provider_takes_back_the_tickets_that_it_covers(
+    refunds: tuple[int, ...], good: list[int], *, paid_first: bool
+) -> None:
+    news = [Payment(received=4_000), *(Payment(refunded=amount) for amount in refunds)]
+    order = told(order_of(1_000, 1_000, 2_000), *(news if paid_first else news[::-1]))
+    assert [ticket.price for ticket in order.tickets if ticket.status == "ACTIVE"] == good
+    assert (order.owed, order.payment.lost) == (0, 0)
+
+
+def test_less_than_an_order_costs_buys_nothing_and_goes_back() -> None:
+    order = told(order_of(1_000, 2_000), Payment(id="pi", received=1))
+    assert (order.status, order.has_tickets(*SOLD), order.owed) == ("CANCELLED", False, 1)
+
+
 class Sale(RuleBasedStateMachine):
     """A type of ten tickets, bought, paid, refunded and disputed at random."""
 

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from services.ticketing.application.tickets import Printed
 from services.ticketing.domain.events import Event
+from services.ticketing.domain.orders import Payment
 from services.ticketing.gateways.pdf import FONTS, PdfPrinter
 from services.ticketing.gateways.wording import WORDS, when, where
 from ticketing.test_orders import order_of
@@ -93,6 +94,14 @@ async def test_it_says_in_the_buyers_language_that_nobody_paid(
     words = WORDS.get(language, WORDS["en"])
     (shown,) = texts(await printer.pdf(tickets(["Ada"]), language))
     assert words["simulated"].split()[0] in shown
+
+
+@pytest.mark.parametrize(("page", "says_so"), [("cs_test_1", True), ("cs_live_1", False)])
+async def test_so_it_does_after_a_change_to_real_payments(page: str, *, says_so: bool) -> None:
+    (one,) = tickets(["Ada"])
+    paid = replace(one, order=replace(one.order, payment=Payment(page=page)))
+    (shown,) = texts(await PdfPrinter(simulated=False).pdf([paid], "en"))
+    assert ("Simulated" in shown) is says_so
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -5,9 +5,11 @@ simulation, whose answers are read by the same client.
 """
 
 import asyncio
+import hmac
 import os
 import shutil
 import subprocess
+import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from datetime import UTC, datetime, timedelta
@@ -21,7 +23,7 @@ from local import fetch
 from local.payments import sessions
 from local.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
 from servers import free_port
-from services.contracts.errors import ConflictError, UnavailableError
+from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
 from services.ticketing.gateways import stripe
@@ -177,3 +179,13 @@ def test_stripe_is_called_by_the_proxy_that_the_environment_names(
 ) -> None:
     monkeypatch.setattr("os.environ", environment)
     assert proxy_to_stripe() == expected
+
+
+@pytest.mark.parametrize(
+    "body", [b"[]", b"{}", b"null", b'{"type": "charge.refunded", "data": {"object": null}}']
+)
+async def test_what_is_signed_but_no_event_is_refused_in_words(body: bytes) -> None:
+    now = int(time.time())
+    signed = hmac.new(b"whsec", b"%d.%s" % (now, body), "sha256").hexdigest()
+    with pytest.raises(InvalidError, match="body: expected an event"):
+        StripePayments("sk_test_1", "whsec").read(body, f"t={now},v1={signed}")

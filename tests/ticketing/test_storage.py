@@ -145,7 +145,7 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
     sold, types = await sell(replicas[0]), replicas[0].ports["types"]
 
     async def take() -> None:
-        assert await types.take(StockChange(sold.id, held=5, sold=0, currency="USD"))
+        assert await types.take(StockChange(sold.id, held=5, sold=0))
 
     async def shrink() -> None:
         await types.save((await types.get(sold.id)).resized(3))
@@ -157,20 +157,21 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
 
 
 @pytest.mark.parametrize("buyers", [1, 3])
-async def test_nothing_is_held_in_a_currency_that_was_changed_after_the_buyer_looked(
+async def test_terms_that_change_after_the_buyer_looked_count_for_the_hold(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, buyers: int
 ) -> None:
-    sold = await sell(replicas[0], currency="EUR")
-    await replicas[1].selling.change(
-        as_caller("club"), sold.id, Terms(price=100, quantity=50, currency="JPY")
-    )
+    sold, look = await sell(replicas[0], price=0, currency="EUR"), MongoTicketTypes.look
+    dearer = Terms(price=100, quantity=50, currency="JPY")
+    await replicas[1].selling.change(as_caller("club"), sold.id, dearer)
+    earlier = [{sold.id: sold}] * buyers
 
-    async def as_it_was(*_: object) -> dict[str, TicketType]:
-        return {sold.id: sold}
+    async def as_it_was(self: MongoTicketTypes, type_ids: set[str]) -> object:
+        return earlier.pop() if earlier else await look(self, type_ids)
 
     monkeypatch.setattr(MongoTicketTypes, "look", as_it_was)
-    assert await rush([replicas[0]] * REPLICAS, sold.id, buyers) == {"sold-out": buyers}
-    assert await replicas[0].ports["orders"].currency(EVENT) is None
+    orders = await asyncio.gather(*(replicas[0].buy(sold.id, f"b{n}") for n in range(buyers)))
+    assert {(one.total, one.currency) for one in orders} == {(100, "JPY")}
+    assert (await replicas[0].statement()).types[0].held == buyers
 
 
 async def test_a_statement_is_in_the_currency_of_the_orders_and_notices_a_second_one(
@@ -184,6 +185,12 @@ async def test_a_statement_is_in_the_currency_of_the_orders_and_notices_a_second
     assert (statement.currency, statement.problems) == ("JPY", [])
     await one.ports["orders"].save(replace(order, currency="EUR"))
     assert (await one.statement()).problems == ["PROBLEM orders in EUR and JPY were added up"]
+    cheap = replace(order.moved({"PENDING_PAYMENT"}, "ACTIVE"), payment=Payment(received=1))
+    await one.ports["orders"].save(cheap)
+    assert (await one.statement()).miscounted == [
+        f"PROBLEM {order.id} has good tickets for 1 of 100",
+        "PROBLEM 0 is there by the ledger, 1 by orders",
+    ]
 
 
 async def test_one_key_sent_twenty_times_at_once_is_one_order(replicas: list[Replica]) -> None:

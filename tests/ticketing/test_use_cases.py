@@ -273,8 +273,7 @@ async def test_a_hold_of_two_types_takes_both_or_none(context: Context) -> None:
         "order_x", wanted, await context.types.get_many([many.id, few.id]), event
     )
     context.types.rows[few.id] = few
-    with pytest.raises(ConflictError):
-        await context.checkouts._hold(draft, {many.id: many, few.id: few}, "club")
+    assert await context.checkouts._hold(draft, {many.id: many, few.id: few}, "club") is None
     context.check()
     assert context.types.rows[many.id].free == 10
 
@@ -885,3 +884,34 @@ async def test_a_dispute_is_told_of_once(context: Context) -> None:
         await context.checkouts.settle(order.id, Payment(disputes=(dispute,)))
     sent = [row.message for row in context.outbox.sent]
     assert [one.creator_id for one in sent if isinstance(one, OrderDisputed)] == ["club"]
+
+
+@pytest.mark.parametrize("how", ["paid back", "deleted"])
+async def test_payment_pages_end_with_a_night_that_has_begun(context: Context, how: str) -> None:
+    order = await context.buy((await context.sell()).id)
+    begun = (context.clock.now - timedelta(minutes=1)).replace(tzinfo=None).isoformat()
+    await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", date=begun))
+    if how == "deleted":
+        await context.hear(EventDeleted(event_id=EVENT))
+    else:
+        await context.events.refund(CLUB, EVENT)
+    await context.look_after_all()
+    assert context.orders.rows[order.id].status == "CANCELLED"
+
+
+async def test_what_is_given_up_while_the_provider_is_away_ends_when_it_is_back(
+    context: Context,
+) -> None:
+    order = await context.buy((await context.sell()).id)
+    context.provider.away = True
+    with pytest.raises(UnavailableError):
+        await context.checkouts.cancel(order.id)
+    context.provider.away = False
+    await context.look_after_all()
+    assert context.orders.rows[order.id].status == "CANCELLED"
+
+
+async def test_two_doors_with_the_same_key_admit_once(context: Context) -> None:
+    ticket = (await context.paid((await context.sell()).id)).tickets[0].id
+    found = [await context.tickets.admit(one, ticket, None, key="1") for one in (CLUB, BAND, CLUB)]
+    assert [one.refusal for one in found] == [None, "used", None]

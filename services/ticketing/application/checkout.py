@@ -41,6 +41,8 @@ MAX_ATTENDEE = 200
 RETRY = timedelta(minutes=1)
 # Two groups of a group commit.
 AT_ONCE = 64
+# After a hold that failed, another look tells why: sold out, withdrawn, or on other terms now.
+LOOKS = 3
 HELD_ORDERS = Metric(
     "eventonight_holds_total", "Purchases that got their tickets, paid for or not yet."
 )
@@ -138,10 +140,13 @@ class CheckoutUseCases(PaymentUseCases):
         types: Mapping[str, TicketType] = {}
         try:
             async with self._turns:
-                types = await self.types.look({item.type_id for item in wanted.items})
-                self._check_types(wanted, types)
-                known = await self._known(order_id, wanted) if has_key else None
-                return known or await self._place_new(order_id, wanted, types)
+                for _ in range(LOOKS):
+                    types = await self.types.look({item.type_id for item in wanted.items})
+                    self._check_types(wanted, types)
+                    known = await self._known(order_id, wanted) if has_key else None
+                    if placed := known or await self._place_new(order_id, wanted, types):
+                        return placed
+                raise _sold_out()
         except (ConflictError, InvalidError, NotFoundError) as refusal:
             # The same purchase, sent twice: the other one has the tickets.
             may_be_held = any(one.held or one.free for one in types.values())
@@ -157,7 +162,8 @@ class CheckoutUseCases(PaymentUseCases):
 
     async def _place_new(
         self, order_id: str, wanted: Purchase, types: Mapping[str, TicketType]
-    ) -> Order:
+    ) -> Order | None:
+        """Return a new order, ``None`` if the types are no longer as they were seen."""
         event = await self._event_of(types)
         order = await self._draft(order_id, wanted, types, event)
         if order.status == "PENDING":
@@ -231,22 +237,25 @@ class CheckoutUseCases(PaymentUseCases):
             if types[type_id].free < count:
                 raise _sold_out()
 
-    async def _hold(self, order: Order, types: Mapping[str, TicketType], creator_id: str) -> Order:
+    async def _hold(
+        self, order: Order, types: Mapping[str, TicketType], creator_id: str
+    ) -> Order | None:
         limited = any(one.buyer_limit is not None for one in types.values())
 
-        async def work() -> Order | ConflictError:
+        async def work() -> Order | ConflictError | None:
             # A refusal is returned: as an error it would undo what others do in the same commit.
             refusal = await self.over_limit(order, types.values())
             if refusal is not None:
                 return refusal
             told = outgoing_messages.order_changed(None, order, creator_id=creator_id)
-            stored = await self.store(None, order, *told, at_once=limited)
-            return order if stored else _sold_out()
+            stored = await self.store(None, order, *told, seen=types.values(), at_once=limited)
+            return order if stored else None
 
         held = await self.transaction(work)
         if isinstance(held, ConflictError):
             raise held
-        HELD_ORDERS.inc()
+        if held is not None:
+            HELD_ORDERS.inc()
         return held
 
     async def _with_page(self, order: Order, *, has_key: bool) -> Order:

@@ -47,8 +47,8 @@ class EventUseCases(Ports):
         """
         event = await self.events.get(event_id)
         has_begun = event is not None and event.has_begun(self.clock())
+        await self.orders.end_holds(event_id)
         if event is not None and not has_begun:
-            await self.orders.end_holds(event_id)
             await self.pay_back(event_id, "CANCELLED")
         for one in await self.types.of_event(event_id):
             await self.remove(one)
@@ -71,6 +71,7 @@ class EventUseCases(Ports):
             )
 
         async def work() -> None:
+            await self.orders.end_holds(event_id)
             await self.pay_back(event_id, "REFUNDED")
 
         await self.transaction(work)

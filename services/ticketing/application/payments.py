@@ -168,15 +168,24 @@ class PaymentUseCases(Ports):
         """Give an order up by its buyer's own link, unless it is paid.
 
         Raises:
-            UnavailableError: the payment provider does not answer.
+            UnavailableError: the payment provider does not answer; it is asked until it does.
         """
         order_id = self.links.order_id(token)
         order = await self.orders.get(order_id) if order_id else None
-        if order is not None:
+        if order is None:
+            return
+        try:
             await self.give_up(order)
+        except UnavailableError:
+            await self.orders.shorten_hold(order.id, self.clock())
+            raise
 
     async def give_up(self, order: Order) -> None:
-        """Free an order's places, unless it is paid; errors are as in `cancel`."""
+        """Free an order's places, unless it is paid.
+
+        Raises:
+            UnavailableError: the payment provider does not answer.
+        """
         if order.status == "PENDING":
             await self._end(order)
 

@@ -93,7 +93,7 @@ class TicketTypes(Protocol):
         ...
 
     async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: not that many are on sale in its currency."""
+        """Count tickets as held and sold; ``False``: not that many are on sale, in that version."""
         ...
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
@@ -351,7 +351,12 @@ class Ports:
         return event
 
     async def store(
-        self, before: Order | None, changed: Order, *messages: Message, at_once: bool = False
+        self,
+        before: Order | None,
+        changed: Order,
+        *messages: Message,
+        seen: Collection[TicketType] = (),
+        at_once: bool = False,
     ) -> bool:
         """Store an order with what follows for stock and ledger; in the caller's transaction.
 
@@ -359,14 +364,16 @@ class Ports:
             before: the order as it is stored, ``None`` for a new one.
             changed: the order as it is to be.
             messages: what others are told of it.
+            seen: the types as a new order was made of them; it is not stored if one has changed.
             at_once: as in `Orders.insert`.
 
         Returns:
             ``False``: there are not that many tickets, and nothing is changed.
         """
         taken: list[StockChange] = []
+        versions = {one.id: one.version for one in seen}
         for change in orders.stock_changes(before, changed):
-            if not await self.types.take(change):
+            if not await self.types.take(replace(change, version=versions.get(change.type_id))):
                 for one in taken:
                     await self.types.take(replace(one, held=-one.held, sold=-one.sold))
                 return False

@@ -80,19 +80,18 @@ def _statement(
     orders: Sequence[Order],
     ledger: Mapping[str, int],
 ) -> Statement:
-    owed = sum(order.owed for order in orders)
     unpaid = [order for order in orders if order.total and not order.payment.received]
     return Statement(
         event_id=event_id,
         currency=orders[0].currency if orders else currency_of(types),
         types=types,
         received=sum(order.payment.received for order in orders),
-        refunded=sum(order.payment.refunded for order in orders),
+        refunded=sum(min(order.payment.refunded, order.payment.received) for order in orders),
         lost=sum(order.payment.lost for order in orders),
-        owed=owed,
+        owed=sum(order.owed for order in orders),
         unpaid=sum(ticket.status in SOLD for order in unpaid for ticket in order.tickets),
         misplaced=_places(types, orders),
-        miscounted=[*_money(ledger, owed), *_currencies(orders)],
+        miscounted=[*_money(ledger, orders), *_currencies(orders)],
     )
 
 
@@ -112,8 +111,17 @@ def _currencies(orders: Sequence[Order]) -> Sequence[str]:
     return [f"PROBLEM orders in {' and '.join(found)} were added up"] if len(found) > 1 else []
 
 
-def _money(ledger: Mapping[str, int], owed: int) -> Sequence[str]:
-    found = []
+def _money(ledger: Mapping[str, int], orders: Sequence[Order]) -> Sequence[str]:
+    owed, left = sum(one.owed for one in orders), sum(one.payment.left for one in orders)
+    found = [
+        f"PROBLEM {one.id} has good tickets for {one.payment.received} of {one.total}"
+        for one in orders
+        if 0 < one.payment.received < one.total and one.has_tickets(*SOLD)
+    ]
+    if ledger.get("provider", 0) != left:
+        found.append(
+            f"PROBLEM {ledger.get('provider', 0)} is there by the ledger, {left} by orders"
+        )
     if sum(ledger.values()):
         found.append(f"PROBLEM the ledger sums to {sum(ledger.values())}")
     if ledger.get("buyers", 0) != -owed:

@@ -1,5 +1,6 @@
 """Tickets: who has them, how they are printed, and who is let in with them."""
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -192,14 +193,14 @@ class TicketUseCases(Ports):
             ticket_id: the ticket's.
             signature: from its code; one without is good, too, as long as the caller may know it.
             event_id: at whose door the caller is, where that is known.
-            key: of this check; one that let somebody in says so again when it is repeated.
+            key: of this check; one that let somebody in says so again when its caller repeats it.
 
         Raises:
             ForbiddenError: the signature is not ours, or the ticket is of nobody's whom the caller
                 lets in; whether there is such a ticket is not told.
             InvalidError: the key is empty or too long.
         """
-        key = None if key is None else texts.plain("Idempotency-Key", key, MAX_KEY)
+        key = None if key is None else _admission_key(caller, key)
         order = await self.orders.of_ticket(ticket_id)
         if order is None or (
             signature is not None and not self.keys.is_genuine(ticket_id, signature)
@@ -288,3 +289,9 @@ class TicketUseCases(Ports):
             for order, ticket in found
         ]
         return printed, user.language
+
+
+def _admission_key(caller: Identity, key: str) -> str:
+    """Return what is stored of a key: two doors may count alike, and orders name neither."""
+    checked = texts.plain("Idempotency-Key", key, MAX_KEY)
+    return hashlib.sha256(f"{caller.user_id}:{checked}".encode()).hexdigest()

@@ -96,8 +96,8 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
 
     @property
     def lost(self) -> int:
-        """What a bank took back."""
-        return self.received - self.refunded - self.left
+        """What a bank took back; a refund may be told of before its payment."""
+        return max(self.received - self.refunded, 0) - self.left
 
     @property
     def disputed(self) -> int:
@@ -212,7 +212,8 @@ class Step(StrEnum):
     ``CONFIRM``: money came, its tickets are good. ``RELEASE``: none comes, they go to others.
     ``RESTORE``: money came after that, they are good if there are any left. ``SUSPEND``: the money
     is disputed, nobody is let in. ``REINSTATE``: the dispute is won. ``REVOKE``: the money went
-    back, and its tickets go to others.
+    back, and its tickets go to others. ``TAKE_BACK``: so did the price of one ticket, by the
+    provider; less than that is a discount.
     """
 
     CONFIRM = "confirm"
@@ -221,6 +222,7 @@ class Step(StrEnum):
     SUSPEND = "suspend"
     REINSTATE = "reinstate"
     REVOKE = "revoke"
+    TAKE_BACK = "take back"
 
 
 def next_step(order: Order) -> Step | None:
@@ -232,15 +234,30 @@ def next_step(order: Order) -> Step | None:
         return Step.RELEASE if payment.has_ended else None
     if order.status == "CANCELLED":
         return Step.RESTORE if payment.left > order.owed else None
+    return _next_of_completed(order)
+
+
+def _next_of_completed(order: Order) -> Step | None:
+    payment = order.payment
     # What we owed went back for tickets that were taken back already: the others stay good.
     if payment.received and not payment.left and payment.received > order.refund_due:
         return Step.REVOKE
+    if _paid_back(order):
+        return Step.TAKE_BACK
     if payment.disputed:
         return Step.SUSPEND if order.has_tickets("ACTIVE") else None
     return Step.REINSTATE if order.has_tickets("DISPUTED") else None
 
 
-def after(order: Order, step: Step) -> Order:
+def _paid_back(order: Order) -> list[str]:
+    """Return the id of the dearest unused ticket that refunds cover which we did not ask for."""
+    unasked = order.payment.refunded - order.refund_due
+    unused = [one for one in order.tickets if one.status in SOLD - {"USED"}]
+    covered = [one for one in unused if 0 < one.price <= unasked]
+    return [one.id for one in sorted(covered, key=lambda one: one.price)[-1:]]
+
+
+def after(order: Order, step: Step) -> Order:  # noqa: PLR0911 - one for each step
     """Return an order after a step."""
     match step:
         case Step.CONFIRM:
@@ -255,6 +272,8 @@ def after(order: Order, step: Step) -> Order:
             return order.moved({"DISPUTED"}, "ACTIVE")
         case Step.REVOKE:
             return replace(order.moved({"ACTIVE", "DISPUTED"}, "REFUNDED"), status="CANCELLED")
+        case Step.TAKE_BACK:
+            return refunded(order, _paid_back(order), "REFUNDED")
 
 
 def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
@@ -264,10 +283,11 @@ def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
         order: the order.
         now: the present instant.
         deliverable: whether the event takes place and the buyer is still here; otherwise money that
-            comes goes back.
+            comes goes back. So does less than the order costs.
     """
+    is_good = deliverable and order.payment.received >= order.total
     while step := next_step(order):
-        if deliverable or step not in {Step.CONFIRM, Step.RESTORE}:
+        if is_good or step not in {Step.CONFIRM, Step.RESTORE}:
             order = after(order, step)
         else:
             order = returned(after(order, Step.RELEASE))
@@ -311,12 +331,15 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
 
 
 class StockChange(msgspec.Struct, frozen=True):
-    """How many more tickets of a type are held and sold than before, and in which currency."""
+    """How many more tickets of a type are held and sold than before.
+
+    ``version`` is that of the type by whose terms a new order was made.
+    """
 
     type_id: str
     held: int
     sold: int
-    currency: str
+    version: int | None = None
 
     @property
     def taken(self) -> int:
@@ -331,8 +354,7 @@ def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]
         were_held, were_sold = places(before.tickets)
         held.subtract(were_held)
         sold.subtract(were_sold)
-    type_ids = sorted({*held, *sold})
-    changes = [StockChange(key, held[key], sold[key], changed.currency) for key in type_ids]
+    changes = [StockChange(key, held[key], sold[key]) for key in sorted({*held, *sold})]
     return [change for change in changes if change.held or change.sold]
 
 

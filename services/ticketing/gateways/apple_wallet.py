@@ -25,7 +25,15 @@ from services.contracts.errors import UnavailableError
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.application.tickets import Printed
 from services.ticketing.domain.events import begins
-from services.ticketing.gateways.wording import WORDS, known, price, title, when, where
+from services.ticketing.gateways.wording import (
+    WORDS,
+    known,
+    price,
+    title,
+    was_simulated,
+    when,
+    where,
+)
 
 # What Apple's certificates of pass types say in their subject.
 NAMES: Final = {
@@ -126,7 +134,7 @@ def _texts(one: Printed, language: str, *, simulated: bool) -> dict[str, Any]:
     words, ticket = WORDS[language], one.ticket
     begin = begins(one.event)
     back = [("price", words["price"], price(one, language)), ("ticket", words["ticket"], ticket.id)]
-    if simulated:
+    if simulated or was_simulated(one):
         back.append(("simulated", "", words["simulated"]))
     return {
         "formatVersion": 1,

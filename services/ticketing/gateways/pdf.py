@@ -16,7 +16,16 @@ import zxingcpp
 from babel.dates import format_date
 
 from services.ticketing.application.tickets import Printed
-from services.ticketing.gateways.wording import WORDS, known, price, title, when, where, why_void
+from services.ticketing.gateways.wording import (
+    WORDS,
+    known,
+    price,
+    title,
+    was_simulated,
+    when,
+    where,
+    why_void,
+)
 
 TEMPLATE = Path(__file__).with_name("ticket.typ")
 # Kurinto Sans has every living script but three. Noto Sans has Khmer and Burmese, and emoji; what
@@ -36,7 +45,7 @@ class PdfPrinter:
     """Prints tickets.
 
     Args:
-        simulated: whether no real money is paid; each page says so then.
+        simulated: whether no real money is paid now; each page says so then, or if none was paid.
     """
 
     def __init__(self, *, simulated: bool) -> None:
@@ -59,11 +68,11 @@ class PdfPrinter:
             return _bytes(compiler.compile(sys_inputs={"data": data}))
 
     def _data(self, tickets: Sequence[Printed], language: str) -> dict[str, Any]:
-        words = WORDS[language]
+        words, is_simulated = WORDS[language], self._simulated or any(map(was_simulated, tickets))
         return {
             "title": f"{title(tickets[0])} - {words['ticket']}",
             "language": language,
-            "note": words["simulated"] if self._simulated else "",
+            "note": words["simulated"] if is_simulated else "",
             "codeMeaning": words["code"],
             "once": words["once"],
             "tickets": [_page(one, language) for one in tickets],

@@ -189,19 +189,10 @@ class StripePayments:
         except (ValueError, TypeError, stripe.SignatureVerificationError) as error:
             words = "stripe-signature: expected the provider's, not older than five minutes"
             raise InvalidError(words, field="stripe-signature") from error
-        kind, told = event["type"], event["data"]["object"]
-        if kind in SESSIONS:
-            payment = _payment(told)
-            if kind == "checkout.session.async_payment_failed":
-                payment = replace(payment, has_ended=True)
-            return News(id=event["id"], order_id=_order_id(told), payment=payment)
-        if kind == "charge.refunded":
-            refunded = Payment(id=told["payment_intent"] or "", refunded=told["amount_refunded"])
-            return News(id=event["id"], order_id=_order_id(told), payment=refunded)
-        if kind in DISPUTES:
-            disputed = Payment(id=told["payment_intent"] or "", disputes=(_dispute(told),))
-            return News(id=event["id"], payment=disputed)
-        return None
+        try:
+            return _news(event)
+        except (KeyError, TypeError, AttributeError) as error:
+            raise InvalidError("body: expected an event of the payment provider") from error
 
     def _unavailable(self, error: stripe.StripeError) -> UnavailableError:
         self._has_failed = True
@@ -243,6 +234,22 @@ def _session(order: Order, cancel_url: str) -> Any:
         words = SUBMIT.get(checkout.language, SUBMIT["en"])
         session["custom_text"] = {"submit": {"message": f"{words} {checkout.title}"[:MAX_TEXT]}}
     return session
+
+
+def _news(event: Any) -> News | None:
+    kind, told = event["type"], event["data"]["object"]
+    if kind in SESSIONS:
+        payment = _payment(told)
+        if kind == "checkout.session.async_payment_failed":
+            payment = replace(payment, has_ended=True)
+        return News(id=event["id"], order_id=_order_id(told), payment=payment)
+    if kind == "charge.refunded":
+        refunded = Payment(id=told["payment_intent"] or "", refunded=told["amount_refunded"])
+        return News(id=event["id"], order_id=_order_id(told), payment=refunded)
+    if kind in DISPUTES:
+        disputed = Payment(id=told["payment_intent"] or "", disputes=(_dispute(told),))
+        return News(id=event["id"], payment=disputed)
+    return None
 
 
 def _payment(session: Mapping[str, Any]) -> Payment:

@@ -121,3 +121,8 @@ def when(event: Event, language: str) -> str:
 def where(event: Event) -> str:
     """Return the name and the address of an event's place, as far as they are known."""
     return ", ".join(one for one in (event.location_name, event.location_address) if one)
+
+
+def was_simulated(one: Printed) -> bool:
+    """Tell whether a ticket was paid on a page of the simulation, or of Stripe's test mode."""
+    return one.order.payment.page.startswith("cs_test_")

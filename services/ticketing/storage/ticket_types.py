@@ -118,7 +118,7 @@ class MongoTicketTypes:
         return None if row is None else from_document(row, TicketType)
 
     async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: not that many are on sale in its currency."""
+        """Count tickets as held and sold; ``False``: not that many are on sale, in that version."""
         known = mongo.shared()
         if known is not None and change.type_id in known:
             return await self._take_next(change, known[change.type_id])
@@ -192,8 +192,8 @@ class MongoTicketTypes:
 
 
 def _on_sale(change: StockChange) -> Document:
-    """Return what a type must be like; its currency may have changed since the buyer looked."""
-    return {**OPEN, "currency": change.currency}
+    """Return what a type must be like; its terms may have changed since the buyer looked."""
+    return OPEN if change.version is None else {**OPEN, "version": change.version}
 
 
 def _counted(change: StockChange) -> Mapping[str, int]:
