@@ -109,8 +109,7 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
 @subscriptions.on(OrderRefunded, grouped=True)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
-        until = parse_instant(delivery.occurred_at)
-        tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id, until)
+        tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=True)
         await use_cases.feed.keep(tie, _version_across_orders(delivery))
 
 

@@ -175,7 +175,7 @@ class Tastes:
     async def going(self, user_ids: Sequence[str], now: datetime) -> dict[str, list[str]]:
         found: dict[str, list[str]] = {}
         for tie, _ in self._ties.values():
-            lasts = tie.until is not None and naive(tie.until) > naive(now)
+            lasts = tie.until is not None and naive(tie.until) > naive(now) and not tie.is_refunded
             if tie.kind is TieKind.ATTENDANCE and tie.user_id in user_ids and lasts:
                 found.setdefault(tie.target, []).append(tie.user_id)
         return found

@@ -235,6 +235,17 @@ async def test_who_was_paid_back_and_buys_again_goes(
     assert "FRIENDS_GOING" in why(await feed(context))[ids["event_id"]]
 
 
+async def test_who_was_paid_back_does_not_go_also_after_the_night_was_moved(
+    context: Context,
+) -> None:
+    ids: Any = {"event_id": await context.create(), "user_id": "band", "order_id": "o"}
+    await context.handle(follow("anna", "band"))
+    await context.handle(OrderConfirmed(**ids))
+    await context.handle(OrderRefunded(keeps_tickets=False, **ids), second=1)
+    await context.handle(EventUpdated(event_id=ids["event_id"], status="PUBLISHED"))
+    assert "FRIENDS_GOING" not in why(await feed(context))[ids["event_id"]]
+
+
 async def test_friends_go_to_a_night_until_it_ends_also_after_it_was_postponed(
     context: Context,
 ) -> None:

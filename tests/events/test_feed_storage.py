@@ -55,6 +55,9 @@ async def test_who_goes_is_told_until_the_night_is_over(tastes: MongoTastes) -> 
     for user_id, event_id, hours in (("anna", "e", 1), ("bea", "e", 1), ("anna", "over", -1)):
         until = NOW + timedelta(hours=hours)
         await tastes.put(Tie(TieKind.ATTENDANCE, user_id, event_id, until), 1)
+    later = NOW + timedelta(hours=1)
+    await tastes.put(Tie(TieKind.ATTENDANCE, "carla", "e", later, is_refunded=True), 1)
+    assert await tastes.nights("carla", NOW) == {}
     going = await tastes.going(["anna", "bea", "carla"], NOW)
     assert {key: sorted(ids) for key, ids in going.items()} == {"e": ["anna", "bea"]}
 

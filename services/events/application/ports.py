@@ -60,6 +60,7 @@ class Tie(msgspec.Struct, frozen=True, rename="camel"):
         until: when it ended or will, ``None`` for as long as nothing else is told.
         tags: of the event.
         since: when they liked it.
+        is_refunded: they had tickets, and do not go.
     """
 
     kind: TieKind
@@ -68,6 +69,7 @@ class Tie(msgspec.Struct, frozen=True, rename="camel"):
     until: datetime | None = None
     tags: tuple[str, ...] = ()
     since: datetime | None = None
+    is_refunded: bool = False
 
 
 class EventRepository(Protocol):

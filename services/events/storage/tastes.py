@@ -17,6 +17,7 @@ TIES, MUTED = "ties", "muted"
 # What ended is kept for so long, as an older message about it may come late.
 KEPT_FOR: Final = timedelta(days=30)
 MOST_FOLLOWED, MOST_BLOCKS, MOST_LIKED, MOST_GOING = 1_000, 1_000, 200, 300
+GOING: Final[Document] = {"kind": TieKind.ATTENDANCE.value, "isRefunded": {"$ne": True}}
 TASTE_INDEXES: Indexes = {
     TIES: [
         IndexModel([(key, ASCENDING) for key in ("userId", "kind", "until")], name="of_user"),
@@ -71,8 +72,7 @@ class MongoTastes:
 
     async def going(self, user_ids: Sequence[str], now: datetime) -> Mapping[str, Sequence[str]]:
         """Return the events that some of these users go to, each with who does."""
-        query: Document = {"userId": {"$in": list(user_ids)}, "kind": TieKind.ATTENDANCE.value}
-        query["until"] = {"$gt": now}
+        query: Document = {"userId": {"$in": list(user_ids)}, **GOING, "until": {"$gt": now}}
         found: dict[str, list[str]] = {}
         if user_ids:
             async for row in self._ties.find(query, {"target": 1, "userId": 1}).limit(MOST_GOING):
@@ -84,11 +84,10 @@ class MongoTastes:
 
         Who goes to an event goes there until it ends: `since` leaves out what ended before.
         """
-        query: Document = {"userId": user_id, "kind": TieKind.ATTENDANCE.value}
-        query["until"] = {"$gt": since}
+        query: Document = {"userId": user_id, **GOING, "until": {"$gt": since}}
         rows = self._ties.find(query, {"target": 1}).limit(MOST_GOING)
         going = {row["target"]: True async for row in rows}
-        query |= {"kind": TieKind.LIKE.value, "until": None}
+        query = {"userId": user_id, "kind": TieKind.LIKE.value, "until": None}
         rows = self._ties.find(query, {"target": 1}).sort("since", DESCENDING).limit(MOST_LIKED)
         return {row["target"]: False async for row in rows} | going
 
