@@ -56,6 +56,8 @@ chat_subscriptions = subscriptions.beside("notifications_chat_queue")
 
 @subscriptions.on(LikeCreated)
 async def _liked(use_cases: UseCases, message: LikeCreated, delivery: Delivery) -> None:
+    if message.user_id == message.creator_id:  # who makes a night needs no news of it
+        return
     ids = message.user_id, message.event_id, message.creator_id
     await _interested(use_cases, *ids, delivery=delivery)
     if not (message.hidden or (await _privacy(use_cases, message.user_id)).hides_likes):
@@ -198,6 +200,9 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     await _holds_tickets(use_cases, message, delivery, active=message.keeps_tickets)
+    if not message.keeps_tickets:
+        withdraw = use_cases.notifications.notifications.withdraw
+        await withdraw("friend-goes", message.user_id, message.event_id)
     tell = use_cases.notifications.tell
     about = message.order_id
     await tell("order-refunded", [message.user_id], _order(message), about, key=delivery.id)

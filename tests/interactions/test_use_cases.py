@@ -346,7 +346,7 @@ async def test_who_hides_is_counted_and_named_to_nobody_else(context: Context) -
     guests = await context.attendance.of_event(BRUNO, "past", ALL)
     assert ([one.id for one in guests.items], guests.total, guests.hidden) == (["bruno"], 2, 1)
     assert await context.attendance.of_user(None, "anna", ALL) == ([], 1, 1)
-    assert await context.attendance.took_part(None, "anna", "past") is None
+    assert await context.attendance.took_part(None, "anna", "past") == (False, False)
 
 
 async def test_friends_come_first_among_the_guests(context: Context) -> None:
@@ -497,4 +497,4 @@ async def test_who_is_paid_back_does_not_go_unless_they_keep_tickets(context: Co
         told = OrderRefunded(order_id="o", user_id="anna", event_id="next", keeps_tickets=keeps)
         await context.told(told)
         found = await context.attendance.took_part(ANNA, "anna", "next")
-        assert (found is not None) is goes
+        assert found == (goes, False)

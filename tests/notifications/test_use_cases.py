@@ -537,6 +537,33 @@ async def test_nor_by_what_they_did_just_before_and_is_told_later(context: Conte
     assert await context.listed(CLUB) == [("like", False)]
 
 
+async def test_who_was_paid_back_is_no_longer_said_to_go(context: Context) -> None:
+    await context.told(follow("carla", "anna"))
+    names = {"event_name": "Notte", "user_name": "Anna", "user_avatar": ""}
+    await context.told(AttendanceCreated(event_id="e", user_id="anna", **names))
+    await context.announce()
+    for keeps in (True, False):
+        await context.told(
+            OrderRefunded(order_id="o", user_id="anna", event_id="e", keeps_tickets=keeps)
+        )
+        assert len((await context.notifications.newer(as_caller("carla"), None, 9)).items) == keeps
+
+
+async def test_a_like_that_is_told_after_the_deletion_of_its_night_is_no_news(
+    context: Context,
+) -> None:
+    await context.told(EventDeleted(event_id="e"))
+    await context.told(like())
+    assert await context.listed(CLUB) == []
+
+
+async def test_who_likes_their_own_night_is_not_told_of_it(context: Context) -> None:
+    await context.told(like("club"))
+    await context.told(EventCancelled(event_id="e"))
+    await context.announce()
+    assert (await context.notifications.newer(CLUB, None, 9)).items == []
+
+
 async def test_who_blocks_somebody_reads_no_more_where_they_go(context: Context) -> None:
     for follower, followed in (("anna", "bruno"), ("carla", "bruno")):
         await context.told(follow(follower, followed))

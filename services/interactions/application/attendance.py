@@ -138,15 +138,17 @@ class AttendanceUseCases(Ports):
 
     async def took_part(
         self, visitor: Identity | None, user_id: str, event_id: str
-    ) -> Night | None:
-        """Return somebody's night, ``None`` if they were not there, as far as the visitor may know.
+    ) -> tuple[bool, bool]:
+        """Tell whether somebody has a ticket, and has reviewed, as far as the visitor may know.
+
+        A review stays when its ticket is paid back.
 
         Raises:
             NotFoundError: user or event are not known (yet).
         """
         user = await known(self.users, user_id)
         domain.check_visible(await self.events.get(event_id))
-        private = user.hides_attendance and not is_self(visitor, user_id)
-        if private or not await self.attendance.exists(event_id, user_id):
-            return None
-        return (await self._nights(user_id, [event_id]))[0]
+        if user.hides_attendance and not is_self(visitor, user_id):
+            return False, False
+        has_ticket = await self.attendance.exists(event_id, user_id)
+        return has_ticket, bool(await self.reviews.reviewed([event_id], user_id))

@@ -335,5 +335,4 @@ class UserController(Controller):
         attendance: NamedDependency[AttendanceUseCases],
     ) -> HasParticipated:
         """Tell whether they have a ticket, and whether they reviewed it."""
-        found = await attendance.took_part(visitor, user_id, event_id)
-        return HasParticipated(found is not None, found is not None and found.reviewed)
+        return HasParticipated(*await attendance.took_part(visitor, user_id, event_id))

@@ -48,7 +48,7 @@ class NotificationUseCases(Ports):
         *about: str,
         key: str = "",
     ) -> None:
-        """Tell users something; whoever left is told nothing, and nothing is told of them.
+        """Tell users something; whoever left is told nothing, and nothing of what is deleted.
 
         Args:
             kind: of what they are told.
@@ -57,8 +57,8 @@ class NotificationUseCases(Ports):
             about: ids of who did it and of what it is about; together they tell it from others.
             key: tells one time from another where each is news.
         """
-        gone = await self.interests.deleted(*user_ids, about[0])
-        if about[0] in gone:
+        gone = await self.interests.deleted(*user_ids, *about)
+        if any(one in gone for one in about):
             return
         at = self.clock()
         told = [one for one in user_ids if one not in gone and one != NOBODY]
