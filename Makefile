@@ -99,7 +99,7 @@ generated: venv ## write docs/api, docs/metrics.md, the CRD, the rules of servic
 	@scripts/generate $(or $(GENERATED),.)
 
 test: PYTEST = $(if $(COVERAGE),$(BIN)/coverage run -m pytest,$(BIN)/pytest)
-test: lint web ## run every check and test, with real servers (about 12 minutes; COVERAGE=1: tell what they reach, too, in twice the time; TURNS=all: also what has its turn another day)
+test: lint web ## run every check and test, with real servers (about 20 minutes; COVERAGE=1: tell what they reach, too, in twice the time; TURNS=all: also what has its turn another day)
 	@cd web && npm run --silent test
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m local prometheus

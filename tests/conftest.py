@@ -43,7 +43,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Func
     if wanted:
         halves: dict[str, list[pytest.Function]] = {"product": [], "others": []}
         for item in items:
-            product = {"product", "with_realm", "vhost"} & set(item.fixturenames)
+            # Those with `pods` could be in either; here the halves take about equally long.
+            product = {"product", "with_realm", "vhost", "pods"} & set(item.fixturenames)
             halves["product" if product else "others"].append(item)
         items[:] = halves.pop(wanted)
         config.hook.pytest_deselected(items=[item for half in halves.values() for item in half])

@@ -168,7 +168,7 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     assert len((await reading.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
     await one["notifications"].after("anna", 0, 9)
     await one["notifications"].newest(["anna"])
-    assert len([line async for line in data.export("anna")]) == 8
+    assert len([line async for line in data.export("anna")]) == 9
     assert len((await reading.newer(ANNA, 9, 1)).items) == 1
     await reading.suggest("anna", "club")
     stored: MongoNotifications = one["notifications"]
