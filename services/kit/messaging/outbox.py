@@ -175,7 +175,7 @@ class Relay:
         if not self._good_until:
             await asyncio.sleep(POLL_SECONDS)
             return
-        # An open stream has the database look at every write of every service, a tenth of its cost.
+        # Each open stream has the database look at every write of every service once more.
         if self._lease.is_contested:
             self._listening.set()
         await _within(POLL_SECONDS, self._wake.wait)
