@@ -16,7 +16,9 @@ from services.kit import tracing
 from services.kit.messaging.publisher import ConfirmedPublisher
 
 CONNECT_SECONDS = 5.0
-HEARTBEAT_SECONDS = 15
+# A replica that hangs keeps its queues, and all wait, until the broker has missed two or three.
+# RabbitMQ advises against less than five: a busy replica would be taken for a dead one.
+HEARTBEAT_SECONDS = 5
 
 
 class Broker:

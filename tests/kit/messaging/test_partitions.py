@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import os
+import signal
 import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
@@ -27,6 +28,8 @@ KEYS = tuple(f"k{n}" for n in range(40))
 # Enough to see a guard missing.
 FEW_KEYS = KEYS[:8]
 VERSIONS = list(range(1, 26))
+# Three heartbeats, and time for a busy machine.
+TAKEOVER_SECONDS = 25
 ROOT = Path(__file__).parents[3]
 
 
@@ -168,6 +171,22 @@ async def test_replicas_that_come_later_take_their_share_and_no_key_loses_its_or
             keys.append(f"k{len(keys)}")
             await send_all(broker, keys[-1:])
     assert await replicas.logs(keys) == dict.fromkeys(keys, VERSIONS)
+
+
+async def test_a_replica_that_hangs_soon_loses_its_partitions(
+    servers: Servers, vhost: str, broker: Broker, replicas: Replicas, database: Mongo
+) -> None:
+    await declare(servers, vhost, subscriptions.queue)
+    await recorded(replicas, broker, ["k0"])
+    hung = await eventually(replicas.working)
+    hung.send_signal(signal.SIGSTOP)
+    await send(broker, "k0", VERSIONS[-1] + 1)
+
+    async def recorded_by_another() -> bool:
+        return await database[LOGS].distinct("replica") != [hung.pid]
+
+    await eventually(recorded_by_another, seconds=TAKEOVER_SECONDS)
+    assert await replicas.logs(["k0"]) == {"k0": [*VERSIONS, VERSIONS[-1] + 1]}
 
 
 async def test_versions_are_recorded_twice_without_the_inbox(
