@@ -9,6 +9,8 @@ E2E_CONTEXT ?= kind-$(KIND_NAME)
 BIN := $(VENV)/bin
 # Where byte code is not kept, each of the many processes would compile all packages again.
 export PYTHONDONTWRITEBYTECODE :=
+# For the shell: the web app that APP names, else that of `make up`, on whatever ports that runs.
+FIND_APP = APP=$(or $(APP),$$($(BIN)/python -m local address)) && export APP
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
 up: ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
@@ -131,21 +133,21 @@ kind-down: ## delete that cluster
 e2e: venv ## test what runs on a cluster: KUBECONFIG and E2E_CONTEXT name it, by default kind-up's; LONG=1: all of it
 	@KUBECONFIG=$(KUBECONFIG) TURNS=$(or $(TURNS),$(if $(LONG),all)) $(BIN)/pytest -m "$(if $(LONG),,not long)" $(or $(tests),e2e) --context $(E2E_CONTEXT)
 
-e2e-web: web ## try the web app that runs (APP=address; by default that of make up) in a browser
+e2e-web: venv web ## try the web app that runs (APP=address; by default that of make up) in a browser
 	@$(BIN)/python -m local browser
-	@cd web && APP=$(APP) npm run --silent e2e -- $(tests)
+	@$(FIND_APP) && cd web && npm run --silent e2e -- $(tests)
 
-web-screens: web ## draw the pictures anew that e2e-web compares the web app's pages with (RECORD=1: with new answers of the running demo, too)
+web-screens: venv web ## draw the pictures anew that e2e-web compares the web app's pages with (RECORD=1: with new answers of the running demo, too)
 	@$(BIN)/python -m local browser
-	@cd web && APP=$(APP) RECORD=$(RECORD) npm run --silent e2e -- screens --update-snapshots=all
+	@$(FIND_APP) && cd web && RECORD=$(RECORD) npm run --silent e2e -- screens --update-snapshots=all
 	@$(BIN)/python scripts/shrink-pictures web/e2e/screens/*.png
 
 web/speed/node_modules/.stamp: web/speed/package-lock.json
 	@cd web/speed && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
 
-web-speed: web web/speed/node_modules/.stamp ## measure how fast the running web app is for who uses it; fails under a bar (about 10 minutes)
+web-speed: venv web web/speed/node_modules/.stamp ## measure how fast the running web app is for who uses it; fails under a bar (about 10 minutes)
 	@$(BIN)/python -m local browser
-	@cd web && APP=$(APP) npm run --silent speed -- $(tests)
+	@$(FIND_APP) && cd web && npm run --silent speed -- $(tests)
 
 test-hostile: venv web ## attack the running product (8 minutes; SHORT=1, 5, leaves most of the waiting out)
 	@$(BIN)/python -m local fetch

@@ -52,6 +52,7 @@ def _parser() -> argparse.ArgumentParser:
         "fetch": ("install what is missing on this machine", commands.fetch_parts),
         "browser": ("install the browser of the web app's tests", commands.fetch_browser),
         "prometheus": ("install what alerts are tested with", commands.fetch_prometheus),
+        "address": ("print the address of the web app that runs", commands.address),
         "down": ("stop the stack", commands.down),
         "reset": ("stop the stack and forget everything it stored", commands.reset),
         "diff": ("show what provisioning would change", commands.show_diff),

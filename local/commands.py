@@ -156,6 +156,12 @@ def reset(_: argparse.Namespace) -> int:
     return 0
 
 
+def address(_: argparse.Namespace) -> int:
+    """Print the address of the web app that runs, for scripts."""
+    console.print(f"http://{running.needed().site.host}", highlight=False)
+    return 0
+
+
 def status(_: argparse.Namespace) -> int:
     """Show every part; the exit status is 0 only while all are running."""
     setup = running.needed()
