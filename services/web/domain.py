@@ -1,5 +1,6 @@
 """A page's head: what is said of it before any script runs; no I/O."""
 
+import gzip
 import json
 from collections.abc import Mapping, Sequence
 from html import escape
@@ -43,12 +44,17 @@ FIRST_SEARCHES: Final = {
 
 
 class File(msgspec.Struct, frozen=True):
-    """A file, and the same compressed, by coding."""
+    """A file, and the same compressed, by coding; `plain` is ``None`` where gzip's form has it."""
 
-    content: bytes
+    plain: bytes | None
     media_type: str
     etag: str
     coded: Mapping[str, bytes]
+
+    @property
+    def content(self) -> bytes:
+        """What is in it."""
+        return gzip.decompress(self.coded["gzip"]) if self.plain is None else self.plain
 
 
 class Head(msgspec.Struct, frozen=True, kw_only=True):

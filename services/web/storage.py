@@ -58,4 +58,6 @@ def _file(path: Path) -> File:
         if (beside := path.with_name(path.name + suffix)).exists()
     }
     etag = f'"{hashlib.sha256(content).hexdigest()[:32]}"'
-    return File(content, guessed or "application/octet-stream", etag, coded)
+    # No browser asks for the plain forms, and they are more than half of the app's bytes.
+    plain = None if "gzip" in coded else content
+    return File(plain, guessed or "application/octet-stream", etag, coded)

@@ -1,6 +1,7 @@
 """The web app's pages and files, as browsers and search engines get them."""
 
 import asyncio
+import gzip
 import json
 import re
 from collections.abc import AsyncIterator, Sequence
@@ -78,6 +79,7 @@ async def site(tmp_path: Path, subjects: Subjects) -> AsyncIterator[httpx.AsyncC
     (tmp_path / "scripts.json").write_text(json.dumps(scripts))
     (tmp_path / "assets/main-1a.js").write_text("run()")
     (tmp_path / "assets/main-1a.js.br").write_bytes(b"small")
+    (tmp_path / "assets/main-1a.js.gz").write_bytes(gzip.compress(b"run()"))
     (tmp_path / "sw.js").write_text("push()")
     app = BuiltApp(tmp_path)
     pages = Pages(
