@@ -179,11 +179,16 @@ class OrderRejected(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
-    """A buyer asks the bank for the money back; `creator_id` is whose event it was for."""
+    """A buyer asks the bank for the money back; `creator_id` is whose event it was for.
+
+    It is told again when the bank has decided: `outcome` is ``won`` if the payment stands, else
+    ``lost``.
+    """
 
     routing_key: ClassVar[str] = "payments.order.disputed"
 
     creator_id: str | None = None
+    outcome: str | None = None
 
 
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):

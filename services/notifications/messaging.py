@@ -219,7 +219,9 @@ async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) ->
 @subscriptions.on(OrderDisputed)
 async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) -> None:
     both = sorted({message.user_id, message.creator_id or message.user_id})
-    await use_cases.notifications.tell("payment-disputed", both, _order(message), message.order_id)
+    outcome, tell = message.outcome or "", use_cases.notifications.tell
+    metadata = _order(message) | ({"outcome": outcome} if outcome else {})
+    await tell("payment-disputed", both, metadata, message.order_id, key=outcome)
 
 
 def _order(message: Order) -> dict[str, str]:

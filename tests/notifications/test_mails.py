@@ -99,6 +99,14 @@ def test_every_kind_is_said_in_every_language(kind: ListedKind) -> None:
         assert "2026, 22:00 CEST" in text or "20:00" not in text
 
 
+def test_the_outcome_of_a_dispute_is_said_in_every_language() -> None:
+    told = [{}, {"outcome": "won"}, {"outcome": "lost"}]
+    items = [Item("i", "payment-disputed", metadata, NIGHT) for metadata in told]
+    said = {wording.line(item, language) for item in items for language in LANGUAGES}
+    assert len(said) == len(items) * len(LANGUAGES)
+    assert all("Notte" in text for text in said)
+
+
 class Contacts:
     """Knows some addresses."""
 

@@ -378,6 +378,15 @@ async def test_failed_and_disputed_payments_are_told_to_whom_they_concern(contex
         assert await context.listed(caller) == []
 
 
+async def test_the_outcome_of_a_dispute_is_news_of_its_own(context: Context) -> None:
+    ids = {"order_id": "o", "user_id": "anna", "event_id": "e", "creator_id": "club"}
+    for outcome in (None, "won", "won"):
+        await context.told(OrderDisputed(**ids, outcome=outcome))
+    for caller in (ANNA, CLUB):
+        listed = await context.notifications.newer(caller, None, 9)
+        assert [one.metadata.get("outcome") for one, _ in listed.items] == ["won", None]
+
+
 async def test_who_counted_on_a_night_is_told_though_it_is_deleted(context: Context) -> None:
     ids = {"order_id": "o", "user_id": "bruno", "event_id": "e", "event_name": "Notte"}
     await context.told(like())

@@ -1,6 +1,7 @@
 """The sale on fakes: holds, payments that come late, refunds, and the door."""
 
 import asyncio
+import dataclasses
 from datetime import timedelta
 from typing import Any
 
@@ -877,13 +878,55 @@ async def test_a_payment_that_failed_is_told_from_none_at_all(
     assert message.payment_failed == slow
 
 
-async def test_a_dispute_is_told_of_once(context: Context) -> None:
+@pytest.mark.parametrize("outcome", ["won", "lost"])
+async def test_a_dispute_and_its_outcome_are_told_of_once(context: Context, outcome: Any) -> None:
     order = await context.paid((await context.sell()).id)
-    for state in ("open", "open", "lost"):
+    for state in ("open", "open", outcome, outcome, "open"):
         dispute = Dispute(id="d", amount=1500, state=state)
         await context.checkouts.settle(order.id, Payment(disputes=(dispute,)))
     sent = [row.message for row in context.outbox.sent]
-    assert [one.creator_id for one in sent if isinstance(one, OrderDisputed)] == ["club"]
+    told = [(one.creator_id, one.outcome) for one in sent if isinstance(one, OrderDisputed)]
+    assert told == [("club", None), ("club", outcome)]
+
+
+@pytest.mark.parametrize("admitted", [1, 2])
+@pytest.mark.parametrize(
+    "news",
+    [Payment(refunded=3_000), Payment(disputes=(Dispute(id="d", amount=3_000, state="lost"),))],
+)
+async def test_money_that_goes_back_after_the_door_is_told_of(
+    context: Context, news: Payment, admitted: int
+) -> None:
+    order = await context.paid((await context.sell()).id, 2)
+    for ticket in order.tickets[:admitted]:
+        await context.tickets.admit(CLUB, ticket.id, None)
+    await context.checkouts.settle(order.id, news)
+    assert isinstance(message_of(context), OrderRefunded)
+    assert context.orders.rows[order.id].going_back == 3_000
+
+
+async def test_money_that_waits_for_a_dispute_is_not_said_to_go_back(context: Context) -> None:
+    sold = await context.sell()
+    order, dispute = await context.paid(sold.id), Dispute(id="d", amount=1_200)
+    await context.checkouts.settle(order.id, Payment(refunded=300, disputes=(dispute,)))
+    await context.hear(EventDeleted(event_id=EVENT))
+    await context.refunds._close(sold, "CANCELLED")
+    await context.look_after_all()
+    waiting = context.orders.rows[order.id]
+    assert (waiting.refund_due, waiting.going_back) == (1_500, 300)
+    await context.checkouts.settle(order.id, Payment(disputes=(replace(dispute, state="won"),)))
+    assert context.orders.rows[order.id].going_back == 1_500
+
+
+async def test_a_purchase_ends_that_is_repeated_when_there_is_no_provider_any_more(
+    context: Context,
+) -> None:
+    sold = await context.sell()
+    await context.buy(sold.id, key="k")
+    context.checkouts = dataclasses.replace(context.checkouts, provider=None)
+    with pytest.raises(ConflictError, match="has ended"):
+        await context.buy(sold.id, key="k")
+    assert context.types.rows[sold.id].free == 10
 
 
 @pytest.mark.parametrize("how", ["paid back", "deleted"])

@@ -121,6 +121,23 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "{eventName} commence bientôt : {when}{where}",
     },
 }
+# In place of the line of a disputed payment, once the bank has decided.
+OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
+    "won": {
+        "en": "The dispute of a payment for {eventName} is decided: the payment stands",
+        "it": "La contestazione di un pagamento per {eventName} è chiusa: il pagamento è valido",
+        "de": "Über die angefochtene Zahlung für {eventName} ist entschieden: Sie bleibt gültig",
+        "es": "La disputa de un pago de {eventName} está resuelta: el pago sigue siendo válido",
+        "fr": "La contestation d'un paiement pour {eventName} est close : le paiement est valable",
+    },
+    "lost": {
+        "en": "The dispute of a payment for {eventName} is decided: the bank took the money back",
+        "it": "La contestazione di un pagamento per {eventName} è chiusa: la banca lo ha stornato",
+        "de": "Über die angefochtene Zahlung für {eventName} ist entschieden: Sie geht zurück",
+        "es": "La disputa de un pago de {eventName} está resuelta: el banco lo ha devuelto",
+        "fr": "La contestation d'un paiement pour {eventName} est close : la banque l'a annulé",
+    },
+}
 SEVERAL: Final = {
     "en": "{count} things are new for you",
     "it": "Ci sono {count} novità per te",
@@ -184,7 +201,8 @@ def line(item: Item, language: str) -> str:
     names.setdefault("eventName", event.name or "EvenToNight")
     names["when"] = _when(event, language)
     names["where"] = f", {event.location_name}" if event.location_name else ""
-    return said(LINES.get(item.kind, {FALLBACK: MESSAGE}), language).format_map(_Names(names))
+    words = OUTCOMES.get(names.get("outcome", "")) or LINES.get(item.kind, {FALLBACK: MESSAGE})
+    return said(words, language).format_map(_Names(names))
 
 
 def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:

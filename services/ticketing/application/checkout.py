@@ -126,7 +126,7 @@ class CheckoutUseCases(PaymentUseCases):
                 await self._check_unpaid_again(order)
             return await self._with_page(order, has_key=key is not None)
         if order.status == "CANCELLED":
-            raise ConflictError("this purchase has ended: begin another one, with a new key")
+            raise _ended()
         return order
 
     async def _known(self, order_id: str, wanted: Purchase) -> Order | None:
@@ -260,8 +260,9 @@ class CheckoutUseCases(PaymentUseCases):
 
     async def _with_page(self, order: Order, *, has_key: bool) -> Order:
         """Return an order with the page on which it is paid; without one, its tickets are free."""
-        if self.provider is None:
-            return order
+        if self.provider is None:  # it was begun when there was one
+            await self.give_up(order)
+            raise _ended()
         try:
             checkout = await self.provider.open(order, self.links.make(order))
         except (ConflictError, UnavailableError) as error:
@@ -299,6 +300,10 @@ def _ticket(item: Item, type_name: str, price: int) -> Ticket:
 
 def _sold_out() -> ConflictError:
     return ConflictError("sold out, or not that many are left", code="sold-out")
+
+
+def _ended() -> ConflictError:
+    return ConflictError("this purchase has ended: begin another one, with a new key")
 
 
 def _too_many_unpaid() -> ConflictError:

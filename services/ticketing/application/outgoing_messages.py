@@ -35,9 +35,11 @@ def order_changed(
         "event_id": changed.event_id,
         "event_name": changed.checkout.title,
     }
-    told: list[Message] = []
-    if before is not None and len(changed.payment.disputes) > len(before.payment.disputes):
-        told.append(OrderDisputed(**ids, creator_id=creator_id))
+    told: list[Message] = [
+        OrderDisputed(**ids, creator_id=creator_id, outcome=dispute.outcome)
+        for dispute in changed.payment.disputes
+        if before is not None and dispute not in before.payment.disputes
+    ]
     if changed.status == "COMPLETED" and (before is None or before.status != "COMPLETED"):
         return [OrderConfirmed(**ids, creator_id=creator_id), *told]
     if before is None:
@@ -45,13 +47,16 @@ def order_changed(
     if changed.status == "CANCELLED" and before.status == "PENDING":
         has_failed = changed.payment.is_processing and not changed.payment.received
         told.append(OrderRejected(**ids, payment_failed=has_failed))
-    is_due = changed.refund_due > before.refund_due
-    # Also of tickets that cost nothing.
-    lost_tickets = before.has_tickets(*SOLD) and not changed.has_tickets(*SOLD)
-    if is_due or lost_tickets:
+    if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
         keeps = has_others or changed.has_tickets(*SOLD)
         told.append(OrderRefunded(**ids, keeps_tickets=keeps))
     return told
+
+
+def _is_taken_back(before: Order, changed: Order) -> bool:
+    """Tell whether an order lost a good ticket, a free one too, or all its money after the door."""
+    had, has = (sum(one.status in SOLD for one in order.tickets) for order in (before, changed))
+    return has < had or (before.status, changed.status) == ("COMPLETED", "CANCELLED")
 
 
 def type_created(ticket_type: TicketType, now: datetime) -> Message:

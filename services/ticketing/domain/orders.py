@@ -69,6 +69,11 @@ class Dispute(msgspec.Struct, frozen=True, kw_only=True):
     amount: int
     state: Literal["open", "won", "lost"] = "open"
 
+    @property
+    def outcome(self) -> str | None:
+        """What the bank has decided, ``None`` until it has."""
+        return None if self.state == "open" else self.state
+
 
 class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """What is known of an order's money, in the minor unit; amounts only grow.
@@ -184,6 +189,11 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def payable(self) -> int:
         """What can be paid back now: disputed money might go back twice."""
         return min(self.owed, max(self.payment.left - self.payment.disputed, 0))
+
+    @property
+    def going_back(self) -> int:
+        """What the buyer has back, by a refund or by the bank, or is being paid back."""
+        return self.payment.refunded + self.payment.lost + self.payable
 
     def ticket(self, ticket_id: str) -> Ticket:
         """Return one of the order's tickets."""

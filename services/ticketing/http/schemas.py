@@ -334,7 +334,6 @@ def checkout(order: Order) -> CheckoutView:
 
 def order(one: Order) -> OrderView:
     """Return an order."""
-    refunded = max(one.payment.refunded, one.refund_due)
     return OrderView(
         id=one.id,
         user_id=one.user_id,
@@ -344,7 +343,7 @@ def order(one: Order) -> OrderView:
         created_at=instant_text(one.created_at),
         payment_intent_id=one.payment.id or None,
         total=money(one.total, one.currency),
-        refunded=money(refunded, one.currency) if refunded else None,
+        refunded=money(one.going_back, one.currency) if one.going_back else None,
         is_processing=one.status == "PENDING" and one.payment.is_processing,
     )
 

@@ -33,6 +33,8 @@ const PLACES: Record<Kind, Place> = {
 };
 /** How those who did something are named in what a notification is about. */
 const ROLES = ["user", "follower", "creator", "organization"] as const;
+/** What a bank may decide about a disputed payment. */
+const OUTCOMES = ["won", "lost"] as const;
 
 /** Returns the wording of a notification. */
 export function wording({ type, metadata }: Pick<Notification, "type" | "metadata">): Wording {
@@ -40,6 +42,7 @@ export function wording({ type, metadata }: Pick<Notification, "type" | "metadat
   const role = ROLES.find((one) => text(`${one}Id`));
   const personId = role ? text(`${role}Id`) : "";
   const eventId = text("eventId");
+  const outcome = OUTCOMES.find((one) => one === text("outcome"));
   const places = {
     event: { name: "event", params: { id: eventId } },
     reviews: { name: "event", params: { id: eventId }, hash: "#reviews" },
@@ -48,7 +51,7 @@ export function wording({ type, metadata }: Pick<Notification, "type" | "metadat
     tickets: { name: "tickets" },
   };
   return {
-    key: `notifications.${type}`,
+    key: outcome ? `notifications.dispute-${outcome}` : `notifications.${type}`,
     names: { person: role && text(`${role}Name`), event: text("eventName") },
     personId,
     eventId,

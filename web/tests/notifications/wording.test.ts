@@ -19,6 +19,12 @@ it.each<[Kind, Notification["metadata"], number, string]>([
   ["review", { eventId: "event", userId: "ada", userName: "Ada" }, 0, "Ada reviewed (event)"],
   ["new_event", { ...EVENT, creatorId: "club", creatorName: "Club" }, 0, "Club announced Night"],
   ["reminder", EVENT, 0, "Night begins soon"],
+  [
+    "payment-disputed",
+    { ...EVENT, outcome: "won" },
+    0,
+    "The dispute of a payment for Night is decided: the payment stands",
+  ],
   ["order-confirmed", { eventId: "event" }, 0, "Your tickets for (event) are ready"],
 ])("says %s with %o and %i more", (type, metadata, others, expected) => {
   expect(said(type, metadata, others)).toBe(expected);
