@@ -237,7 +237,7 @@ GUARDS: dict[str, Guard] = {
         *(403, 200),
     ),
     "many connections": Guard(
-        *("users", "kit/service.py", "backpressure=_connections(),", "backpressure=128,"),
+        *("users", "kit/web/server.py", "backpressure=connections,", "backpressure=128,"),
         a_crowd,
         *(200, 0),
     ),
@@ -261,6 +261,12 @@ def without(guard: Guard, folder: Path) -> Path:
     assert text.count(guard.words) == 1, f"{guard.file} does not say {guard.words!r} once"
     path.write_text(text.replace(guard.words, guard.instead))
     return folder
+
+
+def test_every_guard_is_where_it_is_said_to_be() -> None:
+    """The short form leaves most attacks out, and would not notice that a guard has moved."""
+    texts = {one.file: (ROOT / "services" / one.file).read_text() for one in GUARDS.values()}
+    assert [name for name, one in GUARDS.items() if texts[one.file].count(one.words) != 1] == []
 
 
 @pytest.fixture(scope="module")
