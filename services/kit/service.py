@@ -25,6 +25,8 @@ HEALTHY_SECONDS = 30.0
 CLOSE_SECONDS = 5.0
 # Idle and slow connections count too, so there must be many more than requests are ever under way.
 CONNECTIONS = 4_096
+# Sockets are connections, too: they must not use up those of requests and probes.
+SOCKETS = 8_192
 RESERVED_FDS = 512
 
 log = logs.get(__name__)
@@ -180,12 +182,13 @@ def _server(service: Service, settings: ServerSettings) -> Any:
         from services.kit.web.server import server  # noqa: PLC0415 - 5 MiB
     else:
         server = service.sockets.server
-    return server(app, address=settings.bind, port=settings.port, connections=_connections())
+    connections = _connections(CONNECTIONS + (SOCKETS if service.sockets else 0))
+    return server(app, address=settings.bind, port=settings.port, connections=connections)
 
 
-def _connections() -> int:
+def _connections(wanted: int) -> int:
     """Return how many connections may be open at once, having raised the process' own limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    soft = max(soft, min(hard, CONNECTIONS + RESERVED_FDS))
+    soft = max(soft, min(hard, wanted + RESERVED_FDS))
     resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
-    return max(min(CONNECTIONS, soft - RESERVED_FDS), RESERVED_FDS)
+    return max(min(wanted, soft - RESERVED_FDS), RESERVED_FDS)

@@ -18,6 +18,7 @@ from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.identity.verifier import Identity, TokenVerifier
 from services.kit.live import sockets as live
+from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import open_cache
 from services.kit.live.pushes import PAGE, Push, Readers
 from services.kit.live.sockets import MAX_SOCKETS, Sockets
@@ -42,7 +43,7 @@ class Journal:
 
     def __init__(self) -> None:
         self.pushes: defaultdict[str, list[Push]] = defaultdict(list)
-        self.positions: dict[str, int] = {}
+        self.bookmarks: dict[str, Bookmark] = {}
         self.gone: set[str] = set()
         self.ended: set[str] = set()
         self.blocks: set[frozenset[str]] = set()
@@ -70,11 +71,17 @@ class Journal:
     async def have_written(self, one: str, other: str) -> bool:
         return {one, other} == {"anna", "bruno"}
 
-    async def keep_positions(self, positions: Mapping[str, int]) -> None:
-        self.positions |= positions
+    async def keep_bookmarks(self, changes: Changes) -> None:
+        merged = {**self.bookmarks, **changes}
+        self.bookmarks = {socket: one for socket, one in merged.items() if one}
 
-    async def position(self, session: str) -> int | None:
-        return self.positions.get(session)
+    async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
+        found = sorted(
+            (one.replica, one.number, socket)
+            for socket, one in self.bookmarks.items()
+            if one.session == session and one.replica != replica
+        )
+        return self.bookmarks.pop(found[0][2]) if found else None
 
 
 class Replica:
@@ -236,7 +243,7 @@ async def test_an_older_client_that_lost_its_line_has_the_rest_and_a_new_page_no
             only.sockets.push({"anna": journal.append("anna")})
             await one.has_heard("like", 2)
             assert (numbers(one), one.connections) == ([1, 2], 2)
-        await eventually(lambda: _left_off(journal, live.NEWEST), every=0.01)
+        await eventually(lambda: _left_off(journal), every=0.01)
         journal.append("anna")  # which the next page finds in the list
         async with phone(only.url, token="anna") as page:
             only.sockets.push({"anna": journal.append("anna")})
@@ -297,8 +304,8 @@ async def test_a_long_body_is_refused_at_once(cache: str, sent: str) -> None:
         assert answer.status == 413
 
 
-async def _left_off(journal: Journal, number: int) -> bool:
-    return await journal.position("of anna") == number
+async def _left_off(journal: Journal, *numbers: int) -> bool:
+    return tuple(one.number for one in journal.bookmarks.values()) == numbers
 
 
 async def test_an_older_client_whose_line_died_unnoticed_has_everything(cache: str) -> None:
@@ -374,6 +381,54 @@ async def test_a_replica_that_is_replaced_ends_at_once_and_loses_nothing(
             await one.has_heard("like", 3)
             assert numbers(one) == [1, 2, 3]
             assert one.connections > 1
+
+
+async def test_a_replica_that_ends_serves_those_whose_turn_to_go_has_not_come(
+    cache: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(live, "LEAST_PER_DRAIN_STEP", 1)
+    monkeypatch.setattr(live, "DRAIN_STEP_SECONDS", 1.0)
+    journal, running = Journal(), AsyncExitStack()
+    only = await running.enter_async_context(Replica(journal, open_cache(cache)).running())
+    async with phone(only.url, token="anna") as first, phone(only.url, token="bruno") as last:
+
+        async def is_sent_away() -> bool:
+            return not first.line.connected
+
+        ending = asyncio.create_task(running.aclose())
+        await eventually(is_sent_away, every=0.01)
+        only.sockets.push({"bruno": journal.append("bruno")})
+        await last.has_heard("like", seconds=5)
+        await ending
+        assert first.connections == 1
+
+
+async def test_each_page_of_an_older_client_goes_on_when_its_replica_is_replaced(
+    cache: str,
+) -> None:
+    journal = Journal()
+    async with replicas(journal, cache) as others, AsyncExitStack() as opened:
+        async with replicas(journal, cache, 1) as (first,):
+            for _ in range(3):
+                await opened.enter_async_context(phone(first.url, token="anna"))
+            await eventually(lambda: _left_off(journal, 0, 0, 0), every=0.01)
+        journal.append("anna")
+        # One after the other, and not all to the same replica.
+        pages = [
+            await opened.enter_async_context(phone(one.url, token="anna"))
+            for one in (others[0], *others)
+        ]
+        others[0].sockets.push({"anna": journal.append("anna")})
+        for page in pages:
+            await page.has_heard("like", 2, seconds=5)
+            assert numbers(page) == [1, 2]
+
+
+async def test_sockets_are_not_compressed_though_browsers_offer_it(cache: str) -> None:
+    async with replicas(Journal(), cache, 1) as (only,), aiohttp.ClientSession() as session:
+        place = f"{only.url}/socket.io/?EIO=4&transport=websocket"
+        async with session.ws_connect(place, compress=15) as opened:
+            assert not opened.compress
 
 
 async def test_everybody_hears_who_comes_and_goes(cache: str) -> None:

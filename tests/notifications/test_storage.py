@@ -12,9 +12,11 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
+from fakes import Clock
 from notifications.fakes import Sockets
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
+from services.kit.live.bookmarks import Bookmark
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
@@ -190,3 +192,15 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
     assert len(plans) > 20
     assert [plan.command for plan in plans if "COLLSCAN" in plan.stages] == []
+
+
+async def test_each_bookmark_is_taken_once_and_by_its_own_session(database: Mongo) -> None:
+    clock = Clock()
+    store = MongoNotifications(database, clock=clock)
+    await store.keep_bookmarks({"too old": Bookmark("s", 0)})
+    clock.advance(seconds=31)
+    lost, elsewhere = [Bookmark("s", 7), Bookmark("s", 8)], Bookmark("s", 5, "there")
+    await store.keep_bookmarks({"a": elsewhere, "b": lost[1], "c": lost[0], "left": lost[0]})
+    others = {"d": Bookmark("s", 1, "here"), "e": Bookmark("another", 1), "left": None}
+    await store.keep_bookmarks(others)
+    assert [await store.take_bookmark("s", "here") for _ in range(4)] == [*lost, elsewhere, None]

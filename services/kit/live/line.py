@@ -37,7 +37,7 @@ class Line:
     def __init__(self, receive: Receive, send: Send) -> None:
         self._receive = receive
         self._send = send
-        self._counts = False
+        self.counts = False
         self._sent = 0
         # Of each ping without an answer: the last push before it, and whether it is one of ours.
         self._pings: deque[tuple[int, bool]] = deque()
@@ -48,7 +48,7 @@ class Line:
 
     def begin(self, number: int) -> None:
         """Find out from now on which pushes arrive; all up to a number have."""
-        self._counts, self._sent, self.confirmed = True, number, number
+        self.counts, self._sent, self.confirmed = True, number, number
 
     async def send(self, message: Message) -> None:
         """Send something; after a push, ask whether it arrived."""
@@ -56,7 +56,7 @@ class Line:
         if text == PING:
             self._pings.append((self._sent, False))
         await self._send(message)
-        if self._counts and (pushed := _PUSH.search(text)):
+        if self.counts and (pushed := _PUSH.search(text)):
             self._sent = int(pushed[1])
             await self._ask()
 

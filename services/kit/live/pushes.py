@@ -11,6 +11,9 @@ from typing import Annotated, Any, Protocol
 
 import msgspec
 
+from services.kit.live.bookmarks import BookmarkStore
+from services.kit.runtime.batching import Batcher
+
 # Above that, clients count wrongly.
 Number = Annotated[int, msgspec.Meta(ge=0, le=2**53)]
 PAGE = 100
@@ -32,7 +35,7 @@ class Push(msgspec.Struct, frozen=True):
     data: Mapping[str, Any]
 
 
-class Journal(Protocol):
+class Journal(BookmarkStore, Protocol):
     """What is stored for users. A number may be missing, where something was taken back."""
 
     async def newest(self, user_ids: Collection[str]) -> Mapping[str, int]:
@@ -57,14 +60,6 @@ class Journal(Protocol):
 
     async def have_written(self, one: str, other: str) -> bool:
         """Tell whether two users have written to each other lately."""
-        ...
-
-    async def keep_positions(self, positions: Mapping[str, int]) -> None:
-        """Note up to which number the clients of sessions were told, and that they are here."""
-        ...
-
-    async def position(self, session: str) -> int | None:
-        """Return up to which number the client of a session was told, if it was here just now."""
         ...
 
 
@@ -102,6 +97,8 @@ class Readers:
         self._send = send
         self._admit = admit
         self._readers: dict[str, _Reader] = {}
+        # When a replica ends, all its users come at once.
+        self._newest = Batcher(self._find_newest, max_size=USERS_AT_ONCE)
 
     def sockets(self, user_id: str) -> Collection[str]:
         """Return a user's sockets here."""
@@ -114,8 +111,12 @@ class Readers:
         reader.sockets.add(socket)
         async with reader.lock:
             if reader.number == UNKNOWN:
-                reader.number = (await self._journal.newest([user_id])).get(user_id, 0)
+                reader.number = await self._newest(user_id)
             return reader.number
+
+    async def _find_newest(self, user_ids: Sequence[str]) -> Sequence[int]:
+        found = await self._journal.newest(user_ids)
+        return [found.get(user_id, 0) for user_id in user_ids]
 
     def remove(self, user_id: str, socket: str) -> None:
         """Forget a socket."""
@@ -130,7 +131,8 @@ class Readers:
         if reader is None:  # gone again
             return Position(number, has_more=False)
         async with reader.lock:
-            found = await self._journal.after(user_id, number, PAGE + 1)
+            is_behind = number < reader.number
+            found = await self._journal.after(user_id, number, PAGE + 1) if is_behind else ()
             # What is newer than that comes to all sockets of the user, this one among them.
             missed = [push for push in found if push.number <= reader.number]
             for push in missed[:PAGE]:

@@ -1,6 +1,7 @@
 """The HTTP server of services with sockets: it ends although clients stay connected."""
 
-from collections.abc import Callable, Iterator
+import socket
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 
 import uvicorn
@@ -20,7 +21,7 @@ class SocketServer:
 
     Args:
         app: what answers.
-        stopping: called before connections are closed.
+        drain: awaited when nobody can connect any more, before the connections left are closed.
         address: to listen on.
         port: to listen on.
         connections: how many may be open at once.
@@ -30,14 +31,13 @@ class SocketServer:
     def __init__(
         self,
         app: App,
-        stopping: Callable[[], None],
+        drain: Callable[[], Awaitable[None]],
         *,
         address: str,
         port: int,
         connections: int,
         message_bytes: int,
     ) -> None:
-        self._stopping = stopping
         self._server = _Server(
             uvicorn.Config(
                 app,
@@ -45,6 +45,8 @@ class SocketServer:
                 port=port,
                 ws="websockets-sansio",
                 ws_max_size=message_bytes,
+                # Every browser offers it. It doubles a socket's memory, and pushes are short.
+                ws_per_message_deflate=False,
                 lifespan="off",
                 h11_max_incomplete_event_size=HEADER_BYTES,
                 log_config=None,
@@ -55,7 +57,8 @@ class SocketServer:
                 limit_concurrency=connections,
                 timeout_keep_alive=IDLE_SECONDS,
                 timeout_graceful_shutdown=CLOSE_SECONDS,
-            )
+            ),
+            drain,
         )
 
     async def serve(self) -> None:
@@ -64,11 +67,21 @@ class SocketServer:
 
     def stop(self) -> None:
         """Take no more connections, and close those that there are."""
-        self._stopping()
         self._server.should_exit = True
 
 
 class _Server(uvicorn.Server):
+    def __init__(self, config: uvicorn.Config, drain: Callable[[], Awaitable[None]]) -> None:
+        super().__init__(config)
+        self._drain = drain
+
+    async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
+        """Stop listening first, so that who is sent away goes to another replica."""
+        for listener in self.servers:
+            listener.close()
+        await self._drain()
+        await super().shutdown(sockets)
+
     @contextmanager
     def capture_signals(self) -> Iterator[None]:
         """Leave signals to whoever runs the service."""

@@ -6,6 +6,7 @@ neither: they go on after the last of what they surely had, and stay connected f
 """
 
 import asyncio
+import math
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
@@ -25,6 +26,7 @@ from services.contracts.errors import (
     UnauthenticatedError,
 )
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
+from services.kit.live.bookmarks import Bookmark, Bookmarks
 from services.kit.live.broadcasts import (
     Announced,
     Broadcasts,
@@ -52,12 +54,10 @@ SWEEPS_PER_NOTE = 3
 # Whoever loads a page anew is not away.
 ABSENCE_SECONDS = 1.0
 STRANGER_SECONDS = 10.0
-# Older clients try five times, three seconds apart.
-RETURN_SECONDS = 30.0
 CLOSE_SECONDS = 5.0
+# 200 sockets a second, and more where that would take longer than five.
+DRAIN_STEP_SECONDS, LEAST_PER_DRAIN_STEP, MOST_DRAIN_STEPS = 0.1, 20, 50
 PATH = "/socket.io/"
-# Of a page that was left: whoever comes next has read the lists.
-NEWEST = 2**53
 SERVICE_RESTART = 1012
 # Of clients that cannot renew their token.
 LONGEST_SECONDS = 12 * 3600.0
@@ -84,8 +84,13 @@ class _Connection:
     line: Line | None
     requests: int = 0
     correspondents: set[str] = field(default_factory=set)
-    # Other pages of the session that lost their line: what each had, and until when it may return.
-    cut_off: list[tuple[int, float]] = field(default_factory=list)
+
+    def bookmark(self, replica: str = "") -> Bookmark | None:
+        """Return where its page is, if that is an older client's which was not left."""
+        line, session = self.line, self.identity.session
+        if line is None or not line.counts or line.has_left or not session:
+            return None
+        return Bookmark(session, line.confirmed, replica)
 
 
 class Sockets:
@@ -112,7 +117,8 @@ class Sockets:
         metrics.SOCKETS.labels(service).set(0)  # autoscalers take no number for an error
         self._tasks: set[asyncio.Task[None]] = set()
         self._strangers: dict[str, float] = {}
-        self._positions: dict[str, int] = {}
+        self._bookmarks = Bookmarks(journal)
+        self._kept: dict[str, Bookmark] = {}
         self._sweeps = 0
         self._is_draining = False
         self._server = socketio.AsyncServer(
@@ -146,8 +152,18 @@ class Sockets:
 
         return route
 
-    def _drain(self) -> None:
+    async def _drain(self) -> None:
+        """Send WebSockets away a few at a time; those that stay are served meanwhile.
+
+        All at once would wait for each other at the next replica, and hear nothing for that long.
+        """
         self._is_draining = True
+        leaving = [socket for socket, one in self._connections.items() if one.line is not None]
+        step = max(LEAST_PER_DRAIN_STEP, math.ceil(len(leaving) / MOST_DRAIN_STEPS))
+        for start in range(0, len(leaving), step):
+            for socket in leaving[start : start + step]:
+                self._begin(self._hang_up(socket))
+            await asyncio.sleep(DRAIN_STEP_SECONDS)
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
@@ -208,6 +224,7 @@ class Sockets:
         start = newest if cursor is None else min(cursor, newest)
         if connection.line is not None and not renews:
             connection.line.begin(start)
+            self._begin(self._keep_first_bookmark(socket))
         # It runs once this has returned and the client knows that it is connected.
         self._begin(self._welcome(socket, start, renews=renews))
 
@@ -215,30 +232,31 @@ class Sockets:
         if len(self._readers.sockets(user_id)) >= MAX_SOCKETS:
             raise RefusedConnectionError(f"at most {MAX_SOCKETS} connections at once")
 
-    def _pages(self, user_id: str, session: str) -> list[_Connection]:
-        """Return the WebSockets that a session has here."""
-        here = [self._connections.get(socket) for socket in self._readers.sockets(user_id)]
-        return [one for one in here if one and one.line and one.identity.session == session]
-
     async def _left_off(self, user_id: str, session: str) -> int | None:
-        """Return up to which number an older client had everything, if it is one that comes back.
-
-        The line that it lost may still seem open here. One that answers is another page of theirs.
-        """
+        """Return up to which number an older client had everything, if it comes back."""
         if not session:
             return None
-        same, now = self._pages(user_id, session), time.monotonic()
-        for one in same:
-            while one.cut_off:
-                position, until = one.cut_off.pop()
-                if now < until:
-                    return position
-        alive = await asyncio.gather(*(one.line.is_alive() for one in same if one.line))
-        lost = [one for one, answers in zip(same, alive, strict=True) if not answers]
-        confirmed = [one.line.confirmed for one in lost if one.line]
-        for one in lost:  # who comes next does not go on for it once more
-            one.line = None
-        return min(confirmed, default=None) if same else await self._journal.position(session)
+        found = [await self._bookmarks.take(session)]
+        is_known_lost = found[0] is not None and not found[0].replica
+        if not is_known_lost and await self._notice_lost(user_id, session):
+            found.append(await self._bookmarks.take(session))
+        return min((one.number for one in found if one), default=None)
+
+    async def _notice_lost(self, user_id: str, session: str) -> bool:
+        """Tell whether a session has lines here that only seem open; they count as lost then."""
+        here = {socket: self._connections.get(socket) for socket in self._readers.sockets(user_id)}
+
+        async def is_lost(socket: str, one: _Connection | None) -> bool:
+            if not (one and one.line and one.bookmark() and one.identity.session == session):
+                return False
+            if await one.line.is_alive():
+                return False
+            if bookmark := one.bookmark():  # unless another page has noticed it meanwhile
+                one.line = None
+                await self._bookmarks.keep({socket: bookmark})
+            return True
+
+        return any(await asyncio.gather(*(is_lost(*page) for page in here.items())))
 
     async def _admitted(self, environ: Mapping[str, Any], auth: object) -> tuple[_Given, Identity]:
         """Return what a client says of itself, and who it is."""
@@ -279,14 +297,9 @@ class Sockets:
             return
         metrics.SOCKETS.labels(self._service).set(len(self._connections))
         self._readers.remove(connection.user_id, socket)
-        line, session = connection.line, connection.identity.session
-        if line is not None and session and not connection.renews:
-            # What is stored for the session goes on with a page that stays.
-            if not line.has_left and (others := self._pages(connection.user_id, session)):
-                others[0].cut_off.append((line.confirmed, time.monotonic() + RETURN_SECONDS))
+        if connection.line is not None and not connection.renews:
             with suppress(*mongo.FAILURES):
-                position = NEWEST if line.has_left else line.confirmed
-                await self._journal.keep_positions({session: position})
+                await self._bookmarks.keep({socket: connection.bookmark()})
         if not self._is_draining:  # who moves to another replica is not away
             self._begin(self._notice_absence(connection.user_id))
 
@@ -350,22 +363,22 @@ class Sockets:
                     self._begin(self._hang_up(socket))
             self._end_strangers(now)
             await self._readers.catch_up()
-            await self._keep_positions()
+            await self._keep_bookmarks()
             await asyncio.sleep(SWEEP_SECONDS)
 
-    async def _keep_positions(self) -> None:
+    async def _keep_bookmarks(self) -> None:
         """Note where older clients are, in case that this process dies: news, and at times all."""
-        found: dict[str, int] = {}
-        for one in self._connections.values():
-            if one.line is not None and one.identity.session and not one.renews:
-                session = one.identity.session
-                found[session] = min(one.line.confirmed, found.get(session, one.line.confirmed))
+        replica = self._bookmarks.replica
+        every = ((socket, one.bookmark(replica)) for socket, one in self._connections.items())
         self._sweeps += 1
-        known = {} if self._sweeps % SWEEPS_PER_NOTE == 0 else self._positions
-        news = {session: at for session, at in found.items() if known.get(session) != at}
-        self._positions = found
-        if news:
-            await self._journal.keep_positions(news)
+        known = {} if self._sweeps % SWEEPS_PER_NOTE == 0 else self._kept
+        self._kept = {socket: one for socket, one in every if one is not None}
+        await self._bookmarks.keep(dict(self._kept.items() - known.items()))
+
+    async def _keep_first_bookmark(self, socket: str) -> None:
+        """Note where a page is that has just taken one: the process may die before the sweep."""
+        if connection := self._connections.get(socket):
+            await self._bookmarks.keep({socket: connection.bookmark(self._bookmarks.replica)})
 
     def _end_strangers(self, now: float) -> None:
         """Close lines on which nobody has said for a while who they are."""

@@ -9,9 +9,10 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 
 import msgspec
-from msgspec.structs import replace
-from pymongo import ASCENDING, DESCENDING, IndexModel, UpdateOne
+from msgspec.structs import asdict, replace
+from pymongo import ASCENDING, DESCENDING, DeleteOne, IndexModel, ReplaceOne, UpdateOne
 
+from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.pushes import Push
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
@@ -26,8 +27,8 @@ from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
 
 COLLECTION = "notifications"
-REMOVALS, SESSIONS, ENDED = "removals", "sessions", "ended_sessions"
-# For so long after its last sign of life, the client of a session goes on where it was.
+REMOVALS, BOOKMARKS, ENDED = "removals", "bookmarks", "ended_sessions"
+# For so long after its last sign of life, a page of an older client goes on where it was.
 ABSENCE = timedelta(seconds=30)
 # Longer than any token of a session lives that ended.
 LONGEST_TOKEN = timedelta(hours=12)
@@ -46,8 +47,9 @@ INDEXES: mongo.Indexes = {
         IndexModel("about"),
         IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
     ],
-    SESSIONS: [
-        IndexModel("seenAt", expireAfterSeconds=int(ABSENCE.total_seconds()), name="expiry")
+    BOOKMARKS: [
+        IndexModel("session"),
+        IndexModel("seenAt", expireAfterSeconds=int(ABSENCE.total_seconds()), name="expiry"),
     ],
     ENDED: [
         IndexModel("endedAt", expireAfterSeconds=int(LONGEST_TOKEN.total_seconds()), name="expiry")
@@ -62,8 +64,9 @@ class MongoNotifications:
         self._rows = database[COLLECTION]
         self._readers = database[READERS]
         self._removals = database[REMOVALS]
-        self._sessions = database[SESSIONS]
+        self._bookmarks = database[BOOKMARKS]
         self._ended = database[ENDED]
+        self._has_ended = mongo.SharedRead(self._find_ended)
         self._tombstones = Tombstones(database)
         self._blocks = MongoBlocks(database)
         self._clock = clock
@@ -111,9 +114,12 @@ class MongoNotifications:
 
     async def has_left(self, user_id: str, session: str) -> bool:
         """Tell whether an account was deleted, or a session ended: a token may outlive both."""
-        if await self._ended.find_one({"_id": session}) is not None:
-            return True
-        return await self._tombstones.contains(user_id)
+        return await self._has_ended(session) or await self._tombstones.contains(user_id)
+
+    async def _find_ended(self, sessions: Sequence[str]) -> Sequence[bool]:
+        rows = self._ended.find({"_id": {"$in": list(sessions)}}).limit(len(sessions))
+        found = {row["_id"] async for row in rows}
+        return [one in found for one in sessions]
 
     async def end_session(self, session: str) -> None:
         """Note that a session ended; whoever is connected with it hears nothing any more."""
@@ -137,20 +143,24 @@ class MongoNotifications:
         query = {"type": "message", "$or": both}
         return await self._rows.find_one(query, {"_id": 1}) is not None
 
-    async def keep_positions(self, positions: Mapping[str, int]) -> None:
-        """Note up to which number the clients of sessions were told, and that they are here."""
-        now = self._clock()
-        noted = [
-            UpdateOne({"_id": session}, {"$set": {"told": number, "seenAt": now}}, upsert=True)
-            for session, number in positions.items()
+    async def keep_bookmarks(self, changes: Changes) -> None:
+        """Store or remove the bookmarks of sockets."""
+        seen = {"seenAt": self._clock()}
+        writes = [
+            DeleteOne({"_id": socket})
+            if one is None
+            else ReplaceOne({"_id": socket}, asdict(one) | seen, upsert=True)
+            for socket, one in changes.items()
         ]
-        await self._sessions.bulk_write(noted, ordered=False)
+        await self._bookmarks.bulk_write(writes, ordered=False)
 
-    async def position(self, session: str) -> int | None:
-        """Return up to which number the client of a session was told, if it was here just now."""
-        query = {"_id": session, "seenAt": {"$gt": self._clock() - ABSENCE}}
-        row = await self._sessions.find_one(query)
-        return None if row is None else int(row["told"])
+    async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
+        """Remove and return a recent bookmark of a session; see `BookmarkStore`."""
+        recent = {"$gt": self._clock() - ABSENCE}
+        query = {"session": session, "replica": {"$ne": replica}, "seenAt": recent}
+        first = [("replica", ASCENDING), ("number", ASCENDING)]
+        row = await self._bookmarks.find_one_and_delete(query, sort=first)
+        return None if row is None else msgspec.convert(row, Bookmark)
 
     async def page(
         self, user_id: str, version: List, asked: Window, *, unread_only: bool = False
