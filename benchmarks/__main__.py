@@ -22,6 +22,7 @@ NAMES = (
     "search",
     "feed",
     "interactions",
+    "crowd",
     "live",
     "sales",
     "rush",

@@ -68,10 +68,17 @@ async def _figures(
             *(Figure(f"{name}, {side}", cost, "µs") for side, cost in costs.items()),
         ]
     path, headers, _ = reads["event by id, with a token"]
-    return [*found, await _late(stand.port("events"), http_client.request("GET", path, headers))]
-
-
-async def _late(port: int, asked: bytes) -> Figure:
-    waits = [figures.quantile(await http_client.calm_waits(port, asked), 0.99) for _ in range(5)]
+    product = partial(_late, stand.port("events"), http_client.request("GET", path, headers))
+    floor = partial(_late, port, http_client.request("GET", "/1", {}))
+    waits = await rounds.interleaved({"product": product, "plain": floor}, 5)
     name = f"event by id, p99 at {http_client.CALM_PER_SECOND:g}/s"
-    return Figure(name, [wait * 1000 for wait in waits], "ms", LATE)
+    return [
+        *found,
+        Figure(f"{name}, product", waits["product"], "ms", LATE),
+        Figure(f"{name}, plain", waits["plain"], "ms"),
+    ]
+
+
+async def _late(port: int, asked: bytes) -> float:
+    """Return how many milliseconds 99 % wait at most while there is little to do."""
+    return 1_000 * figures.quantile(await http_client.calm_waits(port, asked), 0.99)

@@ -1,53 +1,77 @@
-"""How soon a chat message is on another screen, what an idle socket takes, and a big audience."""
+"""What a chat message costs, how soon it is on another screen, and a big audience."""
 
+import asyncio
+import dataclasses
 import time
-from collections.abc import Mapping
-from contextlib import AsyncExitStack
-from pathlib import Path
+from collections.abc import Sequence
+from functools import partial
 
-from benchmarks.measuring import figures
+from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring.processes import Program
 from benchmarks.measuring.rounds import ROUNDS
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
 from phone import Phone, phone
+from services.chat.storage import conversations, messages
+from services.kit import database_context
 from services.kit.storage.mongo import Mongo
 
-MESSAGES, SOCKETS, FOLLOWERS, BATCH = 60, 400, 100_000, 10_000
-MAX_PER_USER = 20
+MESSAGES, FOLLOWERS, BATCH = 60, 100_000, 10_000
+COMMITS, LINES = 320, 16
+LIKES, LIKE_SECONDS = 40, 0.25
 STORED_SECONDS = 240.0
-TYPICAL_BAR, LATE_BAR, SOCKET_BAR = Bar("at most", 10), Bar("at most", 50), Bar("at most", 60)
-STORED_BAR = Bar("at most", 120)
+TYPICAL_BAR, LATE_BAR, COMMITS_BAR = Bar("at most", 10), Bar("at most", 50), Bar("at least", 0.6)
+STORED_BAR, MEANWHILE_BAR = Bar("at most", 120), Bar("at most", 1_000)
 
 
 async def measure(stand: Stand) -> list[Figure]:
     """Return how long messages take, and notifications of 100,000 followers."""
-    member = await stand.client.register()
-    await stand.client.reachable(member, stand.organizer)
-    return [
-        *await _latency(stand, member),
-        await _memory(stand, member),
-        await _publication(stand),
+    members = [await stand.client.register() for _ in range(2 * LINES)]
+    ids = [await stand.client.converse(one, stand.organizer) for one in members]
+    paths = [
+        f"/users/{one.id}/conversations/{key}/messages"
+        for one, key in zip(members, ids, strict=True)
     ]
+    url = await _copied(stand)
+    async with processes.program("benchmarks.floors.bare_chatter", {"MONGO_URL": url}) as bare:
+        found = await _latency(stand, members[0], paths[0], bare)
+        found += await _commits(stand, members, paths, bare)
+    await stand.calm()
+    return [*found, *await _publication(stand, members[0])]
 
 
-async def _latency(stand: Stand, member: Person) -> list[Figure]:
-    body = {"recipientId": stand.organizer.id, "content": "Ciao"}
-    path = f"/users/{member.id}/conversations"
-    answer = await stand.client.chat("POST", path, json=body, headers=member.auth)
-    path = f"{path}/{answer.json()['conversationId']}/messages"
-    typical, late = [], []
-    token = (await stand.sign_in())["Authorization"].removeprefix("Bearer ")
-    async with phone(stand.servers.url("notifications"), token=token) as theirs:
-        for turn in range(ROUNDS + 1):
+async def _copied(stand: Stand) -> str:
+    """Make the driver's database of copies of chat's rows, and return its address."""
+    url = f"{await stand.servers.mongodb()}/bare_chat?authSource=admin&replicaSet=rs0"
+    database, bare = (Mongo(one, service="bench") for one in (stand.url("chat", "MONGO_URL"), url))
+    await bare.ensure_indexes(
+        {**database_context.INDEXES, **conversations.INDEXES, **messages.INDEXES}
+    )
+    for name in ("conversations", "messages", "outbox"):
+        await bare[name].insert_many(await database[name].find().to_list(2 * LINES))
+    await database.close()
+    await bare.close()
+    return url
+
+
+async def _latency(stand: Stand, member: Person, path: str, bare: Program) -> list[Figure]:
+    """Measure it beside two of the driver's commits: one stores a message, one numbers its push."""
+    typical, late, floor = [], [], []
+    await stand.calm()
+    async with phone(stand.servers.url("notifications"), token=await _token(stand)) as theirs:
+        for _ in range(ROUNDS + 1):
             found = [await _sent(stand, member, path, theirs) for _ in range(MESSAGES)]
-            if turn:
-                typical.append(figures.quantile(found, 0.5))
-                late.append(figures.quantile(found, 0.99))
+            typical.append(figures.quantile(found, 0.5))
+            late.append(figures.quantile(found, 0.99))
+            pairs = [1_000 * float(await bare.ask("2 1")) for _ in range(MESSAGES)]
+            floor.append(figures.quantile(pairs, 0.5))
     what = "from POST of a message to the other's socket"
     return [
-        Figure(f"{what}, p50", typical, "ms", TYPICAL_BAR),
-        Figure(f"{what}, p99", late, "ms", LATE_BAR),
+        Figure(f"{what}, p50", typical[1:], "ms", TYPICAL_BAR),
+        Figure(f"{what}, p99", late[1:], "ms", LATE_BAR),
+        Figure("two such commits by the driver alone, p50", floor[1:], "ms"),
+        Figure(f"{what} / two commits", figures.ratios(typical, floor)[1:]),
     ]
 
 
@@ -61,53 +85,78 @@ async def _sent(stand: Stand, member: Person, path: str, theirs: Phone) -> float
     return 1_000 * (theirs.heard_at - started)
 
 
-async def _memory(stand: Stand, member: Person) -> Figure:
-    """Open sockets of as many users as it takes, and leave them alone."""
-    people = [member, *[await stand.client.register() for _ in range(SOCKETS // MAX_PER_USER)]]
-    url, pid = stand.servers.url("notifications"), stand.pid("notifications")
-    async with AsyncExitStack() as opened:
-        for person in people:  # what the first ones take is paid once
-            await opened.enter_async_context(phone(url, token=person.access))
-        before = _kilobytes(pid)
-        for person in people[1:]:
-            for _ in range(MAX_PER_USER - 1):
-                await opened.enter_async_context(phone(url, token=person.access))
-        grown = _kilobytes(pid) - before
-    count = (len(people) - 1) * (MAX_PER_USER - 1)
-    return Figure(f"memory of an idle socket, {count} open", [grown / count], "KB", SOCKET_BAR)
+async def _commits(
+    stand: Stand, members: Sequence[Person], paths: Sequence[str], bare: Program
+) -> list[Figure]:
+    kind, body = {"Content-Type": "application/json"}, b'{"content": "Ciao"}'
+    asked = [
+        http_client.request("POST", path, one.auth | kind, body)
+        for one, path in zip(members, paths, strict=True)
+    ] * (COMMITS // len(members))
+
+    async def product() -> float:
+        async with http_client.connections(stand.port("chat"), LINES) as lines:
+            return COMMITS / await http_client.as_fast_as_it_goes(lines, asked, 201)
+
+    async def driver() -> float:
+        return COMMITS / float(await bare.ask(f"{COMMITS} {LINES}"))
+
+    processes.pin(stand.pid("chat"), processes.SERVER_CORE)
+    # It would work on the same two cores.
+    with processes.held(stand.pid("notifications")):
+        speeds = await rounds.interleaved({"product": product, "driver": driver}, 5)
+    what, ratio = f"POST message, {LINES} at a time, commits", figures.ratios(*speeds.values())
+    return [
+        Figure(f"{what}, product / driver", ratio, bar=COMMITS_BAR),
+        *(Figure(f"{what}, {name}", one, "per s") for name, one in speeds.items()),
+    ]
 
 
-def _kilobytes(pid: int) -> int:
-    lines = Path(f"/proc/{pid}/status").read_text().splitlines()
-    return int(next(line for line in lines if line.startswith("VmRSS")).split()[1])
-
-
-async def _publication(stand: Stand) -> Figure:
+async def _publication(stand: Stand, member: Person) -> list[Figure]:
+    """Tell 100,000 followers of an event, while somebody likes other ones."""
+    organizer = dataclasses.replace(stand.organizer, access=await _token(stand))
+    others = [await stand.client.create_event(organizer) for _ in range(LIKES)]
+    await stand.calm()
     database = Mongo(stand.url("notifications", "MONGO_URL"), service="bench")
-    try:
-        for start in range(0, FOLLOWERS, BATCH):
-            rows = [_follow(f"f{n:06}", stand.organizer.id) for n in range(start, start + BATCH)]
-            await database["interests"].insert_many(rows)
-        started = time.monotonic()
-        organizer = await stand.sign_in()
-        event_id = await _published(stand, organizer)
+    for start in range(0, FOLLOWERS, BATCH):
+        rows = [_follow(f"f{n:06}", organizer.id) for n in range(start, start + BATCH)]
+        await database["interests"].insert_many(rows)
+    memory = partial(processes.kilobytes, stand.pid("notifications"))
+    started, before = time.monotonic(), memory()
+    event_id = await stand.client.create_event(organizer)
+    async with phone(stand.servers.url("notifications"), token=organizer.access) as theirs:
+        waits = [await _liked(stand, member, one, theirs) for one in others]
 
-        async def stored() -> bool:
-            told = await database["notifications"].count_documents({"about": event_id})
-            return told == FOLLOWERS
+    async def stored() -> bool:
+        return await database["notifications"].count_documents({"about": event_id}) == FOLLOWERS
 
-        await eventually(stored, seconds=STORED_SECONDS, every=0.5)
-        seconds = time.monotonic() - started
-    finally:
-        await database.close()
-    return Figure(f"{FOLLOWERS:,} followers told of an event", [seconds], "s", STORED_BAR)
+    await eventually(stored, seconds=STORED_SECONDS, every=0.5)
+    seconds = time.monotonic() - started
+    await database.close()
+    what = f"{FOLLOWERS:,} followers told of an event"
+    return [
+        Figure(what, [seconds], "s", STORED_BAR),
+        Figure(
+            f"{what}: a like is heard, p95", [figures.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
+        ),
+        Figure(f"{what}: more memory", [(memory() - before) / 1_024], "MiB"),
+    ]
 
 
-async def _published(stand: Stand, auth: Mapping[str, str]) -> str:
-    token = auth["Authorization"].removeprefix("Bearer ")
-    one = stand.organizer
-    organizer = Person(one.id, one.username, one.email, one.role, token, one.refresh)
-    return await stand.client.create_event(organizer)
+async def _liked(stand: Stand, member: Person, event_id: str, theirs: Phone) -> float:
+    """Return after how many milliseconds a like was heard; the next one waits a moment."""
+    count = len(theirs.events("like")) + 1
+    started = time.perf_counter()
+    request = http_client.request("POST", f"/events/{event_id}/likes", member.auth)
+    await http_client.once(stand.port("interactions"), request, 201)
+    await theirs.has_heard("like", count)
+    waited = 1_000 * (theirs.heard_at - started)
+    await asyncio.sleep(LIKE_SECONDS)
+    return waited
+
+
+async def _token(stand: Stand) -> str:
+    return (await stand.sign_in())["Authorization"].removeprefix("Bearer ")
 
 
 def _follow(follower_id: str, followed_id: str) -> dict[str, object]:

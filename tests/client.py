@@ -158,6 +158,13 @@ class Client:
 
         await eventually(told)
 
+    async def converse(self, one: "Person", other: "Person") -> str:
+        """Have somebody write to another for the first time, and return their conversation's id."""
+        await self.reachable(one, other)
+        body, path = {"recipientId": other.id, "content": "Ciao"}, f"/users/{one.id}/conversations"
+        answer = await self.chat("POST", path, json=body, headers=one.auth)
+        return str(answer.raise_for_status().json()["conversationId"])
+
     async def gateway(
         self, method: str, path: str, *, host: str = "", **options: Any
     ) -> httpx.Response:

@@ -47,10 +47,10 @@ class Stand:
         return self.servers.environment(service)[setting]
 
     @asynccontextmanager
-    async def replica(self, service: str) -> AsyncIterator[int]:
+    async def replica(self, service: str, port: int = 0) -> AsyncIterator[int]:
         """Run one more replica of a service on both cores for a block's length; yield its port."""
-        part, port = self.servers.supervisor.parts[service], free_port()
-        with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("wb") as log:
+        part, port = self.servers.supervisor.parts[service], port or free_port()
+        with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
             environment = {**os.environ, **part.environment, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
                 *part.command, cwd=ROOT, env=environment, stdout=log
