@@ -10,6 +10,7 @@ from typing import Any, cast
 
 import aiohttp
 import pytest
+from pymongo.errors import AutoReconnect
 from redis.asyncio import Redis
 
 from client import eventually
@@ -422,6 +423,27 @@ async def test_each_page_of_an_older_client_goes_on_when_its_replica_is_replaced
         for page in pages:
             await page.has_heard("like", 2, seconds=5)
             assert numbers(page) == [1, 2]
+
+
+async def test_a_page_that_meets_a_failing_database_keeps_its_bookmark(
+    cache: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    journal = Journal()
+    journal.append("anna")
+    journal.bookmarks["lost"] = Bookmark("of anna", 0)
+
+    async def fail_once(_: Collection[str]) -> Mapping[str, int]:
+        monkeypatch.undo()
+        raise AutoReconnect
+
+    monkeypatch.setattr(journal, "newest", fail_once)
+    async with replicas(journal, cache, 1) as (only,):
+        async with line(only) as first:
+            await first.send_str('40{"token": "anna"}')
+            async with asyncio.timeout(5):
+                assert not [one async for one in first if "registered" in one.data]
+        async with phone(only.url, token="anna") as back:
+            await back.has_heard("like", seconds=5)
 
 
 async def test_sockets_are_not_compressed_though_browsers_offer_it(cache: str) -> None:

@@ -212,10 +212,11 @@ class Sockets:
         try:
             if await self._journal.has_left(user_id, identity.session):
                 raise RefusedConnectionError("you are not signed in any more")
-            cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
             self._check_room(user_id)  # others came meanwhile; nothing waits from here to `add`
             self._connections[socket] = connection
             newest = await self._readers.add(user_id, socket)
+            # Last: who is turned away after this has taken a bookmark, and comes back to none.
+            cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
         except mongo.FAILURES:
             # A client that is refused does not come back, one that loses its line does.
             self._begin(self._close(connection.engine_id))
