@@ -5,19 +5,23 @@ The processor time is that of service and database together.
 
 import json
 import tempfile
+import time
+import uuid
 from collections.abc import Mapping
 from functools import partial
 
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.stand import Stand
+from client import Person, eventually
 from local import ports
 
 REQUESTS = 4_000
 LINES = 32
 EVENTS = 25
 TRIVIAL, EVENT, PAGE = Bar("at most", 2), Bar("at most", 2.5), Bar("at most", 3)
-LATE = Bar("at most", 4)
+LATE, SEEN = Bar("at most", 4), Bar("at most", 100)
+CHANGES = 100
 PAGES = {
     "upcoming": "/search?limit=20&other=upcoming",
     "popular": "/search?limit=20&other=popular",
@@ -47,7 +51,8 @@ async def measure(stand: Stand) -> list[Figure]:
         async with processes.program("benchmarks.floors.plain_server", settings) as plain:
             await http_client.until_open(port)
             processes.pin(stand.pid("events"), processes.SERVER_CORE)
-            return await _figures(stand, reads, port, plain.pid)
+            found = await _figures(stand, reads, port, plain.pid)
+    return [*found, await _seen(stand, member)]
 
 
 async def _figures(
@@ -82,3 +87,31 @@ async def _figures(
 async def _late(port: int, asked: bytes) -> float:
     """Return how many milliseconds 99 % wait at most while there is little to do."""
     return 1_000 * figures.quantile(await http_client.calm_waits(port, asked), 0.99)
+
+
+async def _seen(stand: Stand, member: Person) -> Figure:
+    """Return how long after a profile's change was answered another replica still had the old."""
+    look, late = http_client.request("GET", f"/{member.id}", {}), []
+    async with stand.replica("users") as port, http_client.connections(port, 1) as (guest,):
+        for _ in range(5):
+            waits = []
+            for _ in range(CHANGES):
+                name = await _renamed(stand, member)
+                started = time.perf_counter()
+                await eventually(partial(_shows, guest, look, name), every=0.002)
+                waits.append(1_000 * (time.perf_counter() - started))
+            late.append(figures.quantile(waits, 0.99))
+    return Figure("a change is seen by another replica's guests, p99", late, "ms", SEEN)
+
+
+async def _shows(guest: http_client.Connection, look: bytes, name: bytes) -> bool:
+    return name in await guest.ask(look, 200)
+
+
+async def _renamed(stand: Stand, member: Person) -> bytes:
+    """Give somebody a name that they never had, and return it."""
+    name = uuid.uuid4().hex
+    body = {"accountDTO": {"darkMode": False, "language": "it"}, "profileDTO": {"name": name}}
+    answer = await stand.client.users("PUT", f"/{member.id}", json=body, headers=member.auth)
+    answer.raise_for_status()
+    return name.encode()
