@@ -125,7 +125,10 @@ async def maker(alone: Alone) -> Person:
 
 
 async def test_an_event_has_an_end_and_the_zone_of_its_place(alone: Alone, maker: Person) -> None:
-    start, end = local_date(days=3), local_date(days=3, hours=6)
+    first = datetime.fromisoformat(local_date(days=3))
+    start, end, later, later_end = (
+        (first + timedelta(hours=n)).isoformat() for n in (0, 6, 24, 30)
+    )
     event_id = await alone.create_event(maker, date=start, endDate=end)
 
     async def after(**fields: Any) -> dict[str, Any]:
@@ -138,7 +141,7 @@ async def test_an_event_has_an_end_and_the_zone_of_its_place(alone: Alone, maker
     seen = (await alone.events("GET", f"/{event_id}")).json()
     assert (seen["endDate"], seen["timeZone"]) == (end, "Europe/Rome")
     assert (await after())["endDate"] == end
-    assert (await after(date=local_date(days=4)))["endDate"] == local_date(days=4, hours=6)
+    assert (await after(date=later))["endDate"] == later_end
     assert "endDate" not in await after(endDate=None)
     assert (await after(timeZone="Europe/Paris"))["timeZone"] == "Europe/Paris"
     tokyo = {"city": "Tokyo", "lat": 35.68, "lon": 139.69}
