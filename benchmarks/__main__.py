@@ -22,7 +22,7 @@ NAMES = (
     "search",
     "feed",
     "interactions",
-    "crowd",
+    "sockets",
     "live",
     "sales",
     "rush",

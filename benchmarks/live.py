@@ -4,7 +4,6 @@ import asyncio
 import dataclasses
 import time
 from collections.abc import Sequence
-from functools import partial
 
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
@@ -12,6 +11,7 @@ from benchmarks.measuring.processes import Program
 from benchmarks.measuring.rounds import ROUNDS
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
+from local.processes import memory
 from phone import Phone, phone
 from services.chat.storage import conversations, messages
 from services.kit import database_context
@@ -121,8 +121,8 @@ async def _publication(stand: Stand, member: Person) -> list[Figure]:
     for start in range(0, FOLLOWERS, BATCH):
         rows = [_follow(f"f{n:06}", organizer.id) for n in range(start, start + BATCH)]
         await database["interests"].insert_many(rows)
-    memory = partial(processes.kilobytes, stand.pid("notifications"))
-    started, before = time.monotonic(), memory()
+    pid = stand.pid("notifications")
+    started, before = time.monotonic(), memory(pid)
     event_id = await stand.client.create_event(organizer)
     async with phone(stand.servers.url("notifications"), token=organizer.access) as theirs:
         waits = [await _liked(stand, member, one, theirs) for one in others]
@@ -139,7 +139,7 @@ async def _publication(stand: Stand, member: Person) -> list[Figure]:
         Figure(
             f"{what}: a like is heard, p95", [figures.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
         ),
-        Figure(f"{what}: more memory", [(memory() - before) / 1_024], "MiB"),
+        Figure(f"{what}: more memory", [(memory(pid) - before) / 2**20], "MiB"),
     ]
 
 

@@ -42,12 +42,6 @@ def cpu_seconds(root: int) -> float:
     return total / TICKS
 
 
-def kilobytes(pid: int) -> int:
-    """Return a process' resident memory."""
-    lines = Path(f"/proc/{pid}/status").read_text().splitlines()
-    return int(next(line for line in lines if line.startswith("VmRSS")).split()[1])
-
-
 def exists(pid: int) -> bool:
     """Tell whether there is a process."""
     return Path(f"/proc/{pid}").exists()

@@ -12,17 +12,20 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from http import HTTPStatus
 from typing import NamedTuple
 
-from benchmarks.crowd.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from benchmarks.measuring import figures, http_client, processes
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.stand import Stand
+from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from client import Person, eventually
+from local.processes import memory
 from services.kit.live.sockets import MAX_SOCKETS, SWEEP_SECONDS
 from services.kit.runtime.cancellation import cancel_and_wait
 
 SERVICE = "notifications"
 PEOPLE, ROLLED_EACH = 250, 4
 MESSAGES_PER_SECOND = 10
+# A sweep looks at every socket: several have to fall into what is measured.
+WRITING_SECONDS = 5 * SWEEP_SECONDS
 CONNECT_SECONDS = 120
 EXACT, END_BAR, SOCKET_BAR = Bar("at most", 0), Bar("at most", 5), Bar("at most", 60)
 LATE_BAR, BACK_BAR = Bar("at most", 1_000), Bar("at most", 10)
@@ -132,11 +135,11 @@ def _heard(what: str, crowd: Crowd, sent: Sequence[Sent], bar: Bar | None) -> li
 
 async def _on_one_replica(stand: Stand, readers: Sequence[Reader]) -> list[Figure]:
     port, pid, count = stand.port(SERVICE), stand.pid(SERVICE), len(readers) * MAX_SOCKETS
-    what, before = f"{count:,} sockets on one replica", processes.kilobytes(pid)
+    what, before = f"{count:,} sockets on one replica", memory(pid)
     async with _crowd(readers, [port], MAX_SOCKETS, AT_ONCE) as crowd:
         async with _writing(stand, readers) as sent:
-            await asyncio.sleep(5 * SWEEP_SECONDS)
-        each = (processes.kilobytes(pid) - before) / count
+            await asyncio.sleep(WRITING_SECONDS)
+        each = (memory(pid) - before) / 1_024 / count
         async with http_client.connections(port, 1) as (line,):
             status = await line.status(http_client.request("GET", "/health/ready", {}))
         found = _heard(what, crowd, sent, LATE_BAR)
