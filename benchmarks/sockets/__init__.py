@@ -18,12 +18,14 @@ from benchmarks.measuring.stand import Stand
 from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from client import Person, eventually
 from local.processes import memory
-from services.kit.live.sockets import MAX_SOCKETS, SWEEP_SECONDS
+from services.kit.live.sockets import ABSENCE_SECONDS, MAX_SOCKETS, SWEEP_SECONDS
 from services.kit.runtime.cancellation import cancel_and_wait
 
 SERVICE = "notifications"
 PEOPLE, ROLLED_EACH = 250, 4
 MESSAGES_PER_SECOND = 10
+# Five arrive each second: as many as where each of 5,000 stays for a quarter of an hour.
+VISITORS, VISIT_SECONDS = 15, 1.5 * ABSENCE_SECONDS
 # A sweep looks at every socket: several have to fall into what is measured.
 WRITING_SECONDS = 5 * SWEEP_SECONDS
 CONNECT_SECONDS = 120
@@ -54,9 +56,11 @@ async def measure(stand: Stand) -> list[Figure]:
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     readers = [await _reader(stand) for _ in range(PEOPLE)]
+    visitors = [await stand.client.register() for _ in range(VISITORS)]
     await stand.calm()
     return [
-        *await _on_one_replica(stand, readers),
+        *await _on_one_replica(stand, readers, visitors, AT_ONCE),
+        *await _on_one_replica(stand, readers, visitors, OLDER),
         *await _rolled(stand, readers, AT_ONCE),
         *await _rolled(stand, readers, OLDER),
     ]
@@ -91,6 +95,23 @@ async def _connected(crowd: Crowd) -> None:
     async with asyncio.timeout(CONNECT_SECONDS):
         for one in itertools.chain(*crowd):
             await one.connected.wait()
+
+
+@asynccontextmanager
+async def _visited(visitors: Sequence[Person], port: int) -> AsyncIterator[None]:
+    """Have people come and go for the length of a block, evenly spread."""
+
+    async def visit(place: int, person: Person) -> None:
+        await asyncio.sleep(2 * VISIT_SECONDS * place / len(visitors))
+        while True:
+            async with _crowd([Reader(person, "")], [port], 1, AT_ONCE):
+                await asyncio.sleep(VISIT_SECONDS)
+            await asyncio.sleep(VISIT_SECONDS)
+
+    async with asyncio.TaskGroup() as group:
+        running = [group.create_task(visit(*one)) for one in enumerate(visitors)]
+        yield
+        await cancel_and_wait(*running)
 
 
 @asynccontextmanager
@@ -133,11 +154,13 @@ def _heard(what: str, crowd: Crowd, sent: Sequence[Sent], bar: Bar | None) -> li
     ]
 
 
-async def _on_one_replica(stand: Stand, readers: Sequence[Reader]) -> list[Figure]:
+async def _on_one_replica(
+    stand: Stand, readers: Sequence[Reader], visitors: Sequence[Person], manners: Manners
+) -> list[Figure]:
     port, pid, count = stand.port(SERVICE), stand.pid(SERVICE), len(readers) * MAX_SOCKETS
-    what, before = f"{count:,} sockets on one replica", memory(pid)
-    async with _crowd(readers, [port], MAX_SOCKETS, AT_ONCE) as crowd:
-        async with _writing(stand, readers) as sent:
+    what, before = f"{count:,} sockets on one replica, {manners.name}", memory(pid)
+    async with _crowd(readers, [port], MAX_SOCKETS, manners) as crowd:
+        async with _writing(stand, readers) as sent, _visited(visitors, port):
             await asyncio.sleep(WRITING_SECONDS)
         each = (memory(pid) - before) / 1_024 / count
         async with http_client.connections(port, 1) as (line,):
@@ -184,8 +207,7 @@ async def _rolled(stand: Stand, readers: Sequence[Reader], manners: Manners) -> 
             await second.aclose()
             await second.enter_async_context(stand.replica(SERVICE, ports[1]))
             await _connected(crowd)
-    who = "with a cursor" if manners.has_cursor else "older clients"
-    what = f"{len(readers) * ROLLED_EACH:,} sockets rolled, {who}"
+    what = f"{len(readers) * ROLLED_EACH:,} sockets rolled, {manners.name}"
     longest = max(seconds for one in itertools.chain(*crowd) for seconds in one.absences)
     return [
         *_heard(what, crowd, sent, LATE_BAR if manners.has_cursor else None),

@@ -18,15 +18,19 @@ REGISTERED, MESSAGE = '42["registered"', '42["message"'
 
 
 class Manners(NamedTuple):
-    """How a client comes back: after a pause in seconds, so many times, and with its cursor."""
+    """How a client comes back: after a pause in seconds, so many times, and with its cursor.
 
+    One with a cursor is the web app, which subscribes to nobody's presence outside of a chat.
+    """
+
+    name: str
     pause: float
     tries: int
     has_cursor: bool
 
 
-AT_ONCE = Manners(0.05, 200, has_cursor=True)
-OLDER = Manners(3.0, 5, has_cursor=False)
+AT_ONCE = Manners("with a cursor", 0.05, 200, has_cursor=True)
+OLDER = Manners("older clients", 3.0, 5, has_cursor=False)
 
 
 class SocketClient:
@@ -42,7 +46,7 @@ class SocketClient:
         self._ports = ports
         self._manners = manners
         self._auth: dict[str, object] = {"token": token}
-        self._auth |= {"cursor": 2**53} if manners.has_cursor else {}
+        self._auth |= {"cursor": 2**53, "presence": []} if manners.has_cursor else {}
         self._lost_at = 0.0
         self.connected = asyncio.Event()
         self.heard: list[tuple[str, float]] = []

@@ -18,6 +18,7 @@ from phone import Phone, phone, refusal
 from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.identity.verifier import Identity, TokenVerifier
+from services.kit.live import presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import open_cache
@@ -463,24 +464,75 @@ async def test_everybody_hears_who_comes_and_goes(cache: str) -> None:
             assert await second.sockets.is_online("anna")
         await other.has_heard("user-offline")
         assert not await second.sockets.is_online("anna")
-        come = [data["userId"] for data in other.events("user-online")]
         gone = [data["userId"] for data in other.events("user-offline")]
-        assert (come, gone) == (["anna"], ["anna"])
+        assert (arrivals(other), gone) == (["anna"], ["anna"])
 
 
-async def test_nobody_hears_that_somebody_comes_who_blocks_them(cache: str) -> None:
+def arrivals(one: Phone) -> list[str]:
+    return [data["userId"] for data in one.events("user-online")]
+
+
+async def test_who_subscribes_to_some_hears_of_no_others(cache: str) -> None:
+    async with (
+        replicas(Journal(), cache) as (first, second),
+        phone(second.url, token="bruno", presence=["dora"]) as one,
+    ):
+        async with phone(first.url, token="anna"), phone(first.url, token="dora"):
+            await one.has_heard("user-online")
+            assert await one.line.call("subscribe", {"presence": ["anna"]}) == {}
+            refused = await one.line.call("subscribe", {"presence": [""]})
+            assert refused == {"error": "presence: expected a list of at most 100 ids of users"}
+        await one.has_heard("user-offline")  # the one who went last
+        assert arrivals(one) == ["dora"]
+        assert [data["userId"] for data in one.events("user-offline")] == ["anna"]
+
+
+async def test_pushes_and_subscribers_do_not_wait_until_everybody_is_told_who_came(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(presence_updates, "PACKETS_PER_SECOND", 0.001)
+    journal = Journal()
+    async with (
+        replicas(journal, "", 1) as (only,),
+        phone(only.url, token="anna") as older,
+        phone(only.url, token="bruno", presence=["carla"]) as subscriber,
+        phone(only.url, token="carla"),
+    ):
+        await subscriber.has_heard("user-online")
+        only.sockets.push({"anna": journal.append("anna")})
+        await older.has_heard("like")
+        assert "carla" not in arrivals(older)
+
+
+async def test_nothing_is_kept_of_sockets_that_went_or_were_refused() -> None:
+    async with replicas(Journal(), "", 1) as (only,):
+        async with phone(only.url, token="anna", presence=["bruno"]):
+            await refusal(only.url, token="")
+        rooms = only.sockets._server.manager
+
+        async def is_empty() -> bool:
+            kept = (rooms.rooms, rooms.pending_connect, rooms.pending_disconnect, rooms._rooms_of)
+            return not any(kept)
+
+        await eventually(is_empty, every=0.01)
+
+
+@pytest.mark.parametrize("presence", [None, ["anna", "carla"]])
+async def test_nobody_hears_that_somebody_comes_who_blocks_them(
+    cache: str, presence: list[str] | None
+) -> None:
     journal = Journal()
     journal.blocks.add(frozenset({"anna", "bruno"}))
     async with (
         replicas(journal, cache) as (first, second),
-        phone(second.url, token="bruno") as blocked,
+        phone(second.url, token="bruno", presence=presence) as blocked,
         phone(second.url, token="carla") as other,
     ):
         async with phone(first.url, token="anna"):
             await other.has_heard("user-online")
         await other.has_heard("user-offline")
         assert blocked.events("user-offline") == []
-        assert [one["userId"] for one in blocked.events("user-online")] == ["carla"]
+        assert arrivals(blocked) == ["carla"]
 
 
 async def test_who_types_is_seen_by_whom_they_write_with(cache: str) -> None:

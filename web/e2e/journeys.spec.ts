@@ -103,6 +103,11 @@ test("a member asks, and the organization answers, both live", async () => {
   await organization.getByLabel(/^Write to/).fill("There is, for two euros.");
   await organization.keyboard.press("Enter");
   await expect(member.getByText("There is, for two euros.")).toBeVisible();
+  await expect(organization.getByText("Here now", { exact: true })).toBeVisible();
+  await member.goto("about:blank");
+  await expect(organization.getByText("Not here now", { exact: true })).toBeVisible();
+  await member.goto("/");
+  await expect(organization.getByText("Here now", { exact: true })).toBeVisible();
 });
 
 test("the door lets a ticket in once, on a bad line too", async () => {

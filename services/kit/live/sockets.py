@@ -3,6 +3,7 @@
 A client that says up to which number it was told (`auth: {token, cursor}`) gets the rest first. It
 has to renew its token on the socket (`authenticate`), as the socket ends with it. Older clients do
 neither: they go on after the last of what they surely had, and stay connected for twelve hours.
+A client that names users (`presence`, on connecting or by `subscribe`) hears only them come and go.
 """
 
 import asyncio
@@ -11,7 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Annotated, Any
 
 import msgspec
 import socketio
@@ -37,7 +38,9 @@ from services.kit.live.broadcasts import (
 )
 from services.kit.live.line import KEY, App, Line, guarded
 from services.kit.live.presence import Presence
+from services.kit.live.presence_updates import MAX_SUBSCRIPTIONS, PresenceUpdates
 from services.kit.live.pushes import Journal, Number, Push, Readers
+from services.kit.live.rooms import IndexedRooms
 from services.kit.live.server import SocketServer
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import instant_text, utc_now
@@ -63,7 +66,17 @@ SERVICE_RESTART = 1012
 LONGEST_SECONDS = 12 * 3600.0
 
 # What a client may say of itself, in errors.
-GIVEN = {"token": "a text", "cursor": "a whole number or nothing", "recipientId": "a text"}
+GIVEN = {
+    "token": "a text",
+    "cursor": "a whole number or nothing",
+    "recipientId": "a text",
+    "presence": f"a list of at most {MAX_SUBSCRIPTIONS} ids of users",
+}
+REQUESTS = (
+    "resume with a cursor, authenticate with a token, typing with a recipientId, "
+    "or subscribe with presence"
+)
+UserId = Annotated[str, msgspec.Meta(min_length=1)]
 
 log = logs.get(__name__)
 
@@ -72,6 +85,7 @@ class _Given(msgspec.Struct, frozen=True):
     token: str = ""
     cursor: Number | None = None
     recipient_id: str = msgspec.field(name="recipientId", default="")
+    presence: Annotated[list[UserId], msgspec.Meta(max_length=MAX_SUBSCRIPTIONS)] | None = None
 
 
 @dataclass
@@ -122,12 +136,14 @@ class Sockets:
         self._sweeps = 0
         self._is_draining = False
         self._server = socketio.AsyncServer(
+            client_manager=IndexedRooms(),
             async_mode="asgi",
             cors_allowed_origins="*",
             ping_interval=PING_SECONDS,
             ping_timeout=PONG_SECONDS,
             max_http_buffer_size=MAX_BYTES,
         )
+        self._updates = PresenceUpdates(self._server, self._readers.sockets)
         self._server.on("connect", self._connect)
         self._server.on("disconnect", self._disconnect)
         self._server.on("*", self._answer)
@@ -172,6 +188,7 @@ class Sockets:
             "sockets": self._sweep,
             "broadcasts": self._broadcasts.send,
             "subscription": self._broadcasts.listen,
+            "presence updates": self._updates.tell_everybody,
         }
 
     async def check(self) -> None:
@@ -227,7 +244,7 @@ class Sockets:
             connection.line.begin(start)
             self._begin(self._keep_first_bookmark(socket))
         # It runs once this has returned and the client knows that it is connected.
-        self._begin(self._welcome(socket, start, renews=renews))
+        self._begin(self._welcome(socket, start, given))
 
     def _check_room(self, user_id: str) -> None:
         if len(self._readers.sockets(user_id)) >= MAX_SOCKETS:
@@ -271,12 +288,13 @@ class Sockets:
             raise RefusedConnectionError(error.message) from error
         return given, identity
 
-    async def _welcome(self, socket: str, cursor: int, *, renews: bool) -> None:
+    async def _welcome(self, socket: str, cursor: int, given: _Given) -> None:
         connection = self._connections.get(socket)
         if connection is None:
             return
+        await self._updates.subscribe(socket, given.presence)
         try:
-            await self._tell_missed(connection.user_id, socket, cursor, renews=renews)
+            await self._tell_missed(connection.user_id, socket, cursor, renews=connection.renews)
         except mongo.FAILURES:
             await self._hang_up(socket)
         else:
@@ -338,8 +356,10 @@ class Sockets:
             return {"expiresAt": identity.expires_at}
         if event == "typing" and given.recipient_id:
             return await self._tell_typing(connection, given.recipient_id)
-        expected = "resume with a cursor, authenticate with a token, or typing with a recipientId"
-        return {"error": f"expected {expected}"}
+        if event == "subscribe" and given.presence is not None:
+            await self._updates.subscribe(socket, given.presence)
+            return {}
+        return {"error": f"expected {REQUESTS}"}
 
     async def _tell_typing(self, connection: _Connection, recipient_id: str) -> object:
         """Have somebody see that a user writes to them, if the two have written before."""
@@ -395,10 +415,7 @@ class Sockets:
             for user_id, push in signal.pushes.items():
                 await self._readers.tell(user_id, push.number, push)
         elif isinstance(signal, Announced):
-            about = {"userId": signal.user_id, "timestamp": signal.timestamp}
-            besides = (signal.user_id, *signal.apart)
-            sockets = [one for user_id in besides for one in self._readers.sockets(user_id)]
-            await self._server.emit(signal.event, about, skip_sid=sockets)
+            await self._updates.tell(signal)
         elif isinstance(signal, Signalled):
             if self._readers.sockets(signal.user_id):
                 await self._server.emit(signal.event, signal.data, to=signal.user_id)

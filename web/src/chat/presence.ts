@@ -2,7 +2,7 @@
 import { useQuery, useQueryCache } from "@pinia/colada";
 import { onScopeDispose, ref } from "vue";
 import { body, notifications } from "@/api/client";
-import { signal, usePushes, useSignals } from "@/notifications/live";
+import { signal, usePresenceSubscription, usePushes, useSignals } from "@/notifications/live";
 
 const SHOWN_MS = 5_000;
 const TOLD_EVERY_MS = 3_000;
@@ -12,7 +12,10 @@ export function useOnline(id: string) {
   const cache = useQueryCache();
   // Apart from what is fresh again with each push.
   const key = ["presence", id];
+  usePresenceSubscription(id);
   useSignals(({ event, data }) => {
+    // They may have come or gone while this page had no socket.
+    if (event === "registered") cache.invalidateQueries({ key }).catch(() => undefined);
     if (data.userId !== id) return;
     if (event === "user-online") cache.setQueryData(key, true);
     if (event === "user-offline") cache.setQueryData(key, false);

@@ -26,6 +26,7 @@ const MAX_RETRY_MS = 8_000;
 const ANSWER_MS = 10_000;
 const heard = new Set<(push: Push) => unknown>();
 const signalled = new Set<(signal: Push) => unknown>();
+const subscriptions = new Set<{ id: string }>();
 const tabs = new BroadcastChannel("reading");
 const socket = shallowRef<Socket>();
 let cursor = 0;
@@ -40,6 +41,22 @@ export function usePushes(call: (push: Push) => unknown): void {
 export function useSignals(call: (signal: Push) => unknown): void {
   signalled.add(call);
   onScopeDispose(() => signalled.delete(call));
+}
+
+/** Has signals tell when somebody comes and goes, for as long as the component is there. */
+export function usePresenceSubscription(id: string): void {
+  const subscription = { id };
+  subscriptions.add(subscription);
+  subscribe();
+  onScopeDispose(() => {
+    subscriptions.delete(subscription);
+    subscribe();
+  });
+}
+
+function subscribe(): void {
+  const presence = [...subscriptions].map(({ id }) => id);
+  if (socket.value?.connected) socket.value.emit("subscribe", { presence });
 }
 
 /** Tells the services something that nobody needs to know later. */
@@ -77,11 +94,12 @@ async function connect(id: string): Promise<void> {
     auth: (tell) => {
       // A line that is closed is tried again, one on which nothing is said is not.
       accessToken().then(
-        (token) => tell({ token, cursor: cursor || Number.MAX_SAFE_INTEGER }),
+        (token) => tell({ token, cursor: cursor || Number.MAX_SAFE_INTEGER, presence: [] }),
         () => opened.io.engine.close(),
       );
     },
   });
+  opened.on("registered", () => subscriptions.size && subscribe());
   opened.on("resumed", (position: Position) => void resume(opened, position));
   opened.on("connect_error", () => {
     if (opened.active) return;
