@@ -111,20 +111,23 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def ongoing_at(self, now: datetime) -> bool:
         """Tell whether the event is on."""
-        held = self.status in {Status.PUBLISHED, Status.COMPLETED}
-        start, end = self.date, self.ends_at
-        return held and start is not None and end is not None and start <= naive(now) < end
+        return self._has_begun(now) and self.changes_at(now) is not None
 
     def changes_at(self, now: datetime) -> datetime | None:
         """Return when time next changes what is shown of the event, ``None`` where it does not."""
-        held = self.status in {Status.PUBLISHED, Status.COMPLETED}
-        moments = (self.date, self.ends_at) if held else ()
-        return min((one for one in moments if one is not None and one > naive(now)), default=None)
+        if self.status not in {Status.PUBLISHED, Status.COMPLETED}:
+            return None
+        # The end takes a time zone to find: most of what is listed is to come, and does without.
+        moment = self.ends_at if self._has_begun(now) else self.date
+        return moment if moment is not None and moment > naive(now) else None
 
     def status_at(self, now: datetime) -> Status:
         """Return the status at an instant: a published event is completed once its date passed."""
-        past = self.date is not None and self.date <= naive(now)
-        return Status.COMPLETED if self.status is Status.PUBLISHED and past else self.status
+        is_due = self.status is Status.PUBLISHED and self._has_begun(now)
+        return Status.COMPLETED if is_due else self.status
+
+    def _has_begun(self, now: datetime) -> bool:
+        return self.date is not None and self.date <= naive(now)
 
     def may_edit(self, user_id: str | None) -> bool:
         """Tell whether somebody made the event or collaborates on it."""

@@ -8,7 +8,8 @@ from services.events.storage.search import filters
 from services.events.storage.search.sort_keys import SortKey
 from services.kit.storage.mongo import Collection, Document
 
-DERIVED = {"terms": 0}
+# What events are only found by; sort keys are read, as cursors hold them.
+DERIVED = dict.fromkeys(("terms", "geo", "spot", "cityKey", "organizations", "endsAt"), 0)
 
 
 @dataclass(frozen=True)

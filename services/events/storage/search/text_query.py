@@ -106,7 +106,10 @@ class TextQuery:
         self, stage: int, mode: int | None
     ) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
         """Yield the streams of a stage; ``mode`` is the one that an earlier page was read in."""
-        if stage == TYPOS and not any(word.typo_matches for word in self.query.required):
+        required = self.query.required
+        if stage == TYPOS and not any(word.typo_matches for word in required):
+            return
+        if stage != TYPOS and not all(word.matches or word.too_many_matches for word in required):
             return
         if mode != BUCKETS and (mode == SCORED or await self._is_selective()):
             scored = ScoredScan(self, stage)
