@@ -153,7 +153,7 @@ test-hostile: venv web ## attack the running product (8 minutes; SHORT=1, 5, lea
 	@$(BIN)/python -m local fetch
 	@SHORT=$(SHORT) $(BIN)/pytest -m "hostile$(if $(SHORT), and not long)" tests/hostile
 
-test-faults: venv web ## kill, hang and fill parts under load (25 minutes; SHORT=1: 6; FAULT_SEED=n repeats one)
+test-faults: venv web ## kill, hang and fill parts under load (50 minutes; SHORT=1: 9; FAULT_SEED=n repeats one)
 	@$(BIN)/python -m local fetch
 	@SHORT=$(SHORT) FAULT_SEED=$(FAULT_SEED) $(BIN)/pytest -m faults $(or $(tests),tests/faults)
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import itertools
+import math
 import random
 
 import pytest
@@ -38,7 +39,13 @@ class Load:
         self._organizers = turns
         self._roles = itertools.cycle(("member", "organization"))
         self._served = asyncio.Condition()
+        self._allowed = asyncio.Semaphore(0)
         self.done = 0
+
+    def allow(self, count: int) -> None:
+        """Let so many more requests begin."""
+        for _ in range(count):
+            self._allowed.release()
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as group:
@@ -47,7 +54,9 @@ class Load:
 
     async def _work(self) -> None:
         while self._left:
-            if self._left.pop() == "register":
+            kind = self._left.pop()
+            await self._allowed.acquire()
+            if kind == "register":
                 await self._crowd.register(next(self._roles))
             else:
                 await self._crowd.publish(next(self._organizers))
@@ -84,8 +93,11 @@ async def test_nothing_is_lost_doubled_or_half_when_parts_are_killed(
     seeded.shuffle(parts)
     load, recovery = Load(crowd, organizers, seeded), Recovery(stack, crowd, canary)
     running = asyncio.create_task(load.run())
+    # Each kill has its share of the load: else it would all be over while a few parts come back.
+    share = math.ceil(2 * EACH / len(parts))
     for place, part in enumerate(parts):
-        await load.until(int(2 * EACH * (place + seeded.random()) / (len(parts) + 1)))
+        load.allow(share)
+        await load.until(int(share * (place + seeded.random() / 2)))
         name, since = await killed(stack, part)
         report.note(f"killed {part} ({name}) after {load.done} of {2 * EACH} were served")
         await recovery.measured(part, since)

@@ -136,9 +136,26 @@ class FaultStack(Servers):
 
     async def restore(self, name: str) -> None:
         """Run a replica as the product does."""
-        service = name.partition("-")[0]
-        part = next(one for one in stack.services(self.setup) if one.name == service)
-        await self._swap(name, self._replica(part, name))
+        await self._swap(name, self._replica(self._service(name), name))
+
+    def _service(self, replica: str) -> Part:
+        service = replica.partition("-")[0]
+        return next(one for one in stack.services(self.setup) if one.name == service)
+
+    @asynccontextmanager
+    async def with_one_more(self, service: str) -> AsyncIterator[None]:
+        """Run one more replica of a service for the length of a block."""
+        before = self.replicas[service]
+        name = f"{service}-{len(before) + 1}"
+        self._ports[name] = free_port()
+        self.supervisor.add(self._replica(self._service(name), name))
+        await self.supervisor.start([name])
+        self.replicas[service] = (*before, name)
+        try:
+            yield
+        finally:
+            self.replicas[service] = before
+            await self.hold(name)
 
     async def _swap(self, name: str, part: Part) -> None:
         await self.hold(name)
