@@ -20,6 +20,7 @@ NAMES = (
     "writes",
     "outbox",
     "search",
+    "search.costs",
     "feed",
     "interactions",
     "sockets",

@@ -15,6 +15,7 @@ from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
 from local import ports
+from local.processes import memory
 
 REQUESTS = 4_000
 LINES = 32
@@ -22,6 +23,8 @@ EVENTS = 25
 TRIVIAL, EVENT, PAGE = Bar("at most", 2), Bar("at most", 2.5), Bar("at most", 3)
 LATE, SEEN = Bar("at most", 4), Bar("at most", 100)
 CHANGES = 100
+# Of the short ones and of the long ones: each by itself is more than is kept.
+FLOOD, KEPT = {"short": 30_000, "long": 5_000}, Bar("at most", 64)
 PAGES = {
     "upcoming": "/search?limit=20&other=upcoming",
     "popular": "/search?limit=20&other=popular",
@@ -52,7 +55,7 @@ async def measure(stand: Stand) -> list[Figure]:
             await http_client.until_open(port)
             processes.pin(stand.pid("events"), processes.SERVER_CORE)
             found = await _figures(stand, reads, port, plain.pid)
-    return [*found, await _seen(stand, member)]
+    return [*found, await _seen(stand, member), await _kept(stand, f"/{made[0]}")]
 
 
 async def _figures(
@@ -102,6 +105,21 @@ async def _seen(stand: Stand, member: Person) -> Figure:
                 waits.append(1_000 * (time.perf_counter() - started))
             late.append(figures.quantile(waits, 0.99))
     return Figure("a change is seen by another replica's guests, p99", late, "ms", SEEN)
+
+
+async def _kept(stand: Stand, short: str) -> Figure:
+    """Return by how much a fresh replica grows that is asked for more than it keeps."""
+    paths = {"short": f"{short}?", "long": f"{PAGES['newest']}&"}
+    async with (
+        stand.process("events", 0) as (port, pid),
+        http_client.connections(port, LINES) as lines,
+    ):
+        before, most = memory(pid), 0
+        for kind, count in FLOOD.items():
+            asked = [http_client.request("GET", f"{paths[kind]}n={n}", {}) for n in range(count)]
+            await http_client.as_fast_as_it_goes(lines, asked, 200)
+            most = max(most, memory(pid))
+    return Figure("kept answers, at most", [(most - before) / 2**20], "MiB", KEPT)
 
 
 async def _shows(guest: http_client.Connection, look: bytes, name: bytes) -> bool:

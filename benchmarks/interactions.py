@@ -2,30 +2,25 @@
 
 import asyncio
 import itertools
+import json
 import time
 import uuid
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, Final
 
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.http_client import WrongAnswerError
 from benchmarks.measuring.processes import Program
 from benchmarks.measuring.stand import Stand
-from interactions.test_storage import ports
-from services.contracts.errors import ConflictError, NotFoundError
-from services.contracts.roles import MEMBER
-from services.interactions.application.likes import LikeUseCases
+from client import Person, eventually
 from services.interactions.application.ports import Scope
 from services.interactions.storage import relations, reviews
 from services.interactions.storage.relations import MongoRelation
 from services.interactions.storage.reviews import MongoReviews
 from services.kit import database_context
-from services.kit.identity.verifier import Identity
-from services.kit.storage import mongo
+from services.kit.messaging.inbox import Inbox
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
@@ -33,11 +28,12 @@ COMMITS, LINES = 600, 16
 LISTENERS = ("events", "notifications")
 MEMBERS, TOGGLES = 200, 50
 LIKES, EVENTS, BATCH = 1_000_000, 1_000, 5_000
-TRIES, STORM_SECONDS = 50, 300
+STORM_SECONDS = 600
 PAGE: Final = Window(20, 0)
 SAMPLES, LATE = 60, 0.95
 NOW: Final = datetime.now(UTC)
 COMMITS_BAR, WAIT_BAR, EXACT = Bar("at least", 0.6), Bar("at most", 5), Bar("at most", 0)
+CONVERGED_BAR = Bar("at most", 2)
 
 Ask = Callable[[], Awaitable[Any]]
 
@@ -46,7 +42,7 @@ async def measure(stand: Stand) -> list[Figure]:
     """Return what likes cost, whether a storm is counted exactly, and how long lists take."""
     database = Mongo(stand.url("interactions", "MONGO_URL"), service="bench")
     try:
-        counted = [*await _commits(stand, database), *await _storm(stand)]
+        counted = [*await _commits(stand, database), *await _storm(stand, database)]
         return [*counted, *await _lists(database)]
     finally:
         await database.close()
@@ -111,56 +107,50 @@ async def _driver(bare: Program) -> float:
     return float(await bare.ask(f"{COMMITS} {LINES}"))
 
 
-async def _insist(ask: Ask) -> None:
-    """Ask as clients do: again while the database is busy, until it is done or was done before."""
-    for _ in range(TRIES):
-        with suppress(*mongo.FAILURES):
-            with suppress(ConflictError, NotFoundError):
-                await ask()
-            return
-    raise WrongAnswerError(f"busy {TRIES} times")
-
-
-async def _storm(stand: Stand) -> list[Figure]:
-    """Have many users toggle their like of one event, each on one of two replicas.
-
-    It has a database of its own: in the product's, whoever is told of 10,000 toggles would take
-    most of the processor meanwhile.
-    """
-    url = f"{await stand.servers.mongodb()}/storm?authSource=admin&replicaSet=rs0"
-    database = Mongo(url, service="bench")
-    await database.ensure_indexes(
-        {**database_context.INDEXES, **relations.INDEXES, **reviews.INDEXES}
-    )
-    other = database.reopened()
-    replicas = [LikeUseCases(**ports(one)) for one in (database, other)]
-    (event,) = _events(1)
-    users = [f"toggling-{number}" for number in range(MEMBERS)]
-    await database["events"].insert_one(event)
-    await database["users"].insert_many([{"_id": one, "version": 1} for one in users])
-
-    async def toggle(number: int) -> None:
-        caller = Identity("s", users[number], frozenset({MEMBER}), "web", 0.0)
-        likes = replicas[number % len(replicas)]
-        for _ in range(TOGGLES // 2):
-            await _insist(partial(likes.like, caller, event["_id"]))
-            await _insist(partial(likes.unlike, caller, event["_id"], users[number]))
-        await _insist(partial(likes.like, caller, event["_id"]))
-
-    started = time.monotonic()
-    try:
-        async with asyncio.timeout(STORM_SECONDS):
-            await asyncio.gather(*map(toggle, range(MEMBERS)))
-        seconds = time.monotonic() - started
-        row = await database["events"].find_one({"_id": event["_id"]}) or {}
-    finally:
-        await other.close()
-        await database.close()
+async def _storm(stand: Stand, database: Mongo) -> list[Figure]:
+    """Have many users toggle their like of one event, each on one of two replicas."""
+    members = [await stand.client.register() for _ in range(MEMBERS)]
+    event_id = await stand.client.create_event(stand.organizer)
+    likes = f"/events/{event_id}/likes"
+    await stand.calm()
+    async with stand.replica("interactions") as second:
+        ports = [stand.port("interactions"), second]
+        started = time.monotonic()
+        await asyncio.gather(*map(partial(_toggle, likes), members, itertools.cycle(ports)))
+        ended = time.monotonic()
+        asked = http_client.request("GET", likes, {})
+        told = [json.loads(await http_client.once(port, asked, 200)) for port in ports]
+    wrong = sum(abs(one["totalItems"] - MEMBERS) for one in told)
+    last = await database["outbox"].find_one({"key": event_id}, sort=[("version", -1)]) or {}
+    heard = await asyncio.gather(*(_heard_at(stand, one, last["messageId"]) for one in LISTENERS))
     what = f"{MEMBERS} users toggle a like {TOGGLES} times"
     return [
-        Figure(f"{what}, likes counted wrongly", [abs(row["likes"] - MEMBERS)], "count", EXACT),
-        Figure(what, [seconds], "s"),
+        Figure(what, [ended - started], "s"),
+        Figure(f"{what}, counted wrongly by two replicas right after", [wrong], "count", EXACT),
+        *(
+            Figure(f"{what}, until {name} has the last", [at - ended], "s", CONVERGED_BAR)
+            for name, at in zip(LISTENERS, heard, strict=True)
+        ),
     ]
+
+
+async def _toggle(likes: str, member: Person, port: int) -> None:
+    """Like and take it back again and again; in the end it is liked."""
+    like = http_client.request("POST", likes, member.auth), 201
+    unlike = http_client.request("DELETE", f"{likes}/{member.id}", member.auth), 200
+    async with http_client.connections(port, 1) as (line,):
+        for asked in (*(like, unlike) * (TOGGLES // 2), like):
+            await line.ask(*asked)
+
+
+async def _heard_at(stand: Stand, service: str, message_id: str) -> float:
+    """Return when a message has had its effect in a service, by `time.monotonic`."""
+    database = Mongo(stand.url(service, "MONGO_URL"), service="bench")
+    try:
+        await eventually(partial(Inbox(database).seen, message_id), seconds=STORM_SECONDS)
+        return time.monotonic()
+    finally:
+        await database.close()
 
 
 async def _lists(database: Mongo) -> list[Figure]:

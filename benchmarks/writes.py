@@ -30,7 +30,7 @@ from services.kit.storage.mongo import Mongo
 COMMITS = 600
 LINES = (16, 1)
 LISTENERS = ("interactions", "chat", "notifications", "ticketing")
-BAR = Bar("at least", 0.6)
+BAR, STALL_BAR = Bar("at least", 0.6), Bar("at most", 4)
 
 Measured = tuple[float, float]
 
@@ -44,7 +44,17 @@ async def measure(stand: Stand) -> list[Figure]:
     processes.pin(stand.pid("events"), processes.SERVER_CORE)
     async with processes.program("benchmarks.floors.bare_writer", {"MONGO_URL": url}) as bare:
         with processes.held(*map(stand.pid, LISTENERS)):
-            return [one for lines in LINES for one in await _compare(stand, asked, bare, lines)]
+            found = [one for lines in LINES for one in await _compare(stand, asked, bare, lines)]
+    await stand.calm()
+    stalls = [await _stall(stand, asked) for _ in range(rounds.ROUNDS)]
+    return [*found, Figure("POST event, alone, p99 / p50", stalls, bar=STALL_BAR)]
+
+
+async def _stall(stand: Stand, asked: Sequence[bytes]) -> float:
+    """Return how many times as long as the usual one a late request takes, one after the other."""
+    async with http_client.connections(stand.port("events"), 1) as lines:
+        waits = [await http_client.as_fast_as_it_goes(lines, [one], 201) for one in asked]
+    return figures.quantile(waits, 0.99) / figures.quantile(waits, 0.5)
 
 
 async def _compare(stand: Stand, asked: Sequence[bytes], bare: Program, lines: int) -> list[Figure]:

@@ -49,16 +49,24 @@ class Stand:
     @asynccontextmanager
     async def replica(self, service: str, port: int = 0) -> AsyncIterator[int]:
         """Run one more replica of a service on both cores for a block's length; yield its port."""
+        async with self.process(service, port) as (opened, _):
+            yield opened
+
+    @asynccontextmanager
+    async def process(
+        self, service: str, port: int, **settings: str
+    ) -> AsyncIterator[tuple[int, int]]:
+        """As `replica`, with other settings; yield its port and its process."""
         part, port = self.servers.supervisor.parts[service], port or free_port()
         with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
-            environment = {**os.environ, **part.environment, "PORT": str(port)}
+            environment = {**os.environ, **part.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
                 *part.command, cwd=ROOT, env=environment, stdout=log
             )
         try:
             processes.pin(process.pid, processes.SERVER_CORE, processes.other_core())
             await http_client.until_ready(port)
-            yield port
+            yield port, process.pid
         finally:
             await processes.end(process)
 
