@@ -98,8 +98,9 @@ async def test_nothing_is_lost_doubled_or_half_when_parts_are_killed(
     for place, part in enumerate(parts):
         load.allow(share)
         await load.until(int(share * (place + seeded.random() / 2)))
+        served = load.done
         name, since = await killed(stack, part)
-        report.note(f"killed {part} ({name}) after {load.done} of {2 * EACH} were served")
+        report.note(f"killed {part} ({name}) after {served} of {2 * EACH} were served")
         await recovery.measured(part, since)
     await running
     assert await checker.findings() == []

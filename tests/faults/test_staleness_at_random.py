@@ -21,7 +21,6 @@ from services.kit.runtime.cancellation import cancel_and_wait
 
 OPERATIONS, WORKERS, NIGHTS = (1_500 if SHORT else 10_000), 6, 8
 WRITES = 0.1
-NEWEST = {"other": "recently_added"}
 
 pytestmark = pytest.mark.faults
 
@@ -95,18 +94,20 @@ class Model:
 
     async def _read(self, night: Night, reader: Person | None) -> None:
         auth, asked = reader.auth if reader else {}, time.monotonic()
-        if by_id := self.chance.random() < 1 / 2:
+        if self.chance.random() < 1 / 2:
             answer = await self.crowd.ask("events", "GET", f"/{night.id}", headers=auth)
             assert answer.status_code in {200, 403, 404}, answer.text
             told = answer.json() if answer.is_success else None
         else:
-            answer = await self.crowd.ask("events", "GET", "/search", params=NEWEST, headers=auth)
+            # The same address has the drafts, too, when their owner asks.
+            theirs = {"organizationId": self.owner.id}
+            answer = await self.crowd.ask("events", "GET", "/search", params=theirs, headers=auth)
             items = answer.raise_for_status().json()["items"]
             told = next((one for one in items if one["eventId"] == night.id), None)
         age = night.age(told, asked, is_private=reader is self.owner)
         if reader is self.owner:
+            assert told is not None
             assert age == 0, "who wrote was told something older"
-            assert told or not by_id
         self.oldest = max(self.oldest, age)
 
 
