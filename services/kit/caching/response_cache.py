@@ -28,7 +28,8 @@ from services.kit.runtime import metrics
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection
 
-MAX_BYTES: Final = 32_000_000
+# Of bodies and entries. A process that is asked for ever other pages grows by 2.5 times as much.
+MAX_BYTES: Final = 20_000_000
 # What an entry takes besides its body.
 ENTRY_BYTES: Final = 1_500
 # One list must not drive out everything else.
