@@ -15,12 +15,13 @@ from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.processes import Program
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
+from services.contracts.messages import LikeCreated
 from services.interactions.application.ports import Scope
 from services.interactions.storage import relations, reviews
 from services.interactions.storage.relations import MongoRelation
 from services.interactions.storage.reviews import MongoReviews
 from services.kit import database_context
-from services.kit.messaging.inbox import Inbox
+from services.kit.messaging import inbox
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
@@ -29,6 +30,7 @@ LISTENERS = ("events", "notifications")
 MEMBERS, TOGGLES = 200, 50
 LIKES, EVENTS, BATCH = 1_000_000, 1_000, 5_000
 STORM_SECONDS = 600
+LIKE: Final = {"routingKey": LikeCreated.routing_key}
 PAGE: Final = Window(20, 0)
 SAMPLES, LATE = 60, 0.95
 NOW: Final = datetime.now(UTC)
@@ -87,7 +89,7 @@ async def _like_once(stand: Stand, database: Mongo, url: str, auth: dict[str, st
         await bare.ensure_indexes(
             {**database_context.INDEXES, **relations.INDEXES, **reviews.INDEXES}
         )
-        message = await database["outbox"].find_one({"key": event["_id"]}) or {}
+        message = await database["outbox"].find_one(LIKE, sort=[("_id", -1)]) or {}
         await bare["outbox"].insert_one(message)
         await bare["events"].insert_many(_events(COMMITS))
     finally:
@@ -115,20 +117,23 @@ async def _storm(stand: Stand, database: Mongo) -> list[Figure]:
     await stand.calm()
     async with stand.replica("interactions") as second:
         ports = [stand.port("interactions"), second]
-        started = time.monotonic()
+        started, since = time.monotonic(), datetime.now(UTC)
         await asyncio.gather(*map(partial(_toggle, likes), members, itertools.cycle(ports)))
         ended = time.monotonic()
         asked = http_client.request("GET", likes, {})
         told = [json.loads(await http_client.once(port, asked, 200)) for port in ports]
     wrong = sum(abs(one["totalItems"] - MEMBERS) for one in told)
-    last = await database["outbox"].find_one({"key": event_id}, sort=[("version", -1)]) or {}
-    heard = await asyncio.gather(*(_heard_at(stand, one, last["messageId"]) for one in LISTENERS))
+    rows = database["outbox"].find(
+        {**LIKE, "createdAt": {"$gte": since}}, {"key": 1, "messageId": 1}
+    )
+    last = list({row["key"]: row["messageId"] async for row in rows.sort("version")}.values())
+    heard = await asyncio.gather(*(_heard_at(stand, one, last) for one in LISTENERS))
     what = f"{MEMBERS} users toggle a like {TOGGLES} times"
     return [
         Figure(what, [ended - started], "s"),
         Figure(f"{what}, counted wrongly by two replicas right after", [wrong], "count", EXACT),
         *(
-            Figure(f"{what}, until {name} has the last", [at - ended], "s", CONVERGED_BAR)
+            Figure(f"{what}, until {name} has the last of each", [at - ended], "s", CONVERGED_BAR)
             for name, at in zip(LISTENERS, heard, strict=True)
         ),
     ]
@@ -143,11 +148,16 @@ async def _toggle(likes: str, member: Person, port: int) -> None:
             await line.ask(*asked)
 
 
-async def _heard_at(stand: Stand, service: str, message_id: str) -> float:
-    """Return when a message has had its effect in a service, by `time.monotonic`."""
+async def _heard_at(stand: Stand, service: str, message_ids: list[str]) -> float:
+    """Return when all of some messages have had their effect in a service, by `time.monotonic`."""
     database = Mongo(stand.url(service, "MONGO_URL"), service="bench")
+
+    async def has_all() -> bool:
+        query = {"_id": {"$in": message_ids}}
+        return await database[inbox.COLLECTION].count_documents(query) == MEMBERS
+
     try:
-        await eventually(partial(Inbox(database).seen, message_id), seconds=STORM_SECONDS)
+        await eventually(has_all, seconds=STORM_SECONDS)
         return time.monotonic()
     finally:
         await database.close()

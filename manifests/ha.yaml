@@ -49,6 +49,13 @@ spec:
       deadLetter:
         exchange: eventonight.dlx
         strategy: at-least-once
+    - name: events_likes_queue
+      owner: events
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
     - name: media_queue
       owner: media
       partitions: 1
@@ -91,6 +98,13 @@ spec:
       deadLetter:
         exchange: eventonight.dlx
         strategy: at-least-once
+    - name: notifications_likes_queue
+      owner: notifications
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
     bindings:
     - exchange: eventonight
       queue: users_queue
@@ -121,12 +135,6 @@ spec:
       routingKey: ticket-type.deleted
     - exchange: eventonight
       queue: events-service-queue
-      routingKey: interactions.like.created
-    - exchange: eventonight
-      queue: events-service-queue
-      routingKey: interactions.like.deleted
-    - exchange: eventonight
-      queue: events-service-queue
       routingKey: payments.order.confirmed
     - exchange: eventonight
       queue: events-service-queue
@@ -155,6 +163,12 @@ spec:
     - exchange: eventonight
       queue: events-service-queue
       routingKey: event.deleted
+    - exchange: eventonight
+      queue: events_likes_queue
+      routingKey: interactions.like.created
+    - exchange: eventonight
+      queue: events_likes_queue
+      routingKey: interactions.like.deleted
     - exchange: eventonight
       queue: media_queue
       routingKey: user.deleted
@@ -239,12 +253,6 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: event.deleted
-    - exchange: eventonight
-      queue: notifications_queue
-      routingKey: interactions.like.created
-    - exchange: eventonight
-      queue: notifications_queue
-      routingKey: interactions.like.deleted
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created
@@ -317,6 +325,12 @@ spec:
     - exchange: eventonight
       queue: notifications_chat_queue
       routingKey: chat.message.deleted
+    - exchange: eventonight
+      queue: notifications_likes_queue
+      routingKey: interactions.like.created
+    - exchange: eventonight
+      queue: notifications_likes_queue
+      routingKey: interactions.like.deleted
     users:
     - name: users
       permissions:
@@ -329,7 +343,7 @@ spec:
       permissions:
         configure: ^$
         write: ^eventonight$
-        read: ^(events\-service\-queue)(\.\d+)?$
+        read: ^(events\-service\-queue|events_likes_queue)(\.\d+)?$
       secretRef:
         name: events-rabbitmq
     - name: media
@@ -364,7 +378,7 @@ spec:
       permissions:
         configure: ^$
         write: ^eventonight$
-        read: ^(notifications_queue|notifications_chat_queue)(\.\d+)?$
+        read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
       secretRef:
         name: notifications-rabbitmq
     # generated, to here

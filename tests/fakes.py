@@ -20,7 +20,7 @@ from services.contracts.errors import InvalidError, UnavailableError
 from services.contracts.messages import Message, decode, encode
 from services.kit.pictures import Picture
 from services.kit.storage.intents import RecoveryHandler
-from services.kit.storage.ports import Block
+from services.kit.storage.ports import Block, Change
 
 T = TypeVar("T", bound=msgspec.Struct)
 R = TypeVar("R")
@@ -129,6 +129,9 @@ class Replica(Generic[T]):
         self._rows[key] = _merged(older, newer), max(version, known_version)
         return self._rows[key][0]
 
+    async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
+        return replace_many(self._rows, copies)
+
     def change(self, key: str, **fields: object) -> None:
         """Change what is kept beside the copied fields."""
         value, version = self._rows[key]
@@ -167,6 +170,17 @@ class Blocks(Replica[Block]):
     async def forget_user(self, user_id: str) -> int:
         keys = [key for key, _ in self.items() if user_id in key.split(":")]
         return len([await self.delete(key) for key in keys])
+
+
+def replace_many(
+    rows: Table[tuple[T, int]], copies: Sequence[tuple[str, T, int]]
+) -> Sequence[Change[T]]:
+    """Store the newest of copies with their versions, and return what that changed."""
+    before, changes = {key: value for key, (value, _) in rows.items()}, {}
+    for key, value, version in copies:
+        if version >= rows.get(key, (value, version))[1]:
+            rows[key], changes[key] = (value, version), Change(before.get(key), value)
+    return list(changes.values())
 
 
 def _merged(older: T, newer: T) -> T:

@@ -1,5 +1,6 @@
 """The messages that events consumes."""
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from services.contracts.messages import (
@@ -25,11 +26,7 @@ from services.contracts.messages import (
     UserProfile,
     UserUpdated,
 )
-from services.events.application.background_changes import (
-    LIKE_WEIGHT,
-    ORDER_WEIGHT,
-    BackgroundChanges,
-)
+from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, TicketType, Tie, TieKind
 from services.kit.erasure import Erasure
@@ -80,28 +77,23 @@ async def _price_removed(use_cases: UseCases, message: TicketTypeDeleted, _: Del
     await use_cases.background.drop_price(message.ticket_type_id)
 
 
-@subscriptions.on(LikeCreated)
-async def _liked(use_cases: UseCases, message: LikeCreated, delivery: Delivery) -> None:
-    at = delivery.occurred_at
-    await use_cases.background.add_popularity(message.event_id, at, LIKE_WEIGHT)
-    tie = Tie(TieKind.LIKE, message.user_id, message.event_id, since=parse_instant(at))
-    await use_cases.feed.keep(tie, delivery.version)
+@subscriptions.on_batch("events_likes_queue", LikeCreated, LikeDeleted)
+async def _likes_changed(
+    use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
+) -> None:
+    likes = [(_like(message, delivery), delivery.version) for message, delivery in batch]
+    await use_cases.background.count_likes(await use_cases.feed.keep_likes(likes))
 
 
-@subscriptions.on(LikeDeleted)
-async def _unliked(use_cases: UseCases, message: LikeDeleted, delivery: Delivery) -> None:
-    liked_at = await use_cases.feed.tastes.liked_at(message.user_id, message.event_id)
-    if liked_at is not None:
-        await use_cases.background.take_like_back(message.event_id, liked_at)
-    until = parse_instant(delivery.occurred_at)
-    tie = Tie(TieKind.LIKE, message.user_id, message.event_id, until)
-    await use_cases.feed.keep(tie, delivery.version)
+def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Tie:
+    at = parse_instant(delivery.occurred_at)
+    since, until = (at, None) if isinstance(message, LikeCreated) else (None, at)
+    return Tie(TieKind.LIKE, message.user_id, message.event_id, until, since=since)
 
 
 @subscriptions.on(OrderConfirmed, grouped=True)
 async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
-    at = delivery.occurred_at
-    await use_cases.background.add_popularity(message.event_id, at, ORDER_WEIGHT)
+    await use_cases.background.count_order(message.event_id, parse_instant(delivery.occurred_at))
     tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id)
     await use_cases.feed.keep(tie, _version_across_orders(delivery))
 

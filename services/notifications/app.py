@@ -10,6 +10,7 @@ from services.kit.storage.shared_key import SharedKey
 from services.kit.web.cursors import Cursors
 from services.notifications import messaging
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.user_data import UserData
@@ -50,10 +51,10 @@ def build(settings: Settings) -> Service:
     )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
     web_push = WebPushUseCases(**vars(told), recipients=pushed, push_service=push)
-    handled = messaging.UseCases(told, announcements, context.erasure(data))
+    handled = told, announcements, LikeUseCases(**vars(told)), context.erasure(data)
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled),
+        context.consumers(messaging.subscriptions, messaging.UseCases(*handled)),
         export=data.export,
         dependencies={"notifications": told, "mails": mails, "web_push": web_push},
         prepare=[key.prepare],

@@ -1,5 +1,6 @@
 """The messages that notifications consume."""
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from services.contracts.messages import (
@@ -37,8 +38,9 @@ from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
-from services.notifications.domain import Event, Interest, Kind, Privacy
+from services.notifications.domain import Event, Interest, Privacy
 
 
 class UseCases(NamedTuple):
@@ -46,29 +48,20 @@ class UseCases(NamedTuple):
 
     notifications: NotificationUseCases
     announcements: AnnouncementUseCases
+    likes: LikeUseCases
     erasure: Erasure
 
 
 subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notifications")
-# Somebody waits for an answer while thousands like a night or buy tickets.
+# Somebody waits for an answer while thousands follow or buy tickets.
 chat_subscriptions = subscriptions.beside("notifications_chat_queue")
 
 
-@subscriptions.on(LikeCreated)
-async def _liked(use_cases: UseCases, message: LikeCreated, delivery: Delivery) -> None:
-    if message.user_id == message.creator_id:  # who makes a night needs no news of it
-        return
-    ids = message.user_id, message.event_id, message.creator_id
-    await _interested(use_cases, *ids, delivery=delivery)
-    if not (message.hidden or (await _privacy(use_cases, message.user_id)).hides_likes):
-        await _tell_creator(use_cases, "like", message, eventName=message.event_name)
-    await use_cases.notifications.suggest(message.user_id, message.creator_id)
-
-
-@subscriptions.on(LikeDeleted)
-async def _unliked(use_cases: UseCases, message: LikeDeleted, delivery: Delivery) -> None:
-    ids = message.user_id, message.event_id
-    await _interested(use_cases, *ids, delivery=delivery, active=False)
+@subscriptions.on_batch("notifications_likes_queue", LikeCreated, LikeDeleted)
+async def _likes_changed(
+    use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
+) -> None:
+    await use_cases.likes.changed([(message, delivery.version) for message, delivery in batch])
 
 
 @subscriptions.on(FollowCreated)
@@ -94,7 +87,6 @@ async def _interested(
     use_cases: UseCases,
     user_id: str,
     subject_id: str,
-    creator_id: str | None = None,
     *,
     delivery: Delivery,
     active: bool = True,
@@ -103,9 +95,7 @@ async def _interested(
     """Keep whether somebody has an interest in something; each reason for one has its own."""
     interests = use_cases.notifications.interests
     if not await interests.deleted(user_id, subject_id):
-        interest = Interest(
-            user_id=user_id, subject_id=subject_id, active=active, creator_id=creator_id
-        )
+        interest = Interest(user_id=user_id, subject_id=subject_id, active=active)
         await interests.put(f"{user_id}:{subject_id}{reason}", interest, delivery.version)
 
 
@@ -126,37 +116,24 @@ async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delive
     await use_cases.notifications.privacy.put(message.user_id, privacy, delivery.version)
     withdraw = use_cases.notifications.notifications.withdraw
     if message.hides_likes:
-        await withdraw("like", message.user_id)
+        await use_cases.likes.hide(message.user_id)
     if message.hides_attendance:
         await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
         await withdraw("friend-goes", message.user_id)
 
 
-async def _privacy(use_cases: UseCases, user_id: str) -> Privacy:
-    """Return what somebody hides by now: what they did just before may be told after it."""
-    return await use_cases.notifications.privacy.get(user_id) or Privacy()
-
-
 @subscriptions.on(ReviewCreated)
 async def _reviewed(use_cases: UseCases, message: ReviewCreated, _: Delivery) -> None:
-    await _tell_creator(use_cases, "review", message)
-
-
-async def _tell_creator(
-    use_cases: UseCases, kind: Kind, message: LikeCreated | ReviewCreated, **more: str
-) -> None:
-    """Tell who made an event what somebody else did about it."""
     if message.user_id == message.creator_id:
         return
     metadata = {
         "eventId": message.event_id,
-        **more,
         "userId": message.user_id,
         "userName": message.user_name,
         "userAvatar": message.user_avatar,
     }
     about = message.user_id, message.event_id
-    await use_cases.notifications.tell(kind, [message.creator_id], metadata, *about)
+    await use_cases.notifications.tell("review", [message.creator_id], metadata, *about)
 
 
 @subscriptions.on(ReviewAnswered)
@@ -241,7 +218,9 @@ async def _holds_tickets(
 @subscriptions.on(AttendanceCreated)
 async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) -> None:
     """Tell those who follow somebody where they go."""
-    if (await _privacy(use_cases, message.user_id)).hides_attendance:
+    # What somebody did just before they hid it may be told after that.
+    privacy = await use_cases.notifications.privacy.get(message.user_id)
+    if privacy is not None and privacy.hides_attendance:
         return
     metadata = {
         "eventId": message.event_id,

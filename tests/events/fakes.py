@@ -1,13 +1,13 @@
 """Fakes of what events needs: its rows, what feeds go by, and the feeds."""
 
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import NamedTuple
 
 import msgspec
 from msgspec.structs import replace
 
-from fakes import Database, Replica, Table
+from fakes import Database, Replica, Table, replace_many
 from services.contracts.messages import NOBODY
 from services.events.application.ports import TicketType, Tie, TieKind
 from services.events.domain.distance import Position
@@ -16,6 +16,7 @@ from services.events.domain.feed import Entry, Muted, Taste
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.times import Stretch
+from services.kit.storage.ports import Change
 from services.kit.web.paging import Page, Window, cut
 
 
@@ -102,11 +103,12 @@ class Events:
     async def drop_price(self, ticket_type_id: str) -> None:
         await self._ticket_types.delete(ticket_type_id)
 
-    async def popularity(self, event_id: str) -> float | None:
-        return self._popularity.get(event_id)
+    async def popularities(self, event_ids: Sequence[str]) -> Mapping[str, float]:
+        return {key: self._popularity[key] for key in event_ids if key in self._popularity}
 
-    async def set_popularity(self, event_id: str, popularity: float) -> None:
-        self._popularity[event_id] = popularity
+    async def set_popularities(self, popularities: Mapping[str, float]) -> None:
+        for event_id, popularity in popularities.items():
+            self._popularity[event_id] = popularity
 
     async def open_ids(self, user_id: str, now: datetime) -> Sequence[str]:
         open_ = {Status.DRAFT, Status.PUBLISHED}
@@ -144,9 +146,11 @@ class Tastes:
         self._muted: Table[Muted] = Table(database)
 
     async def put(self, tie: Tie, version: int) -> None:
-        key = f"{tie.kind}:{tie.target}:{tie.user_id}"
-        if version >= self._ties.get(key, (tie, version))[1]:
-            self._ties[key] = tie, version
+        await self.replace_many([(tie, version)])
+
+    async def replace_many(self, ties: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
+        copies = [(f"{tie.kind}:{tie.target}:{tie.user_id}", tie, version) for tie, version in ties]
+        return replace_many(self._ties, copies)
 
     async def end(self, event_id: str, at: datetime | None) -> None:
         for key, (tie, version) in list(self._ties.items()):
@@ -160,10 +164,6 @@ class Tastes:
         blocks = [tie for tie, _ in self._ties.values() if tie.kind is TieKind.BLOCK]
         pairs = [{tie.user_id, tie.target} for tie in blocks if tie.until is None]
         return [one for pair in pairs if user_id in pair for one in pair - {user_id}]
-
-    async def liked_at(self, user_id: str, event_id: str) -> datetime | None:
-        likes = self._lasting(TieKind.LIKE, user_id)
-        return next((tie.since for tie in likes if tie.target == event_id), None)
 
     async def liked_tags(self, user_id: str) -> Sequence[str]:
         return [tag for tie in self._lasting(TieKind.LIKE, user_id) for tag in tie.tags]
@@ -257,9 +257,9 @@ class Feeds:
         feed = self._feeds.get(feed_id)
         return None if feed is None else feed.entries[start : start + limit]
 
-    async def outdate(self, user_id: str) -> None:
+    async def outdate(self, *user_ids: str) -> None:
         for feed_id, one in list(self._feeds.items()):
-            if one.user_id == user_id:
+            if one.user_id in user_ids:
                 self._feeds[feed_id] = one._replace(made_at=datetime.min.replace(tzinfo=UTC))
 
     async def outdate_all(self, now: datetime) -> None:

@@ -197,13 +197,13 @@ async def test_a_feed_learns_from_likes_which_nights_please(context: Context) ->
 
 async def test_a_like_that_was_taken_back_makes_no_night_popular(context: Context) -> None:
     event_id = await context.create()
-    before = await context.use_cases.events.popularity(event_id)
+    before = await context.popularity(event_id)
     for version in range(1, 120, 2):
         await context.handle(like("anna", event_id), version=version)
         await context.handle(LikeDeleted(event_id=event_id, user_id="anna"), version=version + 1)
-    assert await context.use_cases.events.popularity(event_id) == pytest.approx(before, abs=1e-6)
+    assert await context.popularity(event_id) == pytest.approx(before, abs=1e-6)
     await context.handle(like("anna", event_id), version=121)
-    assert (await context.use_cases.events.popularity(event_id) or 0.0) > (before or 0.0) + 0.5
+    assert await context.popularity(event_id) > before + 0.5
 
 
 async def test_friends_who_hide_are_not_named_even_in_a_feed_of_before(context: Context) -> None:

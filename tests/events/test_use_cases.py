@@ -1,6 +1,7 @@
 """The use cases of events on fakes: every refusal, every message, and every crash."""
 
 import asyncio
+import itertools
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -34,6 +35,7 @@ from services.contracts.messages import (
     EventCreated,
     EventPublished,
     LikeCreated,
+    LikeDeleted,
     Message,
     OrderConfirmed,
     TicketTypeCreated,
@@ -138,6 +140,10 @@ class Context:
         event = await self.events.get(event_id)
         assert event is not None
         return event
+
+    async def popularity(self, event_id: str) -> float:
+        """Return an event's popularity."""
+        return (await self.events.popularities([event_id]))[event_id]
 
     async def sweep(self) -> None:
         """Finish what a dead process left."""
@@ -501,16 +507,30 @@ async def test_ticket_messages_make_an_event_cost_and_free_again(context: Contex
 
 async def test_likes_and_orders_raise_popularity_and_orders_more(context: Context) -> None:
     liked, ordered = await context.create(), await context.create()
-    before = await context.events.popularity(liked)
+    before = await context.popularity(liked)
     who: Any = {"user_id": "anna", "user_name": "Anna", "user_avatar": ""}
     for event_id in (liked, "x"):
         await context.handle(
             LikeCreated(creator_id="club", event_id=event_id, event_name="", **who)
         )
         await context.handle(OrderConfirmed(order_id="o", user_id="anna", event_id=ordered))
-    votes = [await context.events.popularity(event_id) or 0.0 for event_id in (liked, ordered)]
-    assert (before or 0.0) < votes[0] < votes[1]
-    assert await context.events.popularity("x") is None
+    assert before < await context.popularity(liked) < await context.popularity(ordered)
+    assert await context.events.popularities(["x"]) == {}
+
+
+@pytest.mark.parametrize("order", list(itertools.permutations([1, 2, 3])))
+async def test_a_like_counts_as_its_newest_message_says_in_any_order(
+    context: Context, order: tuple[int, ...]
+) -> None:
+    toggled, once = await context.create(), await context.create()
+    who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
+    for version in order:
+        liked = LikeCreated(user_id="anna", event_id=toggled, **who)
+        taken_back = LikeDeleted(user_id="anna", event_id=toggled)
+        await context.handle(taken_back if version == 2 else liked, version, second=version)
+    await context.handle(LikeCreated(user_id="anna", event_id=once, **who), second=3)
+    expected = pytest.approx(await context.popularity(once), abs=1e-6)
+    assert await context.popularity(toggled) == expected
 
 
 # People

@@ -3,7 +3,6 @@
 import asyncio
 from contextlib import nullcontext, suppress
 from datetime import datetime
-from typing import Any
 
 import httpx
 import pytest
@@ -11,13 +10,13 @@ import pytest
 from client import Person, eventually
 from faults.harness import report
 from faults.harness.checker import Checker, repeats
-from faults.harness.ledger import Acknowledged, Ledger, Likes
+from faults.harness.ledger import Acknowledged, Ledger, Orders
 from faults.harness.load_clients import Crowd, new_name, wish_of
 from faults.harness.observer import Observer
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from faults.harness.use_cases import NEW
-from services.contracts.messages import LikeCreated
+from services.contracts.messages import OrderConfirmed
 
 PUBLISHED = 20 if SHORT else 60
 
@@ -29,13 +28,12 @@ async def organizer(crowd: Crowd) -> Person:
     return await crowd.organizer()
 
 
-async def _like(observer: Observer, event_id: str) -> datetime:
-    words: Any = dict.fromkeys(("creator_id", "event_name", "user_id", "user_name"), "x")
-    return await observer.publish(LikeCreated(event_id=event_id, user_avatar="x", **words))
+async def _order(observer: Observer, event_id: str) -> datetime:
+    return await observer.publish(OrderConfirmed(order_id="x", user_id="x", event_id=event_id))
 
 
 @pytest.mark.parametrize("guard", ["on", "off"])
-async def test_a_consumer_that_dies_after_its_commit_counts_a_like_once_only_with_the_inbox(
+async def test_a_consumer_that_dies_after_its_commit_counts_an_order_once_only_with_the_inbox(
     stack: FaultStack,
     crowd: Crowd,
     checker: Checker,
@@ -48,19 +46,19 @@ async def test_a_consumer_that_dies_after_its_commit_counts_a_like_once_only_wit
     assert await checker.settle() == []
     async with stack.without("inbox", "events") if guard == "off" else nullcontext():
         async with stack.dying("events", "mongodb commitTransaction"):
-            first = await _like(observer, event_id)
-        last = await _like(observer, event_id)
+            first = await _order(observer, event_id)
+        last = await _order(observer, event_id)
         counts = {"on": [first, last], "off": [first, first, last]}[guard]
-        ledger.likes[event_id] = Likes(counts)
+        ledger.orders[event_id] = Orders(counts)
 
         async def counted() -> bool:
-            return await checker.likes() == []
+            return await checker.popularity() == []
 
         await eventually(counted)
-    ledger.likes[event_id] = Likes([first, last])
-    assert len(await checker.likes()) == {"on": 0, "off": 1}[guard]
+    ledger.orders[event_id] = Orders([first, last])
+    assert len(await checker.popularity()) == {"on": 0, "off": 1}[guard]
     if guard == "off":
-        del ledger.likes[event_id]
+        del ledger.orders[event_id]
 
 
 @pytest.mark.parametrize("guard", ["on", "off"])

@@ -114,7 +114,7 @@ async def test_a_storm_of_likes_on_one_event_is_counted_exactly(
     rows = await database["likes"].count_documents({"target": "e"})
     event = await replicas[0]["events"].get("e")
     assert event.likes == rows
-    versions = [row["version"] async for row in database["outbox"].find({"key": "e"})]
+    versions = [row["version"] async for row in database["outbox"].find()]
     assert len(versions) == len(set(versions)) > rows
 
 

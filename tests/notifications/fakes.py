@@ -29,7 +29,6 @@ class Notifications:
         self._preferences: Table[Preferences] = Table(database)
 
     async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
-        assert max(Counter(one.user_id for one in news).values()) == 1, "one for each user"
         stored = []
         for one in news:
             muted = (await self.preferences(one.user_id)).muted
@@ -101,6 +100,9 @@ class Notifications:
             if about in row.about:
                 self.rows[row.id] = replace(row, metadata={**row.metadata, **metadata})
 
+    async def lock(self, kind: Kind) -> None:
+        """Transactions on fakes never overlap."""
+
     async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         for row in list(self.rows.values()):
             is_meant = row.type == kind and set(about) <= set(row.about)
@@ -145,9 +147,9 @@ class Subscriptions:
 
 
 class Interests(Replica[Interest]):
-    async def count_liked(self, user_id: str, creator_id: str) -> int:
-        liked = [one for _, one in self.items() if one.creator_id == creator_id and one.active]
-        return sum(one.user_id == user_id for one in liked)
+    async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
+        active = [one for _, one in self.items() if one.active and one.user_id in user_ids]
+        return Counter((one.user_id, one.creator_id) for one in active if one.creator_id)
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
         found = [one for _, one in self.items() if one.active and one.subject_id == subject_id]

@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from functools import partial
 from typing import Any, get_args
+from unittest.mock import AsyncMock
 
 import pymongo.monitoring
 import pytest
@@ -14,6 +15,7 @@ from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
 from fakes import Clock
 from notifications.fakes import Sockets
+from services.contracts.messages import LikeCreated, LikeDeleted
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.live.bookmarks import Bookmark
@@ -22,6 +24,7 @@ from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 from services.notifications.application import announcements
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.user_data import UserData
 from services.notifications.domain import (
@@ -30,6 +33,7 @@ from services.notifications.domain import (
     Event,
     Interest,
     ListedKind,
+    Privacy,
     Subscription,
 )
 from services.notifications.storage import notifications
@@ -147,6 +151,55 @@ async def test_what_names_very_many_is_removed_in_parts(
     assert await stored.count("anna", "v1") == 1
 
 
+def like(user_id: str, event_id: str = "night") -> LikeCreated:
+    words: Any = dict.fromkeys(("event_name", "user_name", "user_avatar"), "")
+    return LikeCreated(creator_id="club", event_id=event_id, user_id=user_id, **words)
+
+
+async def test_a_batch_of_likes_is_numbered_without_gap_and_tells_of_each_once(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    ports = replicas[0]
+    taken_back = LikeDeleted(event_id="night", user_id="anna")
+    batch: list[tuple[LikeCreated | LikeDeleted, int]] = [(like("anna"), 1), (like("bruno"), 2)]
+    batch += [(taken_back, 4), (like("anna"), 3)]
+    batch += [(like("bruno", other), 1) for other in ("second", "third")]
+    await database.transaction(lambda: LikeUseCases(**ports).changed(batch))
+    told = await ports["notifications"].after("club", 0, 9)
+    assert [push.number for push in told] == [1, 2, 3, 4]
+    assert await ports["notifications"].newest(["club"]) == {"club": 4}
+    assert await ports["interests"].users("night", "", 9) == ["bruno"]
+    (suggested,) = await ports["notifications"].after("bruno", 0, 9)
+    assert suggested.data["type"] == "follow-suggestion"
+
+
+@pytest.mark.parametrize("guard", ["on", "off"])
+async def test_a_like_that_is_hidden_while_it_is_told_is_not_listed_only_with_the_lock(
+    replicas: list[dict[str, Any]], database: Mongo, monkeypatch: pytest.MonkeyPatch, guard: str
+) -> None:
+    telling, hiding = (LikeUseCases(**ports) for ports in replicas)
+    append, has_looked, is_hidden = telling.notifications.append, asyncio.Event(), asyncio.Event()
+
+    async def held_back(news: Any) -> Any:
+        has_looked.set()
+        await is_hidden.wait()
+        return await append(news)
+
+    async def hide() -> None:
+        await hiding.privacy.put("anna", Privacy(hides_likes=True), 1)
+        await hiding.hide("anna")
+
+    monkeypatch.setattr(telling.notifications, "append", held_back)
+    if guard == "off":
+        monkeypatch.setattr(MongoNotifications, "lock", AsyncMock())
+    told = asyncio.create_task(database.transaction(lambda: telling.changed([(like("anna"), 1)])))
+    await has_looked.wait()
+    await hiding.transaction(hide)
+    is_hidden.set()
+    await told
+    assert await telling.notifications.count("club", "v1") == {"on": 0, "off": 1}[guard]
+
+
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
     reading, data = NotificationUseCases(**one), UserData(**one)
@@ -172,7 +225,7 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     await one["notifications"].newest(["anna"])
     assert len([line async for line in data.export("anna")]) == 9
     assert len((await reading.newer(ANNA, 9, 1)).items) == 1
-    await reading.suggest("anna", "club")
+    await database.transaction(lambda: LikeUseCases(**one).changed([(like("anna"), 1)]))
     stored: MongoNotifications = one["notifications"]
     assert await stored.unread_after("anna", 0, ["like"], 9) == []
     assert not await stored.have_written("anna", "bruno")

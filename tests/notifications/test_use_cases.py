@@ -51,6 +51,7 @@ from services.kit.web.paging import Window
 from services.notifications import messaging
 from services.notifications.application import announcements
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.user_data import UserData
 
@@ -93,7 +94,8 @@ class Context:
             intents=Intents(self.database),
             transaction=self.database.transaction,
         )
-        handled = messaging.UseCases(self.notifications, self.announcements, erasure)
+        likes = LikeUseCases(**vars(self.notifications))
+        handled = messaging.UseCases(self.notifications, self.announcements, likes, erasure)
         self._handlers = messaging.subscriptions.handlers(handled)
         self._version = 0
 

@@ -184,7 +184,7 @@ async def test_no_change_of_an_event_scans_a_collection(
         await written.set_price("t1", TicketType(10.0, night.event.id), 1)
         await written.set_price("t1", TicketType(12.0), 2)
         await written.drop_price("t1")
-        await written.set_popularity(night.event.id, await written.popularity(night.event.id) or 0)
+        await written.set_popularities(await written.popularities([night.event.id]))
         await written.newest(10)
         await written.past(NOW, 10)
         await written.move(night.event.id, P, C)

@@ -47,6 +47,13 @@ messaging:
     deadLetter:
       exchange: eventonight.dlx
       strategy: at-least-once
+  - name: events_likes_queue
+    owner: events
+    partitions: 1
+    deliveryLimit: 10
+    deadLetter:
+      exchange: eventonight.dlx
+      strategy: at-least-once
   - name: media_queue
     owner: media
     partitions: 1
@@ -89,6 +96,13 @@ messaging:
     deadLetter:
       exchange: eventonight.dlx
       strategy: at-least-once
+  - name: notifications_likes_queue
+    owner: notifications
+    partitions: 1
+    deliveryLimit: 10
+    deadLetter:
+      exchange: eventonight.dlx
+      strategy: at-least-once
   bindings:
   - exchange: eventonight
     queue: users_queue
@@ -119,12 +133,6 @@ messaging:
     routingKey: ticket-type.deleted
   - exchange: eventonight
     queue: events-service-queue
-    routingKey: interactions.like.created
-  - exchange: eventonight
-    queue: events-service-queue
-    routingKey: interactions.like.deleted
-  - exchange: eventonight
-    queue: events-service-queue
     routingKey: payments.order.confirmed
   - exchange: eventonight
     queue: events-service-queue
@@ -153,6 +161,12 @@ messaging:
   - exchange: eventonight
     queue: events-service-queue
     routingKey: event.deleted
+  - exchange: eventonight
+    queue: events_likes_queue
+    routingKey: interactions.like.created
+  - exchange: eventonight
+    queue: events_likes_queue
+    routingKey: interactions.like.deleted
   - exchange: eventonight
     queue: media_queue
     routingKey: user.deleted
@@ -237,12 +251,6 @@ messaging:
   - exchange: eventonight
     queue: ticketing_queue
     routingKey: event.deleted
-  - exchange: eventonight
-    queue: notifications_queue
-    routingKey: interactions.like.created
-  - exchange: eventonight
-    queue: notifications_queue
-    routingKey: interactions.like.deleted
   - exchange: eventonight
     queue: notifications_queue
     routingKey: interactions.follow.created
@@ -315,6 +323,12 @@ messaging:
   - exchange: eventonight
     queue: notifications_chat_queue
     routingKey: chat.message.deleted
+  - exchange: eventonight
+    queue: notifications_likes_queue
+    routingKey: interactions.like.created
+  - exchange: eventonight
+    queue: notifications_likes_queue
+    routingKey: interactions.like.deleted
   users:
   - name: users
     permissions:
@@ -327,7 +341,7 @@ messaging:
     permissions:
       configure: ^$
       write: ^eventonight$
-      read: ^(events\-service\-queue)(\.\d+)?$
+      read: ^(events\-service\-queue|events_likes_queue)(\.\d+)?$
     secretRef:
       name: events-rabbitmq
   - name: media
@@ -362,7 +376,7 @@ messaging:
     permissions:
       configure: ^$
       write: ^eventonight$
-      read: ^(notifications_queue|notifications_chat_queue)(\.\d+)?$
+      read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
     secretRef:
       name: notifications-rabbitmq
 identity:

@@ -1,18 +1,19 @@
 """Changes of events that no request makes: completion by time, prices, popularity."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
 from services.contracts.messages import EventCompleted
-from services.events.application.ports import EventRepository, TicketType
+from services.events.application.ports import EventRepository, TicketType, Tie
 from services.events.domain.event import Status, first_popularity, with_vote, without_vote
-from services.kit.runtime.clock import Clock, parse_instant, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Change, Outbox, Transaction
 
 BATCH = 100
 POLL_INTERVAL_SECONDS = 10.0
-LIKE_WEIGHT = 1.0
+# An order counts like so many likes.
 ORDER_WEIGHT = 3.0
 
 
@@ -59,17 +60,21 @@ class BackgroundChanges:
         """Forget a ticket type."""
         await self.events.drop_price(ticket_type_id)
 
-    async def add_popularity(self, event_id: str, occurred_at: str, weight: float) -> None:
-        """Count a like or an order towards an event's popularity."""
-        popularity = await self.events.popularity(event_id)
-        if popularity is not None:
-            after = with_vote(popularity, parse_instant(occurred_at), weight)
-            await self.events.set_popularity(event_id, after)
+    async def count_order(self, event_id: str, at: datetime) -> None:
+        """Count an order towards an event's popularity."""
+        for popularity in (await self.events.popularities([event_id])).values():
+            await self.events.set_popularities({event_id: with_vote(popularity, at, ORDER_WEIGHT)})
 
-    async def take_like_back(self, event_id: str, liked_at: datetime) -> None:
-        """Count a like no longer."""
-        event, popularity = await self.events.get(event_id), await self.events.popularity(event_id)
-        if event is not None and popularity is not None:
-            least = first_popularity(event.created_at)
-            after = without_vote(popularity, liked_at, least)
-            await self.events.set_popularity(event_id, after)
+    async def count_likes(self, changes: Sequence[Change[Tie]]) -> None:
+        """Have the popularity of events count likes as they are now, no longer as they were."""
+        events = await self.events.get_many(list({after.target for _, after in changes}))
+        counted = dict(await self.events.popularities(list(events)))
+        for before, after in changes:
+            if (event_id := after.target) not in counted:
+                continue
+            if after.since is not None:
+                counted[event_id] = with_vote(counted[event_id], after.since)
+            if before is not None and before.since is not None:
+                least = first_popularity(events[event_id].created_at)
+                counted[event_id] = without_vote(counted[event_id], before.since, least)
+        await self.events.set_popularities(counted)

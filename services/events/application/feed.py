@@ -21,6 +21,7 @@ from services.events.domain.event import TAG_BY_NAME, Event
 from services.events.domain.feed import Code, Entry, Muted, Reason, Taste, is_coming, ranked
 from services.events.domain.search.criteria import Criteria
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Change
 from services.kit.web.paging import Window
 
 MOST_ENTRIES: Final = 300
@@ -166,7 +167,7 @@ class FeedUseCases(FeedPorts):
     async def keep(self, tie: Tie, version: int) -> None:
         """Store what was told of a user and an event, or of two users; newer versions stay.
 
-        A like keeps the event's tags, and somebody goes to an event until it ends.
+        Somebody goes to an event until it ends. Likes are for `keep_likes`.
         """
         between_users = tie.kind in {TieKind.FOLLOW, TieKind.BLOCK}
         users = [tie.user_id, tie.target] if between_users else [tie.user_id]
@@ -176,11 +177,23 @@ class FeedUseCases(FeedPorts):
             event = await self.events.get(tie.target)
             if event is None:
                 return
-            until = event.ends_at if tie.kind is TieKind.ATTENDANCE else tie.until
-            tie = replace(tie, tags=event.tags, until=until)
+            tie = replace(tie, tags=event.tags, until=event.ends_at)
         await self.tastes.put(tie, version)
-        for one in users if tie.kind is TieKind.BLOCK else [tie.user_id]:
-            await self.feeds.outdate(one)
+        await self.feeds.outdate(*users if tie.kind is TieKind.BLOCK else [tie.user_id])
+
+    async def keep_likes(self, likes: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
+        """Store likes, each with its version and its event's tags; return what that changed."""
+        gone = await self.profiles.deleted(*{like.user_id for like, _ in likes})
+        events = await self.events.get_many(list({like.target for like, _ in likes}))
+        changes = await self.tastes.replace_many(
+            [
+                (replace(like, tags=events[like.target].tags), version)
+                for like, version in likes
+                if like.user_id not in gone and like.target in events
+            ]
+        )
+        await self.feeds.outdate(*{after.user_id for _, after in changes})
+        return changes
 
     async def moved(self, event_id: str) -> None:
         """Have whoever goes to an event go there until it ends by now: it may be another day."""

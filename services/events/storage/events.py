@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Any
 
 import pymongo
-from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument
+from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
 from services.events.application.ports import TicketType
 from services.events.domain.event import Event, Status
@@ -183,18 +183,20 @@ class MongoEvents:
             session=mongo.session(),
         )
 
-    async def popularity(self, event_id: str) -> float | None:
-        """Return an event's popularity."""
-        row = await self._rows.find_one(
-            {"_id": event_id}, {"popularity": 1}, session=mongo.session()
-        )
-        return None if row is None else float(row["popularity"])
+    async def popularities(self, event_ids: Sequence[str]) -> Mapping[str, float]:
+        """Return the popularity of the events that are there, by id."""
+        query = {"_id": {"$in": list(event_ids)}}
+        rows = self._rows.find(query, {"popularity": 1}, session=mongo.session())
+        return {row["_id"]: float(row["popularity"]) async for row in rows.limit(len(event_ids))}
 
-    async def set_popularity(self, event_id: str, popularity: float) -> None:
-        """Keep an event's popularity."""
-        await self._rows.update_one(
-            {"_id": event_id}, {"$set": {"popularity": popularity}}, session=mongo.session()
-        )
+    async def set_popularities(self, popularities: Mapping[str, float]) -> None:
+        """Keep the popularity of events, by id."""
+        updates = [
+            UpdateOne({"_id": event_id}, {"$set": {"popularity": popularity}})
+            for event_id, popularity in popularities.items()
+        ]
+        if updates:
+            await self._rows.bulk_write(updates, session=mongo.session())
 
 
 def _without(ticket_type_id: str) -> Any:

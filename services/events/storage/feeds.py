@@ -96,10 +96,10 @@ class MongoFeeds:
         row = await self._feeds.find_one({"_id": feed_id}, part)
         return None if row is None else msgspec.convert(row["entries"], list[Entry])
 
-    async def outdate(self, user_id: str) -> None:
+    async def outdate(self, *user_ids: str) -> None:
         """Have the next first page be of a new feed."""
-        change = {"$set": {"outdated": True}}
-        await self._feeds.update_many({"userId": user_id}, change, session=mongo.session())
+        query, change = {"userId": {"$in": user_ids}}, {"$set": {"outdated": True}}
+        await self._feeds.update_many(query, change, session=mongo.session())
 
     async def outdate_all(self, now: datetime) -> None:
         """Have the next first page be of a new feed, for whoever's was made before."""

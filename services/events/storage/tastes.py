@@ -11,6 +11,7 @@ from services.events.application.ports import Tie, TieKind
 from services.events.domain.feed import Muted
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
+from services.kit.storage.ports import Change
 from services.kit.storage.replica import MongoReplica
 
 TIES, MUTED = "ties", "muted"
@@ -37,7 +38,11 @@ class MongoTastes:
 
     async def put(self, tie: Tie, version: int) -> None:
         """Store a tie, unless a newer version is known."""
-        await self._told.put(_key(tie.kind, tie.target, tie.user_id), tie, version)
+        await self._told.put(_key(tie), tie, version)
+
+    async def replace_many(self, ties: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
+        """Store ties with their versions, unless newer ones are known; return what that changed."""
+        return await self._told.replace_many([(_key(tie), tie, version) for tie, version in ties])
 
     async def end(self, event_id: str, at: datetime | None) -> None:
         """Have everybody who goes to an event go there until then."""
@@ -55,11 +60,6 @@ class MongoTastes:
         query["$or"] = [{"userId": user_id}, {"target": user_id}]
         rows = self._ties.find(query, {"target": 1, "userId": 1}).limit(MOST_BLOCKS)
         return [row["target"] if row["userId"] == user_id else row["userId"] async for row in rows]
-
-    async def liked_at(self, user_id: str, event_id: str) -> datetime | None:
-        """Return since when somebody likes an event, ``None`` if they do not."""
-        tie = await self._told.get(_key(TieKind.LIKE, event_id, user_id))
-        return tie.since if tie is not None and tie.until is None else None
 
     async def liked_tags(self, user_id: str) -> Sequence[str]:
         """Return the tags of liked events, each as often as it was liked."""
@@ -117,5 +117,5 @@ class MongoTastes:
             yield msgspec.convert(row, Tie)
 
 
-def _key(kind: TieKind, target: str, user_id: str) -> str:
-    return f"{kind}:{target}:{user_id}"
+def _key(tie: Tie) -> str:
+    return f"{tie.kind}:{tie.target}:{tie.user_id}"

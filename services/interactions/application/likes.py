@@ -1,5 +1,6 @@
 """Liking events."""
 
+import hashlib
 from collections.abc import Sequence
 
 from services.contracts.errors import ConflictError, NotFoundError
@@ -45,7 +46,7 @@ class LikeUseCases(Ports):
             revision = await self.likes.add(event_id, user_id, at, hidden=user.hides_likes)
             if revision is None:
                 raise NotFoundError("no such event")
-            await self.outbox.append(liked, key=event_id, version=revision)
+            await self.outbox.append(liked, key=_key(event_id, user_id), version=revision)
 
         await self.group_commit(work)
 
@@ -63,7 +64,7 @@ class LikeUseCases(Ports):
             if revision is None:
                 return False
             gone = LikeDeleted(event_id=event_id, user_id=user_id)
-            await self.outbox.append(gone, key=event_id, version=revision)
+            await self.outbox.append(gone, key=_key(event_id, user_id), version=revision)
             return True
 
         if not await self.group_commit(work):
@@ -100,3 +101,12 @@ class LikeUseCases(Ports):
         if user is not None and user.hides_likes and not is_self(visitor, user_id):
             return False
         return await self.likes.exists(event_id, user_id)
+
+
+def _key(event_id: str, user_id: str) -> str:
+    """Return what the messages about one like keep their order by.
+
+    Under the event's id, each like of a rush would wait for the broker to confirm the one before.
+    It is hashed, as the outbox keeps keys for a week, whoever leaves meanwhile.
+    """
+    return hashlib.sha256(f"{event_id}:{user_id}".encode()).hexdigest()[:32]

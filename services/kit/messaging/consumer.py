@@ -29,8 +29,6 @@ if TYPE_CHECKING:  # they stand on MongoDB's driver, which a context without a d
     from services.kit.messaging.inbox import Inbox
     from services.kit.messaging.partition_shares import PartitionShares
 
-# The broker counts a delivery for all that a dead process held: others must not pay for one.
-PREFETCH = 1
 PROBE_SECONDS = 5.0
 MAX_ATTEMPT_SECONDS = 60.0
 INITIAL_BACKOFF = 0.1
@@ -56,6 +54,12 @@ class Delivery(msgspec.Struct, frozen=True):
 Handler = Callable[[Any, Delivery], Awaitable[None]]
 
 
+def delivery_of(envelope: Envelope, message: AbstractIncomingMessage) -> Delivery:
+    """Return what handlers are told of a message; other publishers give its id to the broker."""
+    message_id = envelope.id or message.message_id or ""
+    return Delivery(message_id, envelope.key, envelope.version, envelope.occurred_at)
+
+
 class Consumer:
     """Reads one physical queue and calls the handlers of its events, one message at a time.
 
@@ -72,6 +76,9 @@ class Consumer:
         grouped: per event type the group commit that is the transaction in place of that.
         shares: tells which partitions are left to other replicas; ``None`` of a queue without any.
     """
+
+    # The broker counts a delivery for all that a dead process held: others must not pay for one.
+    prefetch = 1
 
     def __init__(
         self,
@@ -116,7 +123,7 @@ class Consumer:
         inbound: asyncio.Queue[AbstractIncomingMessage] = asyncio.Queue()
         async with asyncio.timeout(CONNECT_SECONDS):
             channel = await connection.channel()
-            await channel.set_qos(prefetch_count=PREFETCH)
+            await channel.set_qos(prefetch_count=self.prefetch)
             queue = await channel.get_queue(self._queue, ensure=True)
             tag = await queue.consume(inbound.put)
         watch = asyncio.create_task(self._watch(connection, channel, tag))
@@ -170,12 +177,7 @@ class Consumer:
             log.exception("a message cannot be read, it goes to the dead letters")
             await self._settle(message.reject(requeue=False), "dead_lettered")
             return
-        delivery = Delivery(
-            envelope.id or message.message_id or "",
-            envelope.key,
-            envelope.version,
-            envelope.occurred_at,
-        )
+        delivery = delivery_of(envelope, message)
         ids = {"message_id": delivery.id, "event": envelope.routing_key}
         with self._span(delivery, envelope.routing_key, message.headers), logs.bind(**ids):
             await self._process(message, envelope, delivery, handler)

@@ -1,5 +1,6 @@
 """Inbox: ids of processed messages, so that a redelivered one has no second effect."""
 
+from collections.abc import Sequence
 from datetime import timedelta
 
 from pymongo import IndexModel
@@ -42,3 +43,13 @@ class Inbox:
             await self._rows.insert_one(row, session=mongo.session())
         except DuplicateKeyError as error:
             raise DuplicateMessageError(message_id) from error
+
+    async def claim_new(self, message_ids: Sequence[str]) -> Sequence[str]:
+        """Record in the running transaction those messages that are new; return them in order."""
+        query = {"_id": {"$in": list(message_ids)}}
+        rows = self._rows.find(query, {"_id": 1}, session=mongo.session()).limit(len(message_ids))
+        seen, now = {row["_id"] async for row in rows}, self._clock()
+        new = [message_id for message_id in message_ids if message_id not in seen]
+        if new:
+            await mongo.insert(self._rows, [{"_id": key, "receivedAt": now} for key in new])
+        return new

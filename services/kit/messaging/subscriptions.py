@@ -4,11 +4,12 @@ They are known without building a service, so that the broker's topology is deri
 """
 
 import functools
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from services.contracts.messages import Message
 from services.contracts.topology import Queue
+from services.kit.messaging.batch_consumer import BatchConsumer, Batches
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer, Delivery, Handler
 from services.kit.storage.ports import Transaction
@@ -20,6 +21,7 @@ if TYPE_CHECKING:  # as in `consumer`
 U = TypeVar("U")
 M = TypeVar("M", bound=Message)
 Subscriber = Callable[[U, M, Delivery], Awaitable[None]]
+BatchSubscriber = Callable[[U, Sequence[tuple[Any, Delivery]]], Awaitable[None]]
 
 
 class Subscriptions(Generic[U]):
@@ -44,6 +46,7 @@ class Subscriptions(Generic[U]):
         self._messages: list[type[Message]] = []
         self._grouped: set[type[Message]] = set()
         self._besides: list[Subscriptions[U]] = []
+        self._batch_handlers: dict[str, BatchSubscriber[U]] = {}
 
     def beside(self, queue: str) -> "Subscriptions[U]":
         """Return subscriptions by another queue, whose messages do not wait for those of this one.
@@ -77,6 +80,25 @@ class Subscriptions(Generic[U]):
                 self._handlers[message_type] = handler
                 self._messages.append(message_type)
             self._grouped.update(types if grouped else ())
+            return handler
+
+        return declare
+
+    def on_batch(
+        self, queue: str, *types: type[Message]
+    ) -> Callable[[BatchSubscriber[U]], BatchSubscriber[U]]:
+        """Declare the decorated function as the handler of batches, which come by a queue beside.
+
+        It takes pairs of message and delivery, in any order, inside one transaction with the inbox:
+        see `BatchConsumer`.
+
+        Raises:
+            ValueError: one of the types has a handler.
+        """
+
+        def declare(handler: BatchSubscriber[U]) -> BatchSubscriber[U]:
+            self.beside(queue).on(*types)(lambda use_cases, *pair: handler(use_cases, [pair]))
+            self._batch_handlers[queue] = handler
             return handler
 
         return declare
@@ -115,17 +137,24 @@ class Subscriptions(Generic[U]):
     ) -> list[Consumer]:
         """Return a consumer per physical queue; see `Consumer` for what each is given."""
         grouped = dict.fromkeys(self._grouped, group_commit) if group_commit is not None else {}
-        return [
-            Consumer(
+        handlers, owner = self.handlers(use_cases), self._owner
+
+        def consumer(queue: Queue, name: str) -> Consumer:
+            handler = self._batch_handlers.get(name)
+            if handler is not None and inbox is not None and transaction is not None:
+                # Outside of the group commit, a batch would be the rival of grouped messages.
+                commit, handle = group_commit or transaction, functools.partial(handler, use_cases)
+                batches = Batches(queue.messages, handle, inbox, commit)
+                return BatchConsumer(broker, name, handlers, batches, service=owner)
+            return Consumer(
                 broker,
                 name,
-                self.handlers(use_cases),
-                service=self._owner,
+                handlers,
+                service=owner,
                 inbox=inbox,
                 transaction=transaction if self._transactional else None,
                 grouped=grouped,
-                shares=shares,
+                shares=shares if queue.partitions > 1 else None,
             )
-            for queue in self.queues
-            for name in queue.physical_names
-        ]
+
+        return [consumer(queue, name) for queue in self.queues for name in queue.physical_names]

@@ -6,7 +6,7 @@ They know no driver, so that use cases run on a database or on fakes alike. The 
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
-from typing import Protocol, TypeVar
+from typing import Generic, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
@@ -61,6 +61,13 @@ class Intents(Protocol):
         ...
 
 
+class Change(NamedTuple, Generic[T]):
+    """A copy as it was, ``None`` if there was none, and as it is now."""
+
+    before: T | None
+    after: T
+
+
 class Replica(Protocol[T]):
     """Copies of what another context publishes, by id: the newest versions, of nobody deleted."""
 
@@ -78,6 +85,10 @@ class Replica(Protocol[T]):
         Returns:
             The copy as it is now, ``None`` if it was deleted.
         """
+        ...
+
+    async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
+        """Store the newest of whole copies, as id, copy and version; tombstones are not asked."""
         ...
 
     async def delete(self, key: str) -> int:

@@ -6,16 +6,17 @@ in what no later one told, and a tombstone keeps what was deleted from being mad
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from operator import itemgetter
 from typing import Generic, Protocol, TypeVar, cast
 
 import msgspec
-from pymongo import IndexModel, ReturnDocument
+from pymongo import IndexModel, ReplaceOne, ReturnDocument
 
 from services.contracts.pictures import address_now
 from services.kit.runtime.batching import Batcher
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.kit.storage.ports import Block
+from services.kit.storage.ports import Block, Change
 from services.kit.storage.tombstones import Tombstones
 
 PEOPLE, BLOCKS = "users", "blocks"
@@ -81,6 +82,32 @@ class MongoReplica(Generic[T]):
         row = {"_id": key, **fields, "version": version}
         await self._rows.insert_one(row, session=mongo.session())
         return value
+
+    async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
+        """Store the newest of whole copies by one read and one write; inside a transaction.
+
+        Args:
+            copies: each with its id and version; of equal versions the later one counts. What was
+                deleted is for the caller to leave out.
+
+        Returns:
+            A change for each id of which no newer version was known.
+        """
+        if not copies:
+            return []
+        newest = {copy[0]: copy for copy in sorted(copies, key=itemgetter(2))}
+        rows = self._rows.find({"_id": {"$in": list(newest)}}, session=mongo.session())
+        stored = {row["_id"]: row async for row in rows.limit(len(newest))}
+        changes, writes = [], []
+        for key, value, version in newest.values():
+            row = stored.get(key)
+            if row is None or row["version"] <= version:
+                changes.append(Change(msgspec.convert(row, self._kind) if row else None, value))
+                fields = msgspec.to_builtins(value, builtin_types=(datetime,))
+                writes.append(ReplaceOne({"_id": key}, {**fields, "version": version}, upsert=True))
+        if writes:
+            await self._rows.bulk_write(writes, session=mongo.session())
+        return changes
 
     async def delete(self, key: str) -> int:
         """Delete a copy for good and return how many there were."""

@@ -12,7 +12,7 @@ from services.contracts.messages import NOBODY
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Page, Window, counted
 from services.notifications.application.ports import Ports
-from services.notifications.domain import LIKED_OFTEN, Kind, Notification, Preferences, notification
+from services.notifications.domain import Kind, Notification, Preferences, notification
 
 # How many are looked at for a part of a list that is grouped.
 MOST_GROUPED = 500
@@ -63,15 +63,6 @@ class NotificationUseCases(Ports):
         at = self.clock()
         told = [one for one in user_ids if one not in gone and one != NOBODY]
         await self.told([notification(kind, one, metadata, about, at, key) for one in told])
-
-    async def suggest(self, user_id: str, organization_id: str) -> None:
-        """Suggest once to follow an organization to who likes its nights and does not yet."""
-        follow = await self.interests.get(f"{user_id}:{organization_id}")
-        if organization_id in {user_id, NOBODY} or (follow is not None and follow.active):
-            return
-        if await self.interests.count_liked(user_id, organization_id) >= LIKED_OFTEN:
-            metadata = {"organizationId": organization_id}
-            await self.tell("follow-suggestion", [user_id], metadata, organization_id)
 
     async def page(self, caller: Identity, asked: Window, *, unread_only: bool) -> Listed:
         """Return a part of the caller's list, newest first; it is read by that."""

@@ -102,6 +102,10 @@ class Notifications(Protocol):
         """
         ...
 
+    async def lock(self, kind: Kind) -> None:
+        """Have the running transaction start again if another one that locks a kind overlaps it."""
+        ...
+
     async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         """Remove what was told of a kind about all of these, to a user or to everybody.
 
@@ -125,8 +129,8 @@ class Interests(Replica[Interest], Protocol):
         """Return whom somebody follows and what they like."""
         ...
 
-    async def count_liked(self, user_id: str, creator_id: str) -> int:
-        """Return how many of an organization's events somebody likes."""
+    async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
+        """Return how many events these users like, by user and the events' creator."""
         ...
 
     async def forget(self, one: str) -> int:
@@ -320,6 +324,7 @@ class Ports:
     async def told(self, news: Sequence[Notification]) -> None:
         """Store what users are told, in the caller's transaction, and have them hear of it."""
         if news and (stored := await self.notifications.append(news)):
+            # Of several for one user, sockets get the last, and with it what they find missing.
             self.live.push({one.user_id: push(one) for one in stored})
 
 

@@ -1,6 +1,6 @@
 """Who has an interest in which organization and event, and what they are still to be told."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 
 import msgspec
@@ -50,10 +50,13 @@ class MongoInterests(MongoReplica[Interest]):
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})
         return [row["subjectId"] async for row in rows.limit(MOST_SUBJECTS)]
 
-    async def count_liked(self, user_id: str, creator_id: str) -> int:
-        """Return how many of an organization's events somebody likes."""
-        query = {"userId": user_id, "creatorId": creator_id, "active": True}
-        return await self._rows.count_documents(query, session=mongo.session())
+    async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
+        """Return how many events these users like, by user and the events' creator."""
+        liked = {"userId": {"$in": list(user_ids)}, "creatorId": {"$ne": None}, "active": True}
+        counted = {"_id": {"user": "$userId", "creator": "$creatorId"}, "count": {"$sum": 1}}
+        stages: list[Document] = [{"$match": liked}, {"$group": counted}]
+        rows = await self._rows.aggregate(stages, session=mongo.session())
+        return {(row["_id"]["user"], row["_id"]["creator"]): row["count"] async for row in rows}
 
     async def forget(self, one: str) -> int:
         """Remove all interests of somebody, or in something, and return how many there were."""

@@ -27,7 +27,7 @@ from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
 
 COLLECTION = "notifications"
-REMOVALS, BOOKMARKS, ENDED = "removals", "bookmarks", "ended_sessions"
+REMOVALS, BOOKMARKS, ENDED, LOCKS = "removals", "bookmarks", "ended_sessions", "locks"
 # For so long after its last sign of life, a page of an older client goes on where it was.
 ABSENCE = timedelta(seconds=30)
 # Longer than any token of a session lives that ended.
@@ -66,6 +66,7 @@ class MongoNotifications:
         self._removals = database[REMOVALS]
         self._bookmarks = database[BOOKMARKS]
         self._ended = database[ENDED]
+        self._locks = database[LOCKS]
         self._has_ended = mongo.SharedRead(self._find_ended)
         self._tombstones = Tombstones(database)
         self._blocks = MongoBlocks(database)
@@ -74,13 +75,15 @@ class MongoNotifications:
     async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
         """Store what is neither there nor muted, each with its reader's next number; return it."""
         # What is written is told of by one message, which the inbox lets in once.
-        known = await self._find_known([one.id for one in news if one.type not in CHAT])
-        readers = await self._find_readers([one.user_id for one in news])
+        known = set(await self._find_known([one.id for one in news if one.type not in CHAT]))
+        readers = dict(await self._find_readers([one.user_id for one in news]))
         numbered, counts = [], []
         for one in news:
-            reader = readers.get(one.user_id, {})
+            reader = readers.setdefault(one.user_id, {})
             if one.id not in known and one.type not in channels.preferences(reader).muted:
-                numbered.append(replace(one, number=reader.get("number", 0) + 1))
+                known.add(one.id)
+                reader["number"] = reader.get("number", 0) + 1
+                numbered.append(replace(one, number=reader["number"]))
                 change = channels.counted(reader, one, self._clock())
                 counts.append(UpdateOne({"_id": one.user_id}, change, upsert=True))
         if numbered:
@@ -240,6 +243,10 @@ class MongoNotifications:
             await self._removals.update_one(rest, {"$set": rest}, upsert=True, session=session)
         await self._readers.delete_one({"_id": about}, session=session)
         return count
+
+    async def lock(self, kind: Kind) -> None:
+        """Write a document of a kind, so that transactions that do so and overlap conflict."""
+        await mongo.increment(self._locks, {kind: {"count": 1}})
 
     async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         """Remove what was told of a kind about all of these, to a user or to everybody."""

@@ -64,7 +64,7 @@ class Checker:
             *self._nights(stored),
             *_pictures(stored),
             *await self._posters(),
-            *await self.likes(),
+            *await self.popularity(),
             *await self._dead_letters(),
         ]
 
@@ -189,15 +189,15 @@ class Checker:
                     found.append(f"{event_id} shows {shown}, sent was {night.colour}")
         return found
 
-    async def likes(self) -> list[str]:
-        """Compare the popularity of liked nights with each like counted once."""
+    async def popularity(self) -> list[str]:
+        """Compare the popularity of nights with each order counted once."""
         found = []
         rows = self._stack.database("events")["events"]
-        for event_id, likes in self._ledger.likes.items():
+        for event_id, orders in self._ledger.orders.items():
             event = await rows.find_one({"_id": event_id})
-            expected = likes.expected(event["createdAt"]) if event else None
+            expected = orders.expected(event["createdAt"]) if event else None
             if event is None or expected is None:
-                found.append(f"lost: {event_id} was liked")
+                found.append(f"lost: {event_id} was ordered for")
             elif abs(event["popularity"] - expected) > EXACT:
                 found.append(f"{event_id} has popularity {event['popularity']}, not {expected}")
         return found

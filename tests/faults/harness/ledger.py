@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from services.events.application.background_changes import ORDER_WEIGHT
 from services.events.domain.event import first_popularity, with_vote
 
 
@@ -16,8 +17,8 @@ class Acknowledged:
 
 
 @dataclass
-class Likes:
-    """The likes of one event, each of which counts once, and by when it was cast."""
+class Orders:
+    """The orders of one event, each of which counts once, and by when it was confirmed."""
 
     moments: list[datetime] = field(default_factory=list)
 
@@ -25,7 +26,7 @@ class Likes:
         """Return the popularity they lead to."""
         popularity = first_popularity(created)
         for moment in self.moments:
-            popularity = with_vote(popularity, moment)
+            popularity = with_vote(popularity, moment, ORDER_WEIGHT)
         return popularity
 
 
@@ -37,12 +38,12 @@ class Ledger:
         people: role by id, of acknowledged registrations.
         gone: ids of acknowledged deletions of accounts.
         nights: acknowledged publications by id.
-        likes: by event.
+        orders: by event.
         retries: requests that clients had to repeat.
     """
 
     people: dict[str, str] = field(default_factory=dict)
     gone: set[str] = field(default_factory=set)
     nights: dict[str, Acknowledged] = field(default_factory=dict)
-    likes: dict[str, Likes] = field(default_factory=dict)
+    orders: dict[str, Orders] = field(default_factory=dict)
     retries: int = 0

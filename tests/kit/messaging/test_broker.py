@@ -4,7 +4,7 @@ import asyncio
 import os
 import signal
 import sys
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
@@ -20,8 +20,10 @@ from services.kit.messaging import dlq, inbox
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer, Delivery
 from services.kit.messaging.inbox import Inbox
+from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.service import supervise
+from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
 QUEUE = "q"
@@ -250,6 +252,51 @@ async def test_a_message_that_kills_its_process_takes_no_other_into_the_dead_let
     (letter,) = await dlq.show(broker, QUEUE, limit=5)
     assert letter.message_id == "poison"
     assert await database["counts"].count_documents({}) == 2
+
+
+def batch_consumer(broker: Broker, database: Mongo, sizes: list[int]) -> Consumer:
+    """Return what counts each message of the queue, and fails at the one that is called `bad`."""
+    subscriptions = Subscriptions[None]("other", owner="t")
+
+    @subscriptions.on_batch(QUEUE, UserDeleted)
+    async def count(_: None, batch: Sequence[tuple[UserDeleted, Delivery]]) -> None:
+        sizes.append(len(batch))
+        for message, _delivery in batch:
+            await mongo.increment(database["counts"], {message.id: {"n": 1}})
+            assert message.id != "bad"
+
+    stored: Any = {"inbox": Inbox(database), "transaction": database.transaction}
+    return subscriptions.consumers(None, broker, **stored)[-1]
+
+
+async def counts(database: Mongo, last: str) -> dict[str, int]:
+    await eventually(lambda: database["counts"].count_documents({"_id": last}))
+    return {row["_id"]: row["n"] async for row in database["counts"].find()}
+
+
+async def test_batches_share_transactions_and_a_repeated_message_has_one_effect(
+    broker: Broker, database: Mongo
+) -> None:
+    names, sizes = [str(n) for n in range(150)], list[int]()
+    await asyncio.gather(*(send(broker, name) for name in (*sorted(names * 2), *names)))
+    await send(broker, "last")
+    async with consuming(batch_consumer(broker, database, sizes)):
+        assert await counts(database, "last") == dict.fromkeys([*names, "last"], 1)
+    assert len(sizes) < len(names) / 3
+
+
+@pytest.mark.parametrize("body", [None, b"{"], ids=["fails", "cannot be read"])
+async def test_a_bad_message_in_a_batch_takes_no_other_into_the_dead_letters(
+    broker: Broker, database: Mongo, body: bytes | None
+) -> None:
+    names = [str(n) for n in range(20)]
+    for name in (*names[:10], "bad", *names[10:]):
+        await send(broker, name, body=body if name == "bad" else None)
+    async with consuming(batch_consumer(broker, database, [])):
+        await eventually(lambda: dlq.depth(broker, QUEUE))
+        assert await counts(database, names[-1]) == dict.fromkeys(names, 1)
+    (letter,) = await dlq.show(broker, QUEUE, limit=5)
+    assert letter.message_id == "bad"
 
 
 async def counting(guard: str, urls: dict[str, str]) -> asyncio.subprocess.Process:

@@ -24,6 +24,19 @@ async def test_replica_ignores_versions_older_than_its_own(replica: MongoReplica
     assert await replica.get_many(["u", "nobody"]) == {"u": Profile("third, again")}
 
 
+async def test_replica_replaces_many_by_their_newest_and_tells_what_changed(
+    replica: MongoReplica[Profile],
+) -> None:
+    old, new, newest = Profile("old"), Profile("new"), Profile("newest")
+    await replica.put("ahead", newest, 3)
+    await replica.put("behind", old, 1)
+    copies = [("ahead", new, 2), ("behind", newest, 3), ("behind", new, 2), ("unknown", new, 2)]
+    assert set(await replica.replace_many(copies)) == {(old, newest), (None, new)}
+    expected = {"ahead": newest, "behind": newest, "unknown": new}
+    assert await replica.get_many(list(expected)) == expected
+    assert await replica.replace_many([("behind", new, 2)]) == []
+
+
 async def test_replica_recreates_nothing_after_a_deletion(replica: MongoReplica[Profile]) -> None:
     await replica.put("u", Profile("a"), 1)
     assert not await replica.is_deleted("u")
