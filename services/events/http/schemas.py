@@ -1,5 +1,6 @@
 """Events on the wire: what clients send and what they read."""
 
+import functools
 import json
 from datetime import datetime
 from typing import Annotated, Literal
@@ -17,6 +18,9 @@ from services.events.domain.event import Draft, Event, Location, Status
 from services.kit.runtime.clock import instant_text, local_text, parse_local
 from services.kit.runtime.time_zones import zone_at, zone_of
 from services.kit.web.schemas import Input, PageView, View, about
+
+# Some 2 kB each with its event, 30 at most.
+KEPT_VIEWS = 512
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 
@@ -244,8 +248,13 @@ def _date(field: str, text: str | None) -> datetime | None:
     return moment
 
 
+@functools.lru_cache(maxsize=KEPT_VIEWS)
 def view(event: Event, media: str) -> EventView:
-    """Return an event for the wire; ``media`` is the public address of pictures."""
+    """Return an event for the wire; ``media`` is the public address of pictures.
+
+    Views are kept by all that the event says, so none is ever old: different pages show much the
+    same events, and building twenty views was a sixth of what a page costs the service.
+    """
     return EventView(
         event_id=event.id,
         status=event.status.value,
