@@ -20,6 +20,8 @@ from services.events.domain.search.facets import NAMES
 from services.events.domain.times import stretch
 from services.events.storage.events import INDEXES, PROFILES, MongoEvents
 from services.events.storage.events_by_organizer import MongoUserEvents
+from services.events.storage.search import buckets
+from services.events.storage.search.term_index import TermIndex
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.web.paging import Window
@@ -152,6 +154,22 @@ async def test_a_plain_page_looks_at_few_keys(
         position = page.position
         if not page.has_more:
             break
+
+
+async def test_typos_are_looked_for_without_reading_the_words_events_again(
+    stocked: Stocked,
+) -> None:
+    async def keys(condition: Any) -> int:
+        plans = await sent(stocked.database, lambda: rows.find(condition).to_list())
+        return sum(plan.keys for plan in plans)
+
+    rows = stocked.database["events"]
+    index = TermIndex(stocked.database, rows)
+    words = await index.query_terms(texts({"query": "karaoke night"}))
+    words[0].add_typo_match("karaoki", "t", 1)
+    assert (
+        await keys(buckets.matching_by_typos(words)) <= 1 < await keys(buckets.matching(words, 1))
+    )
 
 
 async def test_a_page_through_a_scan_would_be_noticed(stocked: Stocked) -> None:

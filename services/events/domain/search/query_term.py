@@ -64,6 +64,7 @@ class QueryTerm:
         typo_matches: weights of indexed terms that match it but for typos.
         too_many_matches: so many indexed words match it that they are not listed.
         events: in about how many events they are, at most.
+        typo_events: how many of those are by typos.
     """
 
     word: str
@@ -72,6 +73,7 @@ class QueryTerm:
     typo_matches: dict[str, int] = field(default_factory=dict)
     too_many_matches: bool = False
     events: int = 0
+    typo_events: int = 0
 
     @cached_property
     def synonym_terms(self) -> dict[str, MatchKind]:
@@ -113,6 +115,7 @@ class QueryTerm:
         kind = matching.typo_match_kind(self.word, indexed, self.max_typos)
         if self._add(self.typo_matches, indexed, fields, kind, self.typo_synonym_terms):
             self.events += events
+            self.typo_events += events
 
     def weight(self, term: str) -> int:
         """Return the weight of a term that matches without typos; 0 if it does not match."""

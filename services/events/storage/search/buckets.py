@@ -39,6 +39,20 @@ def matching(words: Sequence[QueryTerm], least: int) -> Document:
     return filters.every([_looked_up(rarest, least), *compared])
 
 
+def matching_by_typos(words: Sequence[QueryTerm]) -> Document:
+    """Select events in which each word matches; those that need no typo for it may be left out.
+
+    Where typos are rarer than any of the words, they are looked up instead: the events of the
+    rarest word have been read already, to find what matches without typos.
+    """
+    typos = sorted({term for word in words for term in word.typo_matches})
+    are_rarer = sum(word.typo_events for word in words) < min(word.events for word in words)
+    if not are_rarer or len(typos) > MAX_MERGED_RANGES:
+        return matching(words, 1)
+    compared = [_compared(_terms(word, 1)) for word in words]
+    return filters.every([{"terms": {"$in": typos}}, *compared])
+
+
 def relevance_buckets(query: Query, stage: int) -> Iterator[tuple[int, Document]]:
     """Yield conditions that exclude each other, the best first, each with a number.
 

@@ -186,8 +186,12 @@ class ScoredScan:
     async def _read(self) -> list[Document]:
         if self._found is None:
             text = self.text
-            least = 1 if self.stage == TYPOS else MIN_MATCH_WEIGHT
-            conditions = [text.matching(least), filters.some(text.alternatives), *text.conditions]
+            words = (
+                buckets.matching_by_typos(text.query.required)
+                if self.stage == TYPOS
+                else text.matching(MIN_MATCH_WEIGHT)
+            )
+            conditions = [words, filters.some(text.alternatives), *text.conditions]
             fields = {} if self.reads_documents else {"terms": 1, "date": 1}
             rows = text.rows.find(filters.every(conditions), fields)
             most = MAX_SCORED + 1
