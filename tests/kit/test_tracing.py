@@ -97,14 +97,15 @@ async def environment(
 ) -> dict[str, str]:
     """Return what a service on a virtual host and a database of its own is told."""
     place = vhost.rpartition("/")[2]
-    (queue,) = [one for one in catalogue.queues() if one.owner == name]
+    queues = [one for one in catalogue.queues() if one.owner == name]
     body = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
     async with await servers.rabbitmq() as admin:
-        for part in queue.physical_names:
-            (await admin.put(f"queues/{place}/{part}", json=body)).raise_for_status()
-        for event in queue.messages:
-            bound = {"routing_key": event.routing_key}
-            await admin.post(f"bindings/{place}/e/eventonight/q/{part}", json=bound)
+        for queue in queues:
+            for part in queue.physical_names:
+                (await admin.put(f"queues/{place}/{part}", json=body)).raise_for_status()
+            for event in queue.messages:
+                bound = {"routing_key": event.routing_key}
+                await admin.post(f"bindings/{place}/e/eventonight/q/{part}", json=bound)
     return {
         **servers.environment(name),
         "LOG_EVERY": "1",
