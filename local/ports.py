@@ -5,7 +5,7 @@ import os
 import random
 import socket
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import IO
 
@@ -53,6 +53,8 @@ MAX_OFFSET = HIGHEST - max(DEFAULTS.values())
 SUGGESTED_OFFSET = 100
 WEED_GRPC_OFFSET = 10_000
 LOWEST_BLOCK, HIGHEST_BLOCK, BLOCK = 12_000, 22_000, 40
+# These keep every port below those of outgoing connections.
+OFFSETS = range(200, 5_000, 10)
 Ports = Mapping[str, int]
 _locks: list[IO[str]] = []
 
@@ -142,6 +144,27 @@ def free_ports() -> dict[str, int]:
     raise RuntimeError("no block of ports is free")
 
 
+def free_offset() -> int:
+    """Return an offset that moves every port to one of this process' own, for tests.
+
+    The blocks that they fall into are locked: `free_ports` gives those to nobody else.
+
+    Raises:
+        RuntimeError: no offset is free.
+    """
+    for offset in random.sample(OFFSETS, len(OFFSETS)):
+        moved = [port + offset for port in DEFAULTS.values()]
+        if all(map(is_free, moved)) and _lock(*_blocks_of(moved)):
+            return offset
+    raise RuntimeError("no offset of ports is free")
+
+
+def _blocks_of(ports: Iterable[int]) -> set[int]:
+    """Return the first port of each block that may have one of these, also as a gRPC port."""
+    own = (port - WEED_GRPC_OFFSET if port >= HIGHEST_BLOCK else port for port in ports)
+    return {port - port % BLOCK for port in own if port >= LOWEST_BLOCK}
+
+
 def _in_block(first: int) -> dict[str, int]:
     ports = {name: first + index for index, name in enumerate(DEFAULTS)}
     # SeaweedFS' masters expect the gRPC port of each part this far above its own.
@@ -150,15 +173,18 @@ def _in_block(first: int) -> dict[str, int]:
     return ports
 
 
-def _lock(first: int) -> bool:
-    """Take a block for this process; the lock goes with the process, however it ends."""
-    file = (Path(tempfile.gettempdir()) / f"eventonight-ports-{first}.lock").open("w")
+def _lock(*blocks: int) -> bool:
+    """Take all blocks or none for this process; the locks go with it, however it ends."""
+    folder = Path(tempfile.gettempdir())
+    files = [(folder / f"eventonight-ports-{first}.lock").open("w") for first in blocks]
     try:
-        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        for file in files:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
-        file.close()
+        for file in files:
+            file.close()
         return False
-    _locks.append(file)
+    _locks.extend(files)
     return True
 
 

@@ -12,6 +12,14 @@ from local.configuration import ROOT
 
 OUTGOING = int(Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split()[0])
 PRINT = "from local import ports; print(*ports.free_ports().values())"
+OFFSET_AND_BLOCKS = """
+import contextlib
+from local import ports
+print(ports.free_offset())
+with contextlib.suppress(RuntimeError):
+    while True:
+        print(*ports.free_ports().values())
+"""
 
 
 def test_two_processes_never_get_the_same_ports_nor_those_of_outgoing_connections() -> None:
@@ -22,6 +30,23 @@ def test_two_processes_never_get_the_same_ports_nor_those_of_outgoing_connection
         [sys.executable, "-c", PRINT], cwd=ROOT, check=True, capture_output=True, timeout=60
     )
     assert not mine & {int(port) for port in done.stdout.split()}
+
+
+def test_the_ports_of_an_offset_are_in_no_block_that_is_given_out(tmp_path: Path) -> None:
+    # With locks in a folder of its own, as it takes all blocks.
+    done = subprocess.run(
+        [sys.executable, "-c", OFFSET_AND_BLOCKS],
+        cwd=ROOT,
+        env={"TMPDIR": str(tmp_path)},
+        check=True,
+        capture_output=True,
+        timeout=60,
+    )
+    offset, *others = map(int, done.stdout.split())
+    moved = set(ports.load({ports.OFFSET: str(offset)}).values())
+    assert max(moved) < OUTGOING
+    assert len(others) > 200 * len(ports.DEFAULTS)
+    assert not moved & set(others)
 
 
 def test_one_offset_moves_every_port_and_a_variable_of_its_own_wins() -> None:

@@ -3,7 +3,6 @@
 import contextlib
 import json
 import os
-import random
 import re
 import shutil
 import signal
@@ -31,23 +30,13 @@ from turns import turn
 PARTS = {"mongod", "rabbitmq", "redis", "keycloak", "s3", "gateway", *catalogue.CONTEXTS}
 
 
-def free_offset() -> int:
-    """Return an offset that moves every port to a free one, below those of outgoing connections."""
-    offsets = random.sample(range(200, 5_000, 10), 400)
-    return next(
-        offset
-        for offset in offsets
-        if all(map(ports.is_free, ports.load({ports.OFFSET: str(offset)}).values()))
-    )
-
-
 class Command:
     """Runs `python -m local` as another person on this machine would."""
 
     def __init__(self) -> None:
         self.state = Path(tempfile.mkdtemp(prefix="eventonight-cli-"))
         self.elsewhere = {**os.environ, "ETN_STATE": str(self.state)}
-        self.environment = {**self.elsewhere, ports.OFFSET: str(free_offset())}
+        self.environment = {**self.elsewhere, ports.OFFSET: str(ports.free_offset())}
         self.ports = ports.load(self.environment)
         self.setup = configuration.load(ports=self.ports, state=self.state)
 
