@@ -11,7 +11,8 @@ from services.contracts.errors import UnavailableError
 from services.kit.identity.confidential_client import ConfidentialClient
 
 FETCH_SECONDS = 5.0
-RENEWAL_SECONDS = 10.0
+# Short: a token that was issued while the realm was wrong is refused after its repair, too.
+RENEWAL_SECONDS = 1.0
 _REFUSED = {httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN}
 _CLIENT_CREDENTIALS = {"grant_type": "client_credentials"}
 
