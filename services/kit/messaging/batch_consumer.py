@@ -15,6 +15,7 @@ from services.contracts.messages import Message, decode
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer, Delivery, Handler, delivery_of
 from services.kit.runtime import logs
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.ports import Transaction
 
 if TYPE_CHECKING:  # as in `consumer`
@@ -68,14 +69,24 @@ class BatchConsumer(Consumer):
             broker, queue, handlers, service=service, inbox=inbox, transaction=transaction
         )
         self._batches = batches
+        self._backoffs: set[asyncio.Task[None]] = set()
 
     async def _work(self, inbound: asyncio.Queue[AbstractIncomingMessage]) -> None:
-        while True:
-            messages = [await inbound.get()]
-            messages += [inbound.get_nowait() for _ in range(inbound.qsize())]
-            if len(messages) == 1 or not await self._handle_together(messages):
-                for message in messages:
-                    await self.handle(message)
+        try:
+            while True:
+                messages = [await inbound.get()]
+                messages += [inbound.get_nowait() for _ in range(inbound.qsize())]
+                if len(messages) == 1 or not await self._handle_together(messages):
+                    for message in messages:
+                        await self.handle(message)
+        finally:
+            await cancel_and_wait(*self._backoffs)
+
+    async def _requeue(self, message: AbstractIncomingMessage) -> None:
+        """Wait out the backoff beside the other messages, which need not keep their order."""
+        backoff = asyncio.create_task(super()._requeue(message))
+        self._backoffs.add(backoff)
+        backoff.add_done_callback(self._backoffs.discard)
 
     async def _handle_together(self, messages: Sequence[AbstractIncomingMessage]) -> bool:
         """Process and acknowledge all messages, or tell that none was acknowledged."""

@@ -173,7 +173,7 @@ class Consumer:
         try:
             envelope = decode(message.body)
             handler = self._handlers[type(envelope.payload)]
-        except (msgspec.DecodeError, KeyError):
+        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError, KeyError):
             log.exception("a message cannot be read, it goes to the dead letters")
             await self._settle(message.reject(requeue=False), "dead_lettered")
             return
@@ -203,11 +203,15 @@ class Consumer:
             await self._settle(message.ack(), "duplicate")
         except Exception:
             log.exception("a message failed and goes back to the broker")
-            await asyncio.sleep(_backoff(_deliveries(message)))
-            await self._settle(message.nack(requeue=True), "requeued")
+            await self._requeue(message)
         else:
             await self._settle(message.ack(), "done")
             self._record_delivery(delivery)
+
+    async def _requeue(self, message: AbstractIncomingMessage) -> None:
+        """Give a message back after a backoff that grows with its deliveries."""
+        await asyncio.sleep(_backoff(_deliveries(message)))
+        await self._settle(message.nack(requeue=True), "requeued")
 
     async def _retry_while_unavailable(
         self, payload: Message, delivery: Delivery, handler: Handler

@@ -285,7 +285,11 @@ async def test_batches_share_transactions_and_a_repeated_message_has_one_effect(
     assert len(sizes) < len(names) / 3
 
 
-@pytest.mark.parametrize("body", [None, b"{"], ids=["fails", "cannot be read"])
+@pytest.mark.parametrize(
+    "body",
+    [None, b"{", b'{"eventType":"user.deleted","id":"\xff"}', b'{"more":' + b"[" * 100_000],
+    ids=["fails", "is no JSON", "is no UTF-8", "is nested too deep"],
+)
 async def test_a_bad_message_in_a_batch_takes_no_other_into_the_dead_letters(
     broker: Broker, database: Mongo, body: bytes | None
 ) -> None:
@@ -297,6 +301,16 @@ async def test_a_bad_message_in_a_batch_takes_no_other_into_the_dead_letters(
         assert await counts(database, names[-1]) == dict.fromkeys(names, 1)
     (letter,) = await dlq.show(broker, QUEUE, limit=5)
     assert letter.message_id == "bad"
+
+
+async def test_nothing_waits_for_the_backoff_of_a_message_of_a_batch(
+    broker: Broker, database: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.kit.messaging.consumer._backoff", lambda _: 3_600.0)
+    for name in ("bad", "next"):
+        await send(broker, name)
+    async with consuming(batch_consumer(broker, database, [])):
+        assert await counts(database, "next") == {"next": 1}
 
 
 async def counting(guard: str, urls: dict[str, str]) -> asyncio.subprocess.Process:
