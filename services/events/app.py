@@ -36,9 +36,9 @@ def build(settings: Settings) -> Service:
     tastes, calendars = MongoTastes(database), MongoCalendars(database)
     hidden, cursors = MongoReplica(database, "privacy", Privacy), Cursors(cursor_key)
     feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
-    data = UserData(MongoUserEvents(database), use_cases, feed, calendars)
-    erasure = context.erasure(data)
     background = BackgroundChanges(events, context.outbox, database.transaction)
+    data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
+    erasure = context.erasure(data)
     handled = messaging.UseCases(background, feed, erasure)
     return context.service(
         API,

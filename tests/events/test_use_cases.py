@@ -119,7 +119,9 @@ class Context:
             self.clock,
         )
         calendars = Calendars(self.database)
-        self.user_data = UserData(self.events, self.use_cases, self.feed, calendars)
+        self.user_data = UserData(
+            self.events, self.use_cases, self.background, self.feed, calendars
+        )
         self.erasure = Erasure(
             "events",
             self.user_data,
@@ -409,6 +411,20 @@ async def test_delete_cancels_what_is_published_and_removes_it_the_second_time(
     assert await context.events.get(event_id) is None
 
 
+async def test_deleting_twice_at_once_only_cancels(context: Context) -> None:
+    """Who clicks twice on "cancel" still has the event, and its guests see what became of it."""
+    event_id, both = await context.create(), asyncio.Barrier(2)
+
+    async def once_both_have_come(work: Callable[[], Awaitable[Any]]) -> Any:
+        await both.wait()
+        return await context.database.transaction(work)
+
+    use_cases = replace(context.use_cases, transaction=once_both_have_come)
+    outcomes = await asyncio.gather(*(use_cases.delete(CLUB, event_id) for _ in range(2)))
+    assert outcomes == ["cancelled"] * 2
+    assert context.outbox.types[2:] == [("event.cancelled", 2)]
+
+
 # Posters
 
 
@@ -531,6 +547,16 @@ async def test_a_like_counts_as_its_newest_message_says_in_any_order(
     await context.handle(LikeCreated(user_id="anna", event_id=once, **who), second=3)
     expected = pytest.approx(await context.popularity(once), abs=1e-6)
     assert await context.popularity(toggled) == expected
+
+
+async def test_the_likes_of_who_has_left_count_no_longer(context: Context) -> None:
+    event_id = await context.create()
+    before = await context.popularity(event_id)
+    who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
+    await context.handle(LikeCreated(user_id="anna", event_id=event_id, **who))
+    await context.handle(UserDeleted(id="anna"))
+    await context.sweep()
+    assert await context.popularity(event_id) == pytest.approx(before, abs=1e-6)
 
 
 # People

@@ -162,15 +162,6 @@ async def test_deleting_cancels_first_and_removes_then(product: Client, organize
     await eventually(poster_gone)
 
 
-async def test_deleting_twice_at_once_only_cancels(product: Client, organizer: Person) -> None:
-    """Who clicks twice on "cancel" still has the event, and its guests see what became of it."""
-    event_id = await product.create_event(organizer)
-    asked = [product.events("DELETE", f"/{event_id}", headers=organizer.auth) for _ in range(2)]
-    answers = await asyncio.gather(*asked)
-    assert [one.json()["message"] for one in answers] == ["Event cancelled successfully"] * 2
-    assert (await read(product, event_id))["status"] == "CANCELLED"
-
-
 async def test_who_means_to_delete_a_draft_cancels_nothing(
     product: Client, organizer: Person
 ) -> None:

@@ -4,16 +4,18 @@ from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Any
 
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from services.contracts.messages import Kept
 from services.contracts.personal_data import ExportLine, File, Item, Section
+from services.events.application.background_changes import BackgroundChanges
 from services.events.application.events import EventUseCases
 from services.events.application.ports import Calendars, FeedPorts, UserEvents
 from services.events.domain.event import Event, Status
 from services.events.domain.feed import Muted
 from services.kit.erasure import Erased
 from services.kit.runtime.clock import instant_text, local_text
+from services.kit.storage.ports import Change
 
 KEPT_REASON = "others have tickets, likes and reviews of them; they no longer name who made them"
 
@@ -24,6 +26,7 @@ class UserData:
 
     user_events: UserEvents
     use_cases: EventUseCases
+    background: BackgroundChanges
     feed: FeedPorts
     calendars: Calendars
 
@@ -41,6 +44,9 @@ class UserData:
                 await self.use_cases.cancel_or_delete(event)
                 drafts += event.status is Status.DRAFT
         kept = await self.user_events.clear_creator(user_id)
+        likes = [tie async for tie in self.feed.tastes.ties(user_id) if tie.since is not None]
+        taken_back = [Change(like, replace(like, since=None)) for like in likes]
+        await self.background.count_likes(taken_back)
         await self.feed.feeds.forget(user_id)
         await self.feed.privacy.delete(user_id)
         return Erased(

@@ -113,7 +113,7 @@ class MongoTastes:
 
     async def ties(self, user_id: str) -> AsyncIterator[Tie]:
         """Return every tie of a user."""
-        async for row in self._ties.find({"userId": user_id}).sort("_id"):
+        async for row in self._ties.find({"userId": user_id}, session=mongo.session()).sort("_id"):
             yield msgspec.convert(row, Tie)
 
 
