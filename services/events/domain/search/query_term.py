@@ -128,7 +128,8 @@ class QueryTerm:
 
     def best_weight(self, terms: Sequence[str]) -> int:
         """Return the weight of the best of an event's terms, typos not counted."""
-        return max((self.weight(term) for term in terms), default=0)
+        candidates = terms if self.too_many_matches else self.matches.keys() & terms
+        return max(map(self.weight, candidates), default=0)
 
     def best_typo_weight(self, terms: Sequence[str]) -> int:
         """Return the weight of the best of an event's terms that match but for typos."""

@@ -53,6 +53,11 @@ def matching_by_typos(words: Sequence[QueryTerm]) -> Document:
     return filters.every([{"terms": {"$in": typos}}, *compared])
 
 
+def is_looked_up(condition: Document) -> bool:
+    """Tell whether what `matching` or `matching_by_typos` returned is a lookup in the index."""
+    return "terms" in condition.get("$and", [condition])[0]
+
+
 def relevance_buckets(query: Query, stage: int) -> Iterator[tuple[int, Document]]:
     """Yield conditions that exclude each other, the best first, each with a number.
 

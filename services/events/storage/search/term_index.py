@@ -104,18 +104,22 @@ class TermIndex:
     async def _looked_up(self, texts: Sequence[tuple[str, str]]) -> list[QueryTerm]:
         """Return query terms with what they match without typos."""
         found = [QueryTerm(word, fields) for word, fields in texts]
-        for term, rows in zip(found, await asyncio.gather(*map(self._matches, found)), strict=True):
+        # One command for all words, unless it is cut off: then it is not known for which of them.
+        matches = [await self._matches(*found)] * len(found) if found else []
+        if len(found) > 1 and len(matches[0]) > MAX_LISTED_WORDS:
+            matches = await asyncio.gather(*map(self._matches, found))
+        for term, rows in zip(found, matches, strict=True):
             term.too_many_matches = len(rows) > MAX_LISTED_WORDS
             for row in rows:
                 term.add_match(row["_id"], row["spots"], row["events"])
         return found
 
-    async def _matches(self, term: QueryTerm) -> list[Document]:
-        """Return indexed words that match; above ``MAX_LISTED_WORDS`` they are cut off."""
-        synonyms = _named(term.synonym_terms)
-        begins: Document = {"_id": {"$regex": f"^{re.escape(matching.stem(term.word))}"}}
-        holds: Document = {"ends": {"$regex": f"^{re.escape(term.word)}"}}
-        rows = self._words.find({"$or": [*synonyms, begins, holds]}, PROJECTION)
+    async def _matches(self, *terms: QueryTerm) -> list[Document]:
+        """Return indexed words that match any; above ``MAX_LISTED_WORDS`` they are cut off."""
+        synonyms = _named(name for term in terms for name in term.synonym_terms)
+        begins = [{"_id": _beginning(matching.stem(term.word))} for term in terms]
+        holds = [{"ends": _beginning(term.word)} for term in terms]
+        rows = self._words.find({"$or": [*synonyms, *begins, *holds]}, PROJECTION)
         return await rows.limit(MAX_LISTED_WORDS + 1).to_list()
 
     async def add_typo_matches(self, terms: Sequence[QueryTerm]) -> None:
@@ -160,6 +164,10 @@ def _upsert(word: str, fields: set[str], now: datetime) -> UpdateOne:
         "$addToSet": {"spots": {"$each": sorted(fields)}},
     }
     return UpdateOne({"_id": word}, change, upsert=True)
+
+
+def _beginning(text: str) -> Document:
+    return {"$regex": f"^{re.escape(text)}"}
 
 
 def _named(terms: Iterable[str]) -> list[Document]:

@@ -22,6 +22,7 @@ from services.events.storage.search.sort_keys import EARLIEST, SortKey
 from services.events.storage.search.term_index import MAX_COUNTED, TermIndex
 from services.kit.storage.mongo import Collection, Document
 
+TERMS_INDEX: Final = "spoken"
 # So many words are looked up with their forms and typos; more of them must stand as they are.
 MAX_LOOKED_UP: Final = 12
 # How a stage is read: scored one by one, or by buckets.
@@ -194,6 +195,9 @@ class ScoredScan:
             conditions = [words, filters.some(text.alternatives), *text.conditions]
             fields = {} if self.reads_documents else {"terms": 1, "date": 1}
             rows = text.rows.find(filters.every(conditions), fields)
+            if buckets.is_looked_up(words) and not text.conditions:
+                # The planner would race every index that begins with the status against it.
+                rows = rows.hint(TERMS_INDEX)
             most = MAX_SCORED + 1
             self._found = await rows.batch_size(most).limit(most).to_list()
         return self._found
