@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from itertools import product
+from math import inf
 from typing import Any
 
 import pymongo.monitoring
@@ -154,6 +155,16 @@ async def test_a_plain_page_looks_at_few_keys(
         position = page.position
         if not page.has_more:
             break
+
+
+@pytest.mark.parametrize("prices", [(10.0, 20.0), (200.0, 300.0), (26.0, 27.0), (90.0, inf)])
+async def test_a_page_of_a_price_looks_at_few_keys_however_rare_it_is(
+    stocked: Stocked, prices: tuple[float, float]
+) -> None:
+    criteria = Criteria(statuses=STATUSES[0], price=prices)
+    search = partial(stocked.events.search, criteria, Window(20, 0), NOW)
+    plans = await sent(stocked.database, search)
+    assert sum(plan.keys for plan in plans) <= MOST_KEYS * 21, plans
 
 
 async def test_typos_are_looked_for_without_reading_the_words_events_again(

@@ -78,6 +78,8 @@ class SearchEvents:
             page: Page[Event] = Page([], asked, has_more=False)
         else:
             page = await self.events.search(seen, asked, now, position)
+        # Converted once: each event would do so three times.
+        now = naive(now)
         shown = [event.with_current_status(now) for event in page.items]
         first = position is None and asked.offset == 0
         return SearchResult(

@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 
-from services.events.domain.event import Event, naive
+from services.events.domain.event import Event
 from services.events.domain.search import shingles, tokenizer
-from services.events.storage.search import places
+from services.events.storage.search import places, price_bins
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document
 
@@ -62,16 +62,19 @@ def search_terms(event: Event) -> list[tuple[str, str]]:
 
 def price_fields(prices: Sequence[Document]) -> Document:
     """Return the fields of an event that its ticket types' prices decide."""
+    amounts = [one["price"] for one in prices] or [0.0]
     return {
         "prices": list(prices),
         "isFree": not prices,
-        "leastPrice": min((one["price"] for one in prices), default=0.0),
+        "leastPrice": min(amounts),
+        "priceBins": price_bins.of(amounts),
     }
 
 
 def event(row: Document) -> Event:
     """Return the event of a document."""
-    dates = {name: naive(row[name]) for name in ("date", "endDate") if row.get(name) is not None}
+    # The driver reads every date as UTC.
+    dates = {name: row[name].replace(tzinfo=None) for name in ("date", "endDate") if row.get(name)}
     return from_document({**row, **dates, "isFree": not row["prices"]}, Event)
 
 

@@ -12,13 +12,14 @@ from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.storage import documents
-from services.events.storage.search import filters, places, term_index
+from services.events.storage.search import filters, places, price_bins, term_index
 from services.events.storage.search.facets import Counter
 from services.events.storage.search.index_scan import DERIVED
 from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.pages import Search
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
+from services.events.storage.search.text_query import TERMS_INDEX
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -48,10 +49,12 @@ INDEXES: Indexes = {
         _index("owned", "organizations", "status", "date", "_id"),
         _index("tagged", "tags", "status", "date", "_id"),
         _index("placed", "cityKey", "status", "date", "_id"),
-        _index("spoken", "terms", "date", "_id"),
+        _index(TERMS_INDEX, "terms", "date", "_id"),
         _index("creator", "creatorId", "status"),
         _index("collaborators", "collaboratorIds"),
+        # For a narrow range in a bin that is full of other prices.
         _index("prices", "prices.price"),
+        _index("binned", "priceBins", "status", "date", "_id"),
         _index("ticket_types", "prices.id"),
         _index("at", "spot", "status", "date", "_id"),
     ],
@@ -214,4 +217,5 @@ def _priced(prices: Any) -> list[Document]:
                 "leastPrice": {"$cond": [none_left, 0.0, {"$min": "$prices.price"}]},
             }
         },
+        price_bins.STAGE,
     ]

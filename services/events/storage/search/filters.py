@@ -8,6 +8,7 @@ from typing import Final
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.times import MAX_LENGTH, Stretch
+from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
 
 PUBLISHED, COMPLETED = Status.PUBLISHED.value, Status.COMPLETED.value
@@ -106,4 +107,5 @@ def _price(least: float, most: float) -> Document:
     if least == 0:
         return {"leastPrice": {"$gte": 0}} if most == inf else {"leastPrice": {"$lte": most}}
     bounds: Document = {"$gte": least} if most == inf else {"$gte": least, "$lte": most}
-    return {"prices": {"$elemMatch": {"price": bounds}}}
+    bins = price_bins.between(least, most)
+    return {"priceBins": {"$in": bins}, "prices": {"$elemMatch": {"price": bounds}}}

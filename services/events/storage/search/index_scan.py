@@ -9,7 +9,9 @@ from services.events.storage.search.sort_keys import SortKey
 from services.kit.storage.mongo import Collection, Document
 
 # What events are only found by; sort keys are read, as cursors hold them.
-DERIVED = dict.fromkeys(("terms", "geo", "spot", "cityKey", "organizations", "endsAt"), 0)
+DERIVED = dict.fromkeys(
+    ("terms", "geo", "spot", "cityKey", "organizations", "endsAt", "priceBins"), 0
+)
 
 
 @dataclass(frozen=True)

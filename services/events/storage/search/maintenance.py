@@ -5,11 +5,14 @@ from collections.abc import Sequence
 from datetime import timedelta
 from typing import Final
 
+import pymongo
+
 from services.events.domain.search import shingles
+from services.events.storage.search import price_bins
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
 from services.kit.storage.leases import Lease
-from services.kit.storage.mongo import Collection, Document, Mongo
+from services.kit.storage.mongo import INDEXING_SECONDS, Collection, Document, Mongo
 
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
@@ -27,7 +30,12 @@ class IndexMaintenance:
         self._lease = Lease(database, "vocabulary", term=timedelta(seconds=2 * PAUSE_SECONDS))
 
     async def prepare(self) -> None:
-        """Index the terms and places of all events where the collection of terms was lost."""
+        """Index the terms and places of all events where the collection of terms was lost.
+
+        Events that were stored without the bins of their prices get them.
+        """
+        with pymongo.timeout(INDEXING_SECONDS):
+            await self._events.update_many({"priceBins": None}, [price_bins.STAGE])
         if await self._term_index.is_empty():
             await self._reindex()
 

@@ -1,0 +1,43 @@
+"""The bins of prices: the database and the service put a price into the same one."""
+
+from search.corpus import NOW, realistic
+from services.events.application.ports import TicketType
+from services.events.domain.search.criteria import Criteria
+from services.events.storage.events import INDEXES, MongoEvents
+from services.events.storage.search.price_bins import EDGES
+from services.kit.storage.mongo import Mongo
+from services.kit.web.paging import Window
+
+
+async def with_one_event(database: Mongo) -> tuple[MongoEvents, str]:
+    await database.ensure_indexes(INDEXES)
+    events, night = MongoEvents(database), realistic()[0]
+    await events.insert(night.event, night.popularity)
+    return events, night.event.id
+
+
+async def finds(events: MongoEvents, least: float, most: float) -> bool:
+    criteria = Criteria(statuses=None, price=(least, most))
+    return bool((await events.search(criteria, Window(20, 0), NOW)).items)
+
+
+async def test_a_price_at_the_edge_of_a_bin_is_found_by_itself_alone(database: Mongo) -> None:
+    events, event_id = await with_one_event(database)
+    prices = [0.5, 1e9, *(edge + beside for edge in EDGES for beside in (-0.01, 0))]
+    for version, price in enumerate(prices, 1):
+        await events.set_price("t", TicketType(price, event_id), version)
+        assert await finds(events, price, price), price
+        assert not await finds(events, price + 0.001, price * 2), price
+
+
+async def test_an_event_that_was_stored_without_bins_gets_them_at_the_start(
+    database: Mongo,
+) -> None:
+    events, event_id = await with_one_event(database)
+    for name, price in {"standard": 12.0, "vip": 80.0}.items():
+        await events.set_price(name, TicketType(price, event_id), 1)
+    await database["events"].update_many({}, {"$unset": {"priceBins": ""}})
+    assert not await finds(events, 50, 100)
+    await events.index_maintenance.prepare()
+    assert await finds(events, 50, 100)
+    assert await finds(events, 10, 20)
