@@ -174,28 +174,38 @@ async def test_a_batch_of_likes_is_numbered_without_gap_and_tells_of_each_once(
 
 
 @pytest.mark.parametrize("guard", ["on", "off"])
-async def test_a_like_that_is_hidden_while_it_is_told_is_not_listed_only_with_the_lock(
-    replicas: list[dict[str, Any]], database: Mongo, monkeypatch: pytest.MonkeyPatch, guard: str
+@pytest.mark.parametrize("how", ["hidden", "user deleted", "event deleted"])
+async def test_a_like_that_goes_while_it_is_told_is_not_listed_only_with_the_lock(
+    replicas: list[dict[str, Any]],
+    database: Mongo,
+    monkeypatch: pytest.MonkeyPatch,
+    guard: str,
+    how: str,
 ) -> None:
     telling, hiding = (LikeUseCases(**ports) for ports in replicas)
-    append, has_looked, is_hidden = telling.notifications.append, asyncio.Event(), asyncio.Event()
+    append, has_looked, is_gone = telling.notifications.append, asyncio.Event(), asyncio.Event()
 
     async def held_back(news: Any) -> Any:
         has_looked.set()
-        await is_hidden.wait()
+        await is_gone.wait()
         return await append(news)
 
     async def hide() -> None:
         await hiding.privacy.put("anna", Privacy(hides_likes=True), 1)
         await hiding.hide("anna")
 
+    ways: dict[str, Any] = {
+        "hidden": hide,
+        "user deleted": partial(UserData(**replicas[1]).erase, "anna"),
+        "event deleted": partial(AnnouncementUseCases(**replicas[1]).event_deleted, "night"),
+    }
     monkeypatch.setattr(telling.notifications, "append", held_back)
     if guard == "off":
         monkeypatch.setattr(MongoNotifications, "lock", AsyncMock())
     told = asyncio.create_task(database.transaction(lambda: telling.changed([(like("anna"), 1)])))
     await has_looked.wait()
-    await hiding.transaction(hide)
-    is_hidden.set()
+    await hiding.transaction(ways[how])
+    is_gone.set()
     await told
     assert await telling.notifications.count("club", "v1") == {"on": 0, "off": 1}[guard]
 

@@ -69,6 +69,8 @@ class AnnouncementUseCases(Ports):
 
     async def event_deleted(self, event_id: str) -> None:
         """Forget an event: nobody is told of it any more, but that it was cancelled."""
+        # A batch of likes that is under way would not see that it is gone.
+        await self.notifications.lock("like")
         await self.events.delete(event_id)
         await self.announcements.remove(event_id)
         await self.notifications.remove(event_id)

@@ -19,6 +19,8 @@ class UserData(Ports):
     async def erase(self, user_id: str) -> Erased:
         """Remove what somebody was told, what others were told of them, and their interests."""
         self.live.expel(user_id)
+        # A batch of likes that is under way would not see that they have left.
+        await self.notifications.lock("like")
         await self.announcements.remove(user_id)
         return Erased(
             removed={
