@@ -4,7 +4,7 @@ from search.corpus import NOW, realistic
 from services.events.application.ports import TicketType
 from services.events.domain.search.criteria import Criteria
 from services.events.storage.events import INDEXES, MongoEvents
-from services.events.storage.search.price_bins import EDGES
+from services.events.storage.search.price_bins import EDGES, REPAIR_EVERY, BinRepair
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
@@ -30,14 +30,32 @@ async def test_a_price_at_the_edge_of_a_bin_is_found_by_itself_alone(database: M
         assert not await finds(events, price + 0.001, price * 2), price
 
 
-async def test_an_event_that_was_stored_without_bins_gets_them_at_the_start(
+async def test_an_event_without_bins_is_found_before_it_gets_them_and_after(
     database: Mongo,
 ) -> None:
     events, event_id = await with_one_event(database)
     for name, price in {"standard": 12.0, "vip": 80.0}.items():
         await events.set_price(name, TicketType(price, event_id), 1)
     await database["events"].update_many({}, {"$unset": {"priceBins": ""}})
+    for without in (1, 0):
+        assert await database["events"].count_documents({"priceBins": None}) == without
+        found = [await finds(events, *span) for span in ((10, 20), (20, 50), (50, 100))]
+        assert found == [True, False, True]
+        await events.index_maintenance.run_once()
+
+
+async def test_a_price_that_was_changed_without_its_bins_is_found_after_the_next_walk(
+    database: Mongo,
+) -> None:
+    events, event_id = await with_one_event(database)
+    await events.set_price("t", TicketType(12.0, event_id), 1)
+    now = NOW
+    repair = BinRepair(database["events"], clock=lambda: now)
+    assert [await repair.advance(1) for _ in range(2)] == [1, 0]
+    changed = {"prices.0.price": 80.0, "leastPrice": 80.0}
+    await database["events"].update_many({}, {"$set": changed})
+    assert await repair.advance(1) == 0
     assert not await finds(events, 50, 100)
-    await events.index_maintenance.prepare()
+    now += REPAIR_EVERY
+    assert await repair.advance(1) == 1
     assert await finds(events, 50, 100)
-    assert await finds(events, 10, 20)

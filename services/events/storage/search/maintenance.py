@@ -1,18 +1,16 @@
-"""Keeps the collections of terms and places, which searches read, in step with the events."""
+"""Keeps what searches read in step with the events: terms, places and the bins of prices."""
 
 import asyncio
 from collections.abc import Sequence
 from datetime import timedelta
 from typing import Final
 
-import pymongo
-
 from services.events.domain.search import shingles
-from services.events.storage.search import price_bins
 from services.events.storage.search.places import Places
+from services.events.storage.search.price_bins import BinRepair
 from services.events.storage.search.term_index import TermIndex
 from services.kit.storage.leases import Lease
-from services.kit.storage.mongo import INDEXING_SECONDS, Collection, Document, Mongo
+from services.kit.storage.mongo import Collection, Document, Mongo
 
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
@@ -27,20 +25,16 @@ class IndexMaintenance:
         self._events = events
         self._term_index = term_index
         self._places = places
+        self._bins = BinRepair(events)
         self._lease = Lease(database, "vocabulary", term=timedelta(seconds=2 * PAUSE_SECONDS))
 
     async def prepare(self) -> None:
-        """Index the terms and places of all events where the collection of terms was lost.
-
-        Events that were stored without the bins of their prices get them.
-        """
-        with pymongo.timeout(INDEXING_SECONDS):
-            await self._events.update_many({"priceBins": None}, [price_bins.STAGE])
+        """Index the terms and places of all events where the collection of terms was lost."""
         if await self._term_index.is_empty():
             await self._reindex()
 
     async def run(self) -> None:
-        """Recount terms and places until cancelled."""
+        """Recount terms and places, and repair bins, until cancelled."""
         try:
             while True:
                 busy = await self._lease.claim() and await self.run_once()
@@ -49,9 +43,9 @@ class IndexMaintenance:
             await self._lease.release()
 
     async def run_once(self) -> bool:
-        """Recount a batch of each and tell whether more waits."""
-        counted = await self._term_index.recount(BATCH), await self._places.recount(BATCH)
-        return BATCH in counted
+        """Do a batch of each and tell whether more waits."""
+        steps = self._term_index.recount, self._places.recount, self._bins.advance
+        return BATCH in [await step(BATCH) for step in steps]
 
     async def index(self, events: Sequence[Document]) -> None:
         """Store the terms and places of events that are not there yet, before the events are.
