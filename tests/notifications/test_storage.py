@@ -210,6 +210,31 @@ async def test_a_like_that_goes_while_it_is_told_is_not_listed_only_with_the_loc
     assert await telling.notifications.count("club", "v1") == {"on": 0, "off": 1}[guard]
 
 
+async def test_a_like_that_is_taken_back_while_its_event_is_deleted_leaves_nothing(
+    replicas: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    likes, events = LikeUseCases(**replicas[0]), AnnouncementUseCases(**replicas[1])
+    replace_many, has_looked, is_gone = (
+        likes.interests.replace_many,
+        asyncio.Event(),
+        asyncio.Event(),
+    )
+
+    async def held_back(copies: Any) -> Any:
+        has_looked.set()
+        await is_gone.wait()
+        return await replace_many(copies)
+
+    monkeypatch.setattr(likes.interests, "replace_many", held_back)
+    batch = [(LikeDeleted(event_id="night", user_id="anna"), 2)]
+    told = asyncio.create_task(likes.transaction(lambda: likes.changed(batch)))
+    await has_looked.wait()
+    await events.transaction(partial(events.event_deleted, "night"))
+    is_gone.set()
+    await told
+    assert await likes.interests.forget("night") == 0
+
+
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
     reading, data = NotificationUseCases(**one), UserData(**one)

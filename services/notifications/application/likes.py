@@ -35,6 +35,7 @@ class LikeUseCases(Ports):
         await self.interests.replace_many(copies)
         if likes:
             await self.told([*await self._for_creators(likes), *await self._suggestions(likes)])
+        if copies:
             await self.notifications.lock("like")
 
     async def hide(self, user_id: str) -> None:
