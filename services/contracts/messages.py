@@ -478,7 +478,10 @@ def decode(body: bytes) -> Envelope:
     """Return the envelope of a message's bytes.
 
     Raises:
-        msgspec.DecodeError: not JSON, an unknown event, or a payload that breaks its type
-            (``msgspec.ValidationError`` names the field).
+        msgspec.DecodeError: not JSON in UTF-8, nested too deep, an unknown event, or a payload that
+            breaks its type (``msgspec.ValidationError`` names the field).
     """
-    return _decoder.decode(body)
+    try:
+        return _decoder.decode(body)
+    except (UnicodeDecodeError, RecursionError) as error:
+        raise msgspec.DecodeError(str(error)) from error

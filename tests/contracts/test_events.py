@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 from typing import Any
 
+import hypothesis
 import msgspec
 import pytest
 from hypothesis import given
@@ -86,6 +87,8 @@ def test_a_missing_field_is_named(kind: type[Message]) -> None:
 
 
 @given(st.binary(max_size=200))
+@hypothesis.example(b'{"eventType": "user.deleted", "payload": {"id": "\xff"}}')
+@hypothesis.example(b'{"other": ' + b"[" * 100_000)
 def test_any_bytes_are_refused_as_a_decode_error(body: bytes) -> None:
     with pytest.raises(msgspec.DecodeError):
         decode(body)

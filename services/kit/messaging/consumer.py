@@ -173,7 +173,7 @@ class Consumer:
         try:
             envelope = decode(message.body)
             handler = self._handlers[type(envelope.payload)]
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError, KeyError):
+        except (msgspec.DecodeError, KeyError):
             log.exception("a message cannot be read, it goes to the dead letters")
             await self._settle(message.reject(requeue=False), "dead_lettered")
             return
