@@ -18,6 +18,7 @@ from services.kit.runtime.clock import instant_text, local_text
 from services.kit.storage.ports import Change
 
 KEPT_REASON = "others have tickets, likes and reviews of them; they no longer name who made them"
+LIKES_PER_BATCH = 500
 
 
 @dataclass(frozen=True)
@@ -44,9 +45,7 @@ class UserData:
                 await self.use_cases.cancel_or_delete(event)
                 drafts += event.status is Status.DRAFT
         kept = await self.user_events.clear_creator(user_id)
-        likes = [tie async for tie in self.feed.tastes.ties(user_id) if tie.since is not None]
-        taken_back = [Change(like, replace(like, since=None)) for like in likes]
-        await self.background.count_likes(taken_back)
+        await self._take_back_likes(user_id)
         await self.feed.feeds.forget(user_id)
         await self.feed.privacy.delete(user_id)
         return Erased(
@@ -59,6 +58,13 @@ class UserData:
             },
             kept=[Kept(kind="events", count=kept, reason=KEPT_REASON)] if kept else [],
         )
+
+    async def _take_back_likes(self, user_id: str) -> None:
+        """Have popularity no longer count a user's likes; their events are read batch by batch."""
+        likes = [tie async for tie in self.feed.tastes.ties(user_id) if tie.since is not None]
+        changes = [Change(like, replace(like, since=None)) for like in likes]
+        for start in range(0, len(changes), LIKES_PER_BATCH):
+            await self.background.count_likes(changes[start : start + LIKES_PER_BATCH])
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Return what is held of a person, and which pictures belong to it."""
