@@ -194,12 +194,14 @@ class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     """Tickets of an order were taken back, or its money came too late; it is paid back.
 
-    `keeps_tickets` says whether the buyer has others for the event.
+    `keeps_tickets` says whether the buyer has others for the event. `creator_id` is whose event it
+    is for, and only there where the refund was made at the provider: they know nothing of it yet.
     """
 
     routing_key: ClassVar[str] = "payments.order.refunded"
 
     keeps_tickets: bool
+    creator_id: str | None = None
 
 
 class LikeCreated(Message, frozen=True, kw_only=True, rename="camel"):

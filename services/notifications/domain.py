@@ -26,6 +26,7 @@ ListedKind = Literal[
     "payment-failed",
     "payment-disputed",
     "tickets-sold",
+    "tickets-refunded",
 ]
 Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
 # What is pushed to devices besides what is listed.

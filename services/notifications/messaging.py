@@ -181,8 +181,11 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
         withdraw = use_cases.notifications.notifications.withdraw
         await withdraw("friend-goes", message.user_id, message.event_id)
     tell = use_cases.notifications.tell
-    about = message.order_id
-    await tell("order-refunded", [message.user_id], _order(message), about, key=delivery.id)
+    metadata, key = _order(message), delivery.id
+    await tell("order-refunded", [message.user_id], metadata, message.order_id, key=key)
+    if message.creator_id and message.creator_id != message.user_id:
+        about = message.event_id, message.order_id
+        await tell("tickets-refunded", [message.creator_id], metadata, *about, key=key)
 
 
 @subscriptions.on(OrderRejected)

@@ -380,6 +380,16 @@ async def test_failed_and_disputed_payments_are_told_to_whom_they_concern(contex
         assert await context.listed(caller) == []
 
 
+async def test_an_organization_hears_of_the_refunds_that_it_did_not_make(context: Context) -> None:
+    ids = {"user_id": "anna", "event_id": "e"}
+    await context.told(OrderRefunded(**ids, order_id="own", keeps_tickets=True))
+    await context.told(OrderRefunded(**ids, order_id="o", keeps_tickets=False, creator_id="club"))
+    listed = await context.notifications.newer(CLUB, None, 9)
+    told = [(one.type, one.metadata["orderId"]) for one, _ in listed.items]
+    assert told == [("tickets-refunded", "o")]
+    assert await context.listed(CLUB) == []
+
+
 async def test_the_outcome_of_a_dispute_is_news_of_its_own(context: Context) -> None:
     ids = {"order_id": "o", "user_id": "anna", "event_id": "e", "creator_id": "club"}
     for outcome in (None, "won", "won"):

@@ -889,6 +889,24 @@ async def test_a_dispute_and_its_outcome_are_told_of_once(context: Context, outc
     assert told == [("club", None), ("club", outcome)]
 
 
+@pytest.mark.parametrize(
+    ("news", "told"),
+    [
+        (Payment(refunded=1_500), ["club"]),
+        (Payment(disputes=(Dispute(id="d", amount=1_500, state="lost"),)), [None]),
+        (Payment(refunded=100), []),
+    ],
+)
+async def test_a_refund_names_the_creator_where_it_was_made_at_the_provider(
+    context: Context, news: Payment, told: list[str | None]
+) -> None:
+    order = await context.paid((await context.sell()).id)
+    for _ in range(2):
+        await context.checkouts.settle(order.id, news)
+    sent = [row.message for row in context.outbox.sent]
+    assert [one.creator_id for one in sent if isinstance(one, OrderRefunded)] == told
+
+
 @pytest.mark.parametrize("admitted", [1, 2])
 @pytest.mark.parametrize(
     "news",

@@ -113,6 +113,13 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "es": "Entradas vendidas para {eventName}",
         "fr": "Billets vendus pour {eventName}",
     },
+    "tickets-refunded": {
+        "en": "Tickets for {eventName} were refunded at the payment provider",
+        "it": "Dei biglietti per {eventName} sono stati rimborsati presso il gestore dei pagamenti",
+        "de": "Tickets für {eventName} wurden beim Zahlungsanbieter erstattet",
+        "es": "Se han reembolsado entradas de {eventName} desde el proveedor de pagos",
+        "fr": "Des billets pour {eventName} ont été remboursés chez le prestataire de paiement",
+    },
     "reminder": {
         "en": "{eventName} begins soon: {when}{where}",
         "it": "{eventName} sta per iniziare: {when}{where}",

@@ -49,7 +49,8 @@ def order_changed(
         told.append(OrderRejected(**ids, payment_failed=has_failed))
     if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
         keeps = has_others or changed.has_tickets(*SOLD)
-        told.append(OrderRefunded(**ids, keeps_tickets=keeps))
+        unaware = creator_id if _is_refunded_unasked(before, changed) else None
+        told.append(OrderRefunded(**ids, keeps_tickets=keeps, creator_id=unaware))
     return told
 
 
@@ -57,6 +58,12 @@ def _is_taken_back(before: Order, changed: Order) -> bool:
     """Tell whether an order lost a good ticket, a free one too, or all its money after the door."""
     had, has = (sum(one.status in SOLD for one in order.tickets) for order in (before, changed))
     return has < had or (before.status, changed.status) == ("COMPLETED", "CANCELLED")
+
+
+def _is_refunded_unasked(before: Order, changed: Order) -> bool:
+    """Tell whether somebody at the provider paid back more of a sold order than we asked for."""
+    known = max(before.refund_due, before.payment.refunded)
+    return before.status == "COMPLETED" and changed.payment.refunded > known
 
 
 def type_created(ticket_type: TicketType, now: datetime) -> Message:

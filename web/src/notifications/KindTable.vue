@@ -11,7 +11,7 @@ const emit = defineEmits<{ change: [changes: Partial<Preferences>] }>();
 const WAYS = ["app", "mail", "push"] as const;
 type Way = (typeof WAYS)[number];
 /** What only happens to those who make events. */
-const OF_MAKERS: Kind[] = ["like", "review", "tickets-sold"];
+const OF_MAKERS: Kind[] = ["like", "review", "tickets-sold", "tickets-refunded"];
 const KINDS: Kind[] = [
   "reminder",
   "event-changed",

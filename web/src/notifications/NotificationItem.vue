@@ -19,6 +19,7 @@ const ICONS: Partial<Record<Kind, Icon>> = {
   "payment-failed": "ticket",
   "payment-disputed": "ticket",
   "tickets-sold": "chart",
+  "tickets-refunded": "chart",
 };
 const about = computed(() => wording(told));
 const person = useUser(() => (about.value.names.person ? "" : about.value.personId));

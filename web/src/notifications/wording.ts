@@ -30,6 +30,7 @@ const PLACES: Record<Kind, Place> = {
   "payment-failed": "event",
   "payment-disputed": "event",
   "tickets-sold": "sales",
+  "tickets-refunded": "sales",
 };
 /** How those who did something are named in what a notification is about. */
 const ROLES = ["user", "follower", "creator", "organization"] as const;
