@@ -75,6 +75,21 @@ async def test_what_is_equally_far_comes_in_the_order_asked_for(
     assert found == sorted((f"Title {n:02}" for n in range(60)), reverse=descending)
 
 
+async def test_pages_go_on_at_the_other_end_of_the_earth(database: Mongo) -> None:
+    await database.ensure_indexes(INDEXES)
+    events = MongoEvents(database)
+    spots = [(44.22, 12.04), *((DICE.uniform(1, 80), DICE.uniform(1, 170)) for _ in range(20))]
+    for lat, lon in spots:
+        maker, place = f"at {lat}", Location(name="x", lat=lat, lon=lon)
+        for number in range(2):
+            event = replace(realistic()[0].event, id=f"{maker} {number}", location=place)
+            await events.insert(replace(event, creator_id=maker), first_popularity(NOW))
+        criteria = Criteria(near=(-lat, round(lon - 180, 9)), organization_id=maker)
+        first = await events.search(criteria, Window(1, 0), NOW)
+        second = await events.search(criteria, Window(1, 0), NOW, first.position)
+        assert [event.id for event in second.items] == [f"{maker} 1"]
+
+
 async def test_a_page_has_to_go_on_at_the_place_where_the_last_one_ended(
     stocked: Stocked, monkeypatch: pytest.MonkeyPatch
 ) -> None:

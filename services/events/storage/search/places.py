@@ -24,8 +24,8 @@ INDEXES: Indexes = {
         IndexModel([("countedAt", ASCENDING)], name="counted"),
     ]
 }
-# What the database's distances and ours may differ by, with room.
-DOUBT_METRES: Final = 0.1
+# What the database's distances and ours may differ by, with room: most at the antipode, 0.2 m.
+DOUBT_METRES: Final = 1.0
 
 Far = tuple[float, str]
 
