@@ -169,6 +169,17 @@ async def test_a_block_keeps_both_out_of_each_others_feeds(
     assert why(await feed(context)) == {event_id: []}
 
 
+async def test_who_blocks_the_reader_is_not_named_on_the_next_page(context: Context) -> None:
+    await context.handle(follow("anna", "band"))
+    for _ in range(2):
+        event_id = await context.create(replace(NIGHT, collaborator_ids=()))
+        await context.handle(OrderConfirmed(order_id="o", event_id=event_id, user_id="band"))
+    cursor = (await context.feed.page(ANNA, 1, here=None, cursor=None)).cursor
+    assert list(why(await feed(context, cursor=cursor)).values()) == [["FRIENDS_GOING"]]
+    await context.handle(BlockCreated(blocker_id="band", blocked_id="anna"))
+    assert list(why(await feed(context, cursor=cursor)).values()) == [[]]
+
+
 async def test_who_has_left_has_no_feed(context: Context) -> None:
     """Their token may be good for some time."""
     await context.handle(UserDeleted(id="anna"))

@@ -9,7 +9,7 @@ from services.events.application.ports import Tie, TieKind
 from services.events.domain.event import Event, Status, first_popularity, naive, with_vote
 from services.events.domain.feed import Code, Entry, Muted, Reason, Taste
 from services.events.storage.events import INDEXES, MongoEvents
-from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
+from services.events.storage.feeds import FEED_INDEXES, MOST_OF_EACH, MongoFeeds
 from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
 from services.kit.storage.mongo import Mongo
 
@@ -117,3 +117,19 @@ async def test_candidates_come_for_each_reason_and_only_what_is_to_come(
     assert {"followed", "liked", "friends", "popular", "next 0"} <= ids
     assert not {"over", "cancelled"} & ids
     assert popular == {"popular"}
+
+
+@pytest.mark.parametrize("muted", [(), ("busy",)])
+async def test_an_organization_with_many_nights_leaves_room_for_others(
+    database: Mongo, tastes: MongoTastes, muted: tuple[str, ...]
+) -> None:
+    del tastes
+    events, later = MongoEvents(database), naive(NOW) + timedelta(days=20)
+    for number in range(MOST_OF_EACH + 1):
+        await events.insert(night(f"busy {number}", creator_id="busy"), 0.0)
+    for maker in ("followed", "other"):
+        await events.insert(night(maker, creator_id=maker, date=later), 0.0)
+    taste = Taste(followed=frozenset({"busy", "followed"}), muted=Muted(muted))
+    found, _ = await MongoFeeds(database).candidates(taste, NOW)
+    makers = {event.creator_id for event in found}
+    assert makers == {"followed", "other" if muted else "busy"}

@@ -1,7 +1,7 @@
 """A user's feed: nights to come, the likeliest to please first, each with its reasons.
 
 The order is made once and stored, so that all pages are of one feed whatever changes meanwhile.
-What is cancelled or begins, and who leaves or hides, is left out when a page is read.
+What is cancelled or begins, and who leaves, hides or blocks, is left out when a page is read.
 """
 
 import asyncio
@@ -76,7 +76,7 @@ class FeedUseCases(FeedPorts):
             raise InvalidError(words, field="cursor")
         muted = await self._muted(user_id)
         items, onward = await self._read(feed_id, entries, start, limit, muted)
-        profiles, items = await self._named(items)
+        profiles, items = await self._named(items, muted)
         position = msgspec.json.encode((feed_id, onward))
         return FeedPage(items, profiles, self.cursors.seal(scope, position) if onward else None)
 
@@ -112,9 +112,12 @@ class FeedUseCases(FeedPorts):
             entries = await self.feeds.entries(feed_id, start, limit + 1) or () if left else ()
         return found, 0
 
-    async def _named(self, items: Sequence[Item]) -> tuple[Mapping[str, Profile], list[Item]]:
-        """Return the profiles that reasons name, and the items without who left or hides."""
-        named = sorted({one for item in items for why in item.reasons for one in why.user_ids})
+    async def _named(
+        self, items: Sequence[Item], muted: Muted
+    ) -> tuple[Mapping[str, Profile], list[Item]]:
+        """Return the profiles that reasons name, and the items without who is not to be named."""
+        ids = {one for item in items for why in item.reasons for one in why.user_ids}
+        named = sorted(ids.difference(muted.organizations))
         profiles, hiding = await asyncio.gather(self.profiles.get_many(named), self._hiding(named))
         shown = [
             Item(

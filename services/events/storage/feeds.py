@@ -2,6 +2,7 @@
 
 import asyncio
 import uuid
+from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
@@ -23,8 +24,12 @@ KEPT_FOR: Final = timedelta(hours=1)
 # The document that says since when feeds are whole; it expires with those that it is about.
 OLDEST: Final = "oldest"
 MOST_OF_EACH: Final = 80
+# With more of them than this, one organization crowds out others that somebody follows.
+FAIR_SHARE: Final = MOST_OF_EACH // 4
 # As many votes of today make a night popular: the logarithm of their number, see `with_vote`.
 POPULAR_VOTES: Final = 3.0
+SOONEST: Final[Document] = {"date": ASCENDING}
+MOST_VOTED: Final[Document] = {"popularity": DESCENDING}
 FEED_INDEXES: Indexes = {
     FEEDS: [
         IndexModel([("userId", ASCENDING), ("madeAt", DESCENDING)], name="of_user"),
@@ -46,24 +51,40 @@ class MongoFeeds:
     ) -> tuple[Sequence[Event], frozenset[str]]:
         """Return the next events of each reason and the next of all, and which are popular."""
         votes = now.timestamp() / HALF_LIFE_SECONDS + POPULAR_VOTES
+        muted = taste.muted.organizations
         conditions: list[Document] = [
-            {"organizations": {"$in": sorted(taste.followed)}},
-            {"tags": {"$in": sorted(taste.tags)}},
+            {"tags": {"$in": sorted(set(taste.tags).difference(taste.muted.tags))}},
             {"_id": {"$in": sorted(taste.going)}},
             {},
         ]
         popular, *others = await asyncio.gather(
-            self._coming({"popularity": {"$gte": votes}}, "popularity", DESCENDING, now),
-            *(self._coming(one, "date", ASCENDING, now) for one in conditions),
+            self._coming({"popularity": {"$gte": votes}}, muted, now, MOST_VOTED),
+            self._of_followed(taste, now),
+            *(self._coming(one, muted, now) for one in conditions),
         )
         events = [event for found in (popular, *others) for event in found]
         return events, frozenset(event.id for event in popular)
 
+    async def _of_followed(self, taste: Taste, now: datetime) -> list[Event]:
+        """Return the next events of who is followed; where few fill the list, the others' too."""
+        muted = taste.muted.organizations
+        followed = taste.followed.difference(muted)
+        found = await self._coming({"organizations": {"$in": sorted(followed)}}, muted, now)
+        counts = Counter(
+            one for event in found for one in (event.creator_id, *event.collaborator_ids)
+        )
+        others = sorted(one for one in followed if counts[one] <= FAIR_SHARE)
+        if len(found) == MOST_OF_EACH and 0 < len(others) < len(followed):
+            found += await self._coming({"organizations": {"$in": others}}, muted, now)
+        return found
+
     async def _coming(
-        self, condition: Document, order: str, way: int, now: datetime
+        self, condition: Document, muted: Sequence[str], now: datetime, order: Document = SOONEST
     ) -> list[Event]:
         query = {"status": "PUBLISHED", "date": {"$gt": now}, **condition}
-        rows = self._events.find(query, DERIVED).sort(order, way).limit(MOST_OF_EACH)
+        if muted:  # in a form that no index is tried for
+            query["$nor"] = [{"organizations": {"$in": muted}}]
+        rows = self._events.find(query, DERIVED).sort(order).limit(MOST_OF_EACH)
         return [documents.event(row) async for row in rows]
 
     async def store(
