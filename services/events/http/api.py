@@ -90,7 +90,8 @@ PARAMETERS: Parameters = {
     ),
     "price": described(
         "The least and the highest price of a ticket, from 0 on; the highest may be Infinity. "
-        "From 0 on free events are found, too.",
+        "From 0 on free events are found, too. Amounts are compared as they stand, each in its "
+        "event's currency.",
         "0,20",
         format="least,highest",
     ),

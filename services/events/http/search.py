@@ -98,10 +98,11 @@ class SearchController(Controller):
     ) -> SearchPage:
         """Words forgive accents and typos; `near` sorts by distance; lists are CSV.
 
-        What cannot be read finds nothing; blank is as if absent.
+        What cannot be read is refused (`price`, `near`) or finds nothing; blank is as if absent.
         `cursor` is the `nextCursor` of the page before, with the same other parameters: it goes on
-        where that page ended, whatever was added or removed meanwhile. `facets` (tags, cities,
-        price, date) adds the total and what the search could be narrowed down by.
+        where that page ended, whatever was added or removed meanwhile; an event whose place in the
+        order changes, as by likes, may come twice or not at all. `facets` (tags, cities, price,
+        date) adds the total and what the search could be narrowed down by.
         """
         asked = _window(limit, offset, cursor)
         names = None if facets is None else narrowing.names(facets)
