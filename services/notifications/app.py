@@ -36,8 +36,8 @@ def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = DatabaseContext("notifications", settings)
     database, stored = context.database, stores(context.database)
-    cache = open_cache(settings.redis_url, settings.redis_ca_file)
-    sockets = Sockets(context.name, context.verifier, stored["notifications"], cache)
+    journal, cache = stored["notifications"], open_cache(settings.redis_url, settings.redis_ca_file)
+    sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache)
     told = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
     announcements, data = AnnouncementUseCases(**vars(told)), UserData(**vars(told))
     key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)

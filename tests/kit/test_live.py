@@ -17,7 +17,7 @@ from client import eventually
 from phone import Phone, phone, refusal
 from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
-from services.kit.identity.verifier import Identity, TokenVerifier
+from services.kit.identity.verifier import Identity
 from services.kit.live import presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
@@ -27,6 +27,8 @@ from services.kit.live.sockets import MAX_SOCKETS, Sockets
 from services.kit.service import supervise
 
 LONGEST_END_SECONDS = 5.0
+# Keycloak knows it, and no replica was told.
+SIGNED_OUT = "signed-out"
 
 
 class Tokens:
@@ -38,6 +40,11 @@ class Tokens:
             raise UnauthenticatedError("token: is required")
         ends = time.time() + float(seconds or 60)
         return Identity("s", user_id, frozenset(), "web", ends, session=f"of {user_id}")
+
+    async def check(self, caller: Identity, token: str) -> None:
+        assert token.startswith(caller.as_user())
+        if caller.user_id == SIGNED_OUT:
+            raise UnauthenticatedError("this session has ended")
 
 
 class Journal:
@@ -90,7 +97,8 @@ class Replica:
     """One process' sockets, with their server."""
 
     def __init__(self, journal: Journal, cache: Redis | None, port: int = 0) -> None:
-        self.sockets = Sockets("test", cast("TokenVerifier", Tokens()), journal, cache)
+        tokens: Any = Tokens()
+        self.sockets = Sockets("test", tokens, tokens, journal, cache)
         self.port = port or free_port()
         self.url = f"http://127.0.0.1:{self.port}"
 
@@ -548,6 +556,20 @@ async def test_who_types_is_seen_by_whom_they_write_with(cache: str) -> None:
         await reading.has_heard("typing")
         assert reading.events("typing") == [{"userId": "anna"}]
         assert other.events("typing") == []
+
+
+async def test_a_socket_ends_whose_logout_no_replica_was_told_of() -> None:
+    async with (
+        replicas(Journal(), "", 1) as (only,),
+        phone(only.url, token="bruno") as other,
+        phone(only.url, token=SIGNED_OUT) as ended,
+    ):
+
+        async def was_hung_up() -> bool:
+            return len(ended.events("registered")) > 1
+
+        await eventually(was_hung_up)
+        assert len(other.events("registered")) == 1
 
 
 async def test_whoever_signed_out_hears_nothing_any_more(

@@ -26,6 +26,7 @@ from services.contracts.errors import (
     RefusedError,
     UnauthenticatedError,
 )
+from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.live.bookmarks import Bookmark, Bookmarks
 from services.kit.live.broadcasts import (
@@ -42,6 +43,7 @@ from services.kit.live.presence_updates import MAX_SUBSCRIPTIONS, PresenceUpdate
 from services.kit.live.pushes import Journal, Number, Push, Readers
 from services.kit.live.rooms import IndexedRooms
 from services.kit.live.server import SocketServer
+from services.kit.live.session_audit import SessionAudit
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.storage import mongo
@@ -113,16 +115,23 @@ class Sockets:
     Args:
         service: label of the metrics.
         verifier: checks who connects.
+        sessions: checks whether they are still signed in.
         journal: what is stored for users.
         cache: Redis, by which replicas hear of each other; without it each reads the store.
     """
 
     def __init__(
-        self, service: str, verifier: TokenVerifier, journal: Journal, cache: Redis | None
+        self,
+        service: str,
+        verifier: TokenVerifier,
+        sessions: SessionCheck,
+        journal: Journal,
+        cache: Redis | None,
     ) -> None:
         self._service = service
         self._journal = journal
         self._verifier = verifier
+        self._audit = SessionAudit(sessions, lambda socket: self._begin(self._hang_up(socket)))
         self._cache = cache
         self._presence = Presence(cache)
         self._readers = Readers(journal, self._send, self._admit)
@@ -186,6 +195,7 @@ class Sockets:
         """What has to run in the background, by name."""
         return {
             "sockets": self._sweep,
+            "session audit": self._audit.run,
             "broadcasts": self._broadcasts.send,
             "subscription": self._broadcasts.listen,
             "presence updates": self._updates.tell_everybody,
@@ -231,6 +241,7 @@ class Sockets:
                 raise RefusedConnectionError("you are not signed in any more")
             self._check_room(user_id)  # others came meanwhile; nothing waits from here to `add`
             self._connections[socket] = connection
+            self._audit.add(socket, identity, given.token)
             newest = await self._readers.add(user_id, socket)
             # Last: who is turned away after this has taken a bookmark, and comes back to none.
             cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
@@ -280,13 +291,12 @@ class Sockets:
         """Return what a client says of itself, and who it is."""
         try:
             given = _given(auth or {})
-            identity = await self._verifier.verify(
-                given.token or bearer_token(environ.get("HTTP_AUTHORIZATION", ""))
-            )
+            token = given.token or bearer_token(environ.get("HTTP_AUTHORIZATION", ""))
+            identity = await self._verifier.verify(token)
             identity.as_user()
         except RefusedError as error:
             raise RefusedConnectionError(error.message) from error
-        return given, identity
+        return msgspec.structs.replace(given, token=token), identity
 
     async def _welcome(self, socket: str, cursor: int, given: _Given) -> None:
         connection = self._connections.get(socket)
@@ -316,6 +326,7 @@ class Sockets:
             return
         metrics.SOCKETS.labels(self._service).set(len(self._connections))
         self._readers.remove(connection.user_id, socket)
+        self._audit.discard(socket)
         if connection.line is not None and not connection.renews:
             with suppress(*mongo.FAILURES):
                 await self._bookmarks.keep({socket: connection.bookmark()})
