@@ -163,6 +163,10 @@ class Blocks(Replica[Block]):
         found = await self.get_many([f"{one}:{other}", f"{other}:{one}"])
         return [block for block in found.values() if block.active]
 
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
+        found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
+        return {frozenset((one.blocker_id, one.blocked_id)) for one in found.values() if one.active}
+
     async def of(self, user_id: str) -> Sequence[Block]:
         both = [block for _, block in self.items() if block.active]
         return [block for block in both if user_id in {block.blocker_id, block.blocked_id}]

@@ -145,19 +145,19 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         here = now.astimezone(ZoneInfo(self.time_zone))
         found: dict[Channel, datetime] = {}
         if kind in self.pushed:
-            found["push"] = self._awake(here)
+            found["push"] = self.awake(here)
         if kind in self.mailed:
             earliest = here + MAIL_DELAY
             if mailed_at is not None:
                 earliest = max(earliest, mailed_at.astimezone(here.tzinfo) + MAIL_PAUSE)
             waits = self.daily and kind not in URGENT
-            found["mail"] = self._awake(_next(earliest, DAILY_HOUR) if waits else earliest)
+            found["mail"] = self.awake(_next(earliest, DAILY_HOUR) if waits else earliest)
         return found
 
-    def _awake(self, moment: datetime) -> datetime:
+    def awake(self, moment: datetime) -> datetime:
         """Return a moment, or the end of the quiet hours that it is in."""
-        quiet = self.quiet_hours is not None and self.quiet_hours.covers(moment.hour)
-        woken = _next(moment, self.quiet_hours.end) if quiet and self.quiet_hours else moment
+        here, quiet = moment.astimezone(ZoneInfo(self.time_zone)), self.quiet_hours
+        woken = _next(here, quiet.end) if quiet and quiet.covers(here.hour) else here
         return woken.astimezone(UTC)
 
 
@@ -203,13 +203,17 @@ class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is copied here of an event; dates are texts in UTC."""
+    """What is copied here of an event; dates are texts in UTC.
+
+    Of its place, an empty text says that it has none, ``None`` that nothing was told.
+    """
 
     status: str = ""
     name: str | None = None
     date: str | None = None
     end_date: str | None = None
     location_name: str | None = None
+    location_address: str | None = None
     time_zone: str | None = None
 
     @property
@@ -219,7 +223,12 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     def when_and_where(self) -> Mapping[str, str | None]:
         """Return what people plan by, as it is on the wire."""
-        return {"date": self.date, "endDate": self.end_date, "locationName": self.location_name}
+        return {
+            "date": self.date,
+            "endDate": self.end_date,
+            "locationName": self.location_name or None,
+            "locationAddress": self.location_address or None,
+        }
 
 
 class Announcement(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -287,7 +287,8 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
         name=message.name,
         date=message.date,
         end_date=message.end_date,
-        location_name=message.location_name,
+        location_name=message.location_name or "",
+        location_address=message.location_address or "",
         time_zone=message.time_zone,
     )
     await use_cases.announcements.event_changed(message.event_id, event, delivery.version)

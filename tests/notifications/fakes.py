@@ -59,9 +59,10 @@ class Notifications:
     async def mark_read(
         self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
     ) -> int:
+        version: List = "v1" if ids is None and newest is None else "v2"
         chosen = [
             row
-            for row in self._listed(user_id, "v2", unread_only=False)
+            for row in self._listed(user_id, version, unread_only=False)
             if (ids is None or row.id in ids) and (newest is None or row.number <= newest)
         ]
         for row in chosen:

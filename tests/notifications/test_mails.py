@@ -195,6 +195,26 @@ async def test_news_is_mailed_once_and_together(post: Post) -> None:
     assert len(await post.send(minutes=6)) == 2
 
 
+async def test_quiet_hours_count_for_what_was_due_before_they_were_set(post: Post) -> None:
+    await post.tell("event-cancelled", "e")
+    hour = post.clock().hour
+    await post.stored.prefer("anna", Preferences(quiet_hours=QuietHours(hour, (hour + 3) % 24)))
+    assert await post.send(minutes=6) == []
+    assert await post.send(hours=1) == []
+    assert len(await post.send(hours=2)) == 1
+
+
+async def test_a_cancellation_is_mailed_however_many_likes_follow_it(post: Post) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset({"event-cancelled", "like"})))
+    await post.tell("event-cancelled", "e")
+    for number in range(30):
+        await post.tell("like", f"user {number}", "e")
+    (mail,) = await post.send(minutes=6)
+    lines = [line for line in mail.text.splitlines() if line.startswith("- ")]
+    assert (mail.subject, len(lines), lines[-1]) == ("Ci sono 31 novità per te", 20, "- e altre 12")
+    assert "annullato" in lines[0]
+
+
 async def test_what_is_read_or_not_true_any_more_is_not_mailed(post: Post) -> None:
     await post.tell("event-cancelled", "e")
     await post.stored.mark_read("anna", newest=9)

@@ -235,6 +235,20 @@ async def test_a_like_that_is_taken_back_while_its_event_is_deleted_leaves_nothi
     assert await likes.interests.forget("night") == 0
 
 
+async def test_an_older_client_that_reads_all_leaves_unread_what_it_cannot_show(
+    replicas: list[dict[str, Any]],
+) -> None:
+    use_cases = NotificationUseCases(**replicas[0])
+    for kind in ("follow", "event-cancelled"):
+        await use_cases.transaction(partial(use_cases.tell, kind, ["anna"], {}, "club"))
+    await use_cases.read_all(ANNA)
+    listed = await use_cases.newer(ANNA, None, 9)
+    assert {one.type: one.read for one, _ in listed.items} == {
+        "follow": True,
+        "event-cancelled": False,
+    }
+
+
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
     reading, data = NotificationUseCases(**one), UserData(**one)

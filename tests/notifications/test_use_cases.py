@@ -2,6 +2,7 @@
 
 import msgspec
 import pytest
+from msgspec.structs import replace
 
 from fakes import Blocks, Clock, Database, Intents, Outbox, Replica
 from notifications.fakes import (
@@ -54,6 +55,7 @@ from services.notifications.application.announcements import AnnouncementUseCase
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.user_data import UserData
+from services.notifications.domain import Event
 
 ALL = Window(100, 0)
 
@@ -277,6 +279,28 @@ def created(date: str = "2026-05-08T20:00:00", status: EventStatus = "PUBLISHED"
 
 def updated(date: str, status: EventStatus = "PUBLISHED") -> EventUpdated:
     return EventUpdated(event_id="e", name="Notte", date=date, status=status)
+
+
+async def test_another_address_is_a_change_once_one_was_copied(context: Context) -> None:
+    date = "2026-05-08T20:00:00"
+    await context.announcements.events.put("e", Event(status="PUBLISHED", date=date), 0)
+    await context.told(like())
+    for address in ("Roma", "Roma", "Berlin"):
+        await context.told(replace(updated(date), location_address=address))
+    await context.announce()
+    (told,) = [push.data["metadata"] for push in context.sockets.of("anna")]
+    assert (told["before"]["locationAddress"], told["locationAddress"]) == ("Roma", "Berlin")
+
+
+@pytest.mark.parametrize("pair", [("anna", "club"), ("club", "anna"), ("bruno", "club")])
+async def test_nobody_is_suggested_to_follow_across_a_block(
+    context: Context, pair: tuple[str, str]
+) -> None:
+    await context.told(BlockCreated(blocker_id=pair[0], blocked_id=pair[1]))
+    for event_id in "abc":
+        await context.told(replace(like(), event_id=event_id))
+    listed = await context.notifications.newer(ANNA, None, 9)
+    assert len(listed.items) == ("anna" not in pair)
 
 
 async def test_who_likes_a_night_hears_of_another_time_and_that_it_is_cancelled(

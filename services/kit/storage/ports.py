@@ -127,6 +127,10 @@ class Blocks(Protocol):
         """Return by whom of two the other is blocked: none, one, or both."""
         ...
 
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
+        """Return the pairs of users of whom one blocks the other."""
+        ...
+
     async def of(self, user_id: str) -> Sequence[Block]:
         """Return whom somebody blocks, and who blocks them."""
         ...

@@ -169,6 +169,11 @@ class MongoBlocks(MongoReplica[Block]):
         found = await self.get_many([f"{one}:{other}", f"{other}:{one}"])
         return [block for block in found.values() if block.active]
 
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
+        """Return the pairs of users of whom one blocks the other."""
+        found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
+        return {frozenset((one.blocker_id, one.blocked_id)) for one in found.values() if one.active}
+
     async def of(self, user_id: str) -> Sequence[Block]:
         """Return whom somebody blocks, and who blocks them."""
         rows = self._rows.find({**_with(user_id), "active": True}).limit(MOST_BLOCKS)

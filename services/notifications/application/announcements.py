@@ -8,6 +8,8 @@ import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Final
 
+from msgspec.structs import replace
+
 from services.kit.runtime.clock import local_text
 from services.notifications.application.ports import Ports
 from services.notifications.domain import REMINDER, Announcement, Event, ListedKind, notification
@@ -54,6 +56,8 @@ class AnnouncementUseCases(Ports):
             return
         if before.date is None:  # nobody had been told one
             return
+        if before.location_address is None:  # copied before addresses were
+            before = replace(before, location_address=after.location_address)
         if before.when_and_where() != after.when_and_where():
             change = {**after.when_and_where(), "before": before.when_and_where()}
             metadata = {"eventId": event_id, "eventName": after.name, **change}

@@ -20,7 +20,7 @@ from services.notifications.domain import Channel, Event, Notification, PushedKi
 
 POLL_SECONDS = 2.0
 AT_ONCE = 4
-MOST_ITEMS = 20
+MOST_ITEMS = 500
 MOST_TRIES = 40
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
@@ -55,6 +55,10 @@ class Deliveries(Ports, ABC):
         recipient = await self.recipients.claim()
         if recipient is None:
             return False
+        now = self.clock()
+        if (awake := recipient.preferences.awake(now)) > now:  # quiet hours were set meanwhile
+            await self.recipients.postpone(recipient, awake)
+            return True
         given_up = recipient.tries > MOST_TRIES
         try:
             is_sent = not given_up and await self.send(recipient)

@@ -67,8 +67,10 @@ class LikeUseCases(Ports):
         pairs = {(like.user_id, like.creator_id) for like in likes}
         often = {":".join(pair): pair for pair in pairs if counts.get(pair, 0) >= LIKED_OFTEN}
         follows, now = await self.interests.get_many(list(often)), self.clock()
+        new = [pair for key, pair in often.items() if key not in follows or not follows[key].active]
+        apart = await self.blocks.among(new)
         return [
             notification("follow-suggestion", user_id, {"organizationId": liked}, (liked,), now)
-            for key, (user_id, liked) in often.items()
-            if key not in follows or not follows[key].active
+            for user_id, liked in new
+            if frozenset((user_id, liked)) not in apart
         ]

@@ -134,7 +134,7 @@ class NotificationUseCases(Ports):
             raise NotFoundError("no such notification")
 
     async def read_all(self, caller: Identity) -> None:
-        """Note that the caller read everything."""
+        """Note that the caller read all of the older list; its clients show no other kinds."""
         await self.notifications.mark_read(caller.as_user())
 
     async def end_session(self, session: str) -> None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Protocol
 
 import msgspec
@@ -58,7 +59,7 @@ class Notifications(Protocol):
     async def mark_read(
         self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
     ) -> int:
-        """Note that a user read some of their list, up to a number, or all of it.
+        """Note that a user read some of their list, up to a number, or else all of the older list.
 
         Returns:
             how many of those are theirs.
@@ -193,6 +194,10 @@ class Recipients(Protocol):
 
     async def claim(self) -> Recipient | None:
         """Return somebody to whom news is due; nobody else gets them for a quarter of an hour."""
+        ...
+
+    async def postpone(self, recipient: Recipient, until: datetime) -> None:
+        """Have what was claimed be due again at a moment; it counts as no try."""
         ...
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:

@@ -9,10 +9,11 @@ from zoneinfo import ZoneInfo
 import msgspec
 from babel.dates import format_date
 
-from services.notifications.domain import Event, Kind
+from services.notifications.domain import GROUPED, Event, Kind
 
 FALLBACK: Final = "en"
 MAX_SUBJECT: Final = 150
+MAX_LINES: Final = 20
 # Names stand for what the notification says; `when` and `where` are the event's.
 LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
     "like": {
@@ -152,6 +153,13 @@ SEVERAL: Final = {
     "es": "Tienes {count} novedades",
     "fr": "{count} nouveautés pour toi",
 }
+MORE: Final = {
+    "en": "and {count} more",
+    "it": "e altre {count}",
+    "de": "und {count} weitere",
+    "es": "y {count} más",
+    "fr": "et {count} de plus",
+}
 OPEN: Final = {
     "en": "Open EvenToNight",
     "it": "Apri EvenToNight",
@@ -207,7 +215,8 @@ def line(item: Item, language: str) -> str:
     names = {key: " ".join(value.split()) for key, value in told if isinstance(value, str)}
     names.setdefault("eventName", event.name or "EvenToNight")
     names["when"] = _when(event, language)
-    names["where"] = f", {event.location_name}" if event.location_name else ""
+    place = event.location_name, event.location_address
+    names["where"] = "".join(f", {part}" for part in place if part)
     words = OUTCOMES.get(names.get("outcome", "")) or LINES.get(item.kind, {FALLBACK: MESSAGE})
     return said(words, language).format_map(_Names(names))
 
@@ -216,13 +225,17 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
     """Return a mail about something that happened.
 
     Args:
-        items: what, in the order to tell it; one at least.
+        items: what, in the order to tell it; one at least. Likes and others that come in crowds
+            are told last, so that it is they who are only counted beyond twenty lines.
         language: of the reader; English in place of one that is not known here.
         app: the web app, ending in a slash; a mail about one event leads to its page.
         stop: where the reader can have such mails end.
     """
-    lines = [line(item, language) for item in items]
-    several = said(SEVERAL, language).format(count=len(lines))
+    ordered = sorted(items, key=lambda item: item.kind in GROUPED)
+    lines = [line(item, language) for item in ordered[:MAX_LINES]]
+    if len(items) > MAX_LINES:
+        lines[-1] = said(MORE, language).format(count=len(items) - MAX_LINES + 1)
+    several = said(SEVERAL, language).format(count=len(items))
     subject = lines[0] if len(lines) == 1 else several
     opens, stops = said(OPEN, language), said(STOP, language)
     about = {item.metadata.get("eventId") for item in items}

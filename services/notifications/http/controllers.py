@@ -70,7 +70,7 @@ class NotificationController(Controller):
         summary="Mark everything as read",
     )
     async def read_all(self, caller: Caller, notifications: Notifications) -> Done:
-        """Note that the caller read everything there is by now."""
+        """Note that the caller read all of this list; kinds that only `/v2` has stay unread."""
         await notifications.read_all(caller)
         return Done(message="everything is read", success=True)
 

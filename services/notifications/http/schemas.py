@@ -102,7 +102,8 @@ class PreferencesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
     daily: Annotated[
         bool | msgspec.UnsetType,
         about(
-            "Whether mails wait for six in the evening; not where a night is soon.", example=False
+            "Whether mails wait for six in the evening; not changes, cancellations and reminders.",
+            example=False,
         ),
     ] = msgspec.UNSET
     quiet_hours: Annotated[

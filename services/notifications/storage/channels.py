@@ -55,6 +55,12 @@ class MongoRecipients:
             preferences=preferences(row),
         )
 
+    async def postpone(self, recipient: Recipient, until: datetime) -> None:
+        """Have what was claimed be due again at a moment; it counts as no try."""
+        channel = self._channel
+        change = {"$set": {f"{channel}.retryAt": until}, "$inc": {f"{channel}.tries": -1}}
+        await self._readers.update_one({"_id": recipient.user_id}, change)
+
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
         """Note that news was sent, or that there was none."""
         told: Document = {f"{self._channel}.told": recipient.number}

@@ -191,12 +191,13 @@ class MongoNotifications:
     async def mark_read(
         self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
     ) -> int:
-        """Note that a user read some of their list, up to a number, or all of it.
+        """Note that a user read some of their list, up to a number, or else all of the older list.
 
         Returns:
             how many of those are theirs.
         """
-        query = _listed(user_id, "v2", unread_only=ids is None)
+        version: List = "v1" if ids is None and newest is None else "v2"
+        query = _listed(user_id, version, unread_only=ids is None)
         if ids is not None:
             query["_id"] = {"$in": list(ids)}
         if newest is not None:
