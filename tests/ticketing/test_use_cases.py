@@ -622,6 +622,19 @@ async def test_late_money_buys_no_more_than_a_buyer_may_have(context: Context) -
     context.check()
 
 
+async def test_late_money_that_goes_back_says_that_its_buyer_has_other_tickets(
+    context: Context,
+) -> None:
+    sold = await context.sell(buyer_limit=1)
+    first = await context.buy(sold.id)
+    context.clock.advance(hours=1)
+    await context.look_after_all()
+    await context.paid(sold.id)
+    await context.checkouts.settle(first.id, Payment(id="pi_late", received=1_500))
+    sent = [row.message for row in context.outbox.sent]
+    assert [one.keeps_tickets for one in sent if isinstance(one, OrderRefunded)] == [True]
+
+
 async def test_a_cancelled_night_lets_nobody_in_and_pays_everybody_back(context: Context) -> None:
     sold = await context.sell()
     order = await context.paid(sold.id, 2)

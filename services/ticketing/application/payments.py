@@ -133,12 +133,14 @@ class PaymentUseCases(Ports):
         if changed == order:
             return order
         creator_id = None if event is None else event.creator_id
-        has_others = await self.orders.has_others(order) if order.has_tickets(*SOLD) else False
         outcomes = [orders.returned(informed)]
         if order.status != "CANCELLED" or not await self._is_too_many(changed):
             outcomes.insert(0, changed)
         for outcome in outcomes:
             numbered = replace(outcome, version=order.version + 1)
+            # Only a refund tells of it, and most changes are sales.
+            may_refund = order.has_tickets(*SOLD) or outcome.refund_due > order.refund_due
+            has_others = may_refund and await self.orders.has_others(order)
             told = outgoing_messages.order_changed(
                 order, numbered, creator_id=creator_id, has_others=has_others
             )
