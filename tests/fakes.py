@@ -160,12 +160,11 @@ class Blocks(Replica[Block]):
             await self.put(f"{blocker_id}:{blocked_id}", block, version)
 
     async def between(self, one: str, other: str) -> Sequence[Block]:
-        found = await self.get_many([f"{one}:{other}", f"{other}:{one}"])
-        return [block for block in found.values() if block.active]
+        return await self.among([(one, other)])
 
-    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
         found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
-        return {frozenset((one.blocker_id, one.blocked_id)) for one in found.values() if one.active}
+        return [block for block in found.values() if block.active]
 
     async def of(self, user_id: str) -> Sequence[Block]:
         both = [block for _, block in self.items() if block.active]

@@ -57,9 +57,13 @@ class Notifications:
         return len(self._listed(user_id, version, unread_only=unread_only))
 
     async def mark_read(
-        self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
+        self,
+        user_id: str,
+        version: List = "v2",
+        *,
+        ids: Collection[str] | None = None,
+        newest: int | None = None,
     ) -> int:
-        version: List = "v1" if ids is None and newest is None else "v2"
         chosen = [
             row
             for row in self._listed(user_id, version, unread_only=False)

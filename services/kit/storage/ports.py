@@ -127,8 +127,8 @@ class Blocks(Protocol):
         """Return by whom of two the other is blocked: none, one, or both."""
         ...
 
-    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
-        """Return the pairs of users of whom one blocks the other."""
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
+        """Do what `between` does, for many pairs of users in one read."""
         ...
 
     async def of(self, user_id: str) -> Sequence[Block]:

@@ -166,13 +166,12 @@ class MongoBlocks(MongoReplica[Block]):
 
     async def between(self, one: str, other: str) -> Sequence[Block]:
         """Return by whom of two the other is blocked: none, one, or both."""
-        found = await self.get_many([f"{one}:{other}", f"{other}:{one}"])
-        return [block for block in found.values() if block.active]
+        return await self.among([(one, other)])
 
-    async def among(self, pairs: Sequence[tuple[str, str]]) -> Collection[frozenset[str]]:
-        """Return the pairs of users of whom one blocks the other."""
+    async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
+        """Do what `between` does, for many pairs of users in one read."""
         found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
-        return {frozenset((one.blocker_id, one.blocked_id)) for one in found.values() if one.active}
+        return [block for block in found.values() if block.active]
 
     async def of(self, user_id: str) -> Sequence[Block]:
         """Return whom somebody blocks, and who blocks them."""

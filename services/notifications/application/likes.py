@@ -68,9 +68,9 @@ class LikeUseCases(Ports):
         often = {":".join(pair): pair for pair in pairs if counts.get(pair, 0) >= LIKED_OFTEN}
         follows, now = await self.interests.get_many(list(often)), self.clock()
         new = [pair for key, pair in often.items() if key not in follows or not follows[key].active]
-        apart = await self.blocks.among(new)
+        apart = [{one.blocker_id, one.blocked_id} for one in await self.blocks.among(new)]
         return [
             notification("follow-suggestion", user_id, {"organizationId": liked}, (liked,), now)
             for user_id, liked in new
-            if frozenset((user_id, liked)) not in apart
+            if {user_id, liked} not in apart
         ]

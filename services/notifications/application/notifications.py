@@ -135,7 +135,7 @@ class NotificationUseCases(Ports):
 
     async def read_all(self, caller: Identity) -> None:
         """Note that the caller read all of the older list; its clients show no other kinds."""
-        await self.notifications.mark_read(caller.as_user())
+        await self.notifications.mark_read(caller.as_user(), "v1")
 
     async def end_session(self, session: str) -> None:
         """Tell nothing more to whoever signed in with a session that has ended."""

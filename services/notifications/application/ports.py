@@ -57,9 +57,14 @@ class Notifications(Protocol):
         ...
 
     async def mark_read(
-        self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
+        self,
+        user_id: str,
+        version: List = "v2",
+        *,
+        ids: Collection[str] | None = None,
+        newest: int | None = None,
     ) -> int:
-        """Note that a user read some of their list, up to a number, or else all of the older list.
+        """Note that a user read some of a list, up to a number, or all of it.
 
         Returns:
             how many of those are theirs.

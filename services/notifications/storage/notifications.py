@@ -189,14 +189,18 @@ class MongoNotifications:
         return await self._rows.count_documents(query)
 
     async def mark_read(
-        self, user_id: str, *, ids: Collection[str] | None = None, newest: int | None = None
+        self,
+        user_id: str,
+        version: List = "v2",
+        *,
+        ids: Collection[str] | None = None,
+        newest: int | None = None,
     ) -> int:
-        """Note that a user read some of their list, up to a number, or else all of the older list.
+        """Note that a user read some of a list, up to a number, or all of it.
 
         Returns:
             how many of those are theirs.
         """
-        version: List = "v1" if ids is None and newest is None else "v2"
         query = _listed(user_id, version, unread_only=ids is None)
         if ids is not None:
             query["_id"] = {"$in": list(ids)}
