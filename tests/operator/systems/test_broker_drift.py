@@ -136,6 +136,7 @@ async def test_a_limit_that_forbids_a_missing_queue_goes_first(
     assert (await passed(servers)).left == ()
 
 
+@pytest.mark.usefixtures("broker")
 async def test_an_alarm_that_holds_back_publishers_is_told_of(servers: Servers) -> None:
     node = servers.supervisor.parts["rabbitmq"]
     control = str(Path(node.command[0]).with_name("rabbitmqctl"))
