@@ -75,6 +75,22 @@ async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
     assert [row["ticket"] for row in rows[1:]] == [one["ticketId"] for one in page.json()["items"]]
 
 
+async def test_who_was_let_in_and_paid_back_is_a_guest_in_every_figure(product: Client) -> None:
+    club, buyer = await product.register("organization"), await product.register()
+    event_id = await product.create_event(club)
+    order = await product.buy(buyer, await product.sell(club, event_id), 2)
+    used, night = order["ticketIds"][0], f"/events/{event_id}"
+    await product.ticketing("PUT", f"/tickets/{used}/verify", headers=club.auth)
+    path = f"/orders/{order['id']}/refund"
+    refund = await product.ticketing("POST", path, json={"ticketIds": [used]}, headers=club.auth)
+    assert refund.status_code == 200, refund.text
+    sales = (await product.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
+    for figures in (sales, *sales["types"], *sales["days"]):
+        assert (figures["sold"], figures["revenue"]["amount"]) == (2, 15)
+    guests = (await product.ticketing("GET", f"{night}/attendees", headers=club.auth)).json()
+    assert [one["status"]["value"] for one in guests["items"]] == ["REFUNDED", "ACTIVE"]
+
+
 async def test_what_the_provider_paid_back_is_no_revenue(product: Client) -> None:
     club, buyer = await product.register("organization"), await product.register()
     event_id = await product.create_event(club)

@@ -393,6 +393,55 @@ async def test_money_that_comes_after_the_night_goes_back(context: Context) -> N
     context.check()
 
 
+@pytest.mark.parametrize(
+    ("began", "ends", "status"),
+    [
+        (20, -1, "CANCELLED"),
+        (20, 1, "COMPLETED"),
+        (20, None, "COMPLETED"),
+        (1_441, None, "CANCELLED"),
+    ],
+)
+async def test_a_card_buys_a_ticket_until_the_night_ends(
+    context: Context, began: int, ends: int | None, status: str
+) -> None:
+    """It began so many minutes ago, and ends in so many; an earlier end was taken back."""
+
+    def at(minutes: int) -> str:
+        return (context.clock.now + timedelta(minutes=minutes)).replace(tzinfo=None).isoformat()
+
+    order = await context.buy((await context.sell()).id)
+    for end in (at(-10), None if ends is None else at(ends)):
+        night = EventUpdated(event_id=EVENT, status="COMPLETED", date=at(-began), end_date=end)
+        await context.hear(night)
+    paid = await context.checkouts.settle(order.id, context.provider.pay(order))
+    assert paid is not None
+    assert (paid.status, paid.owed) == (status, 1_500 if status == "CANCELLED" else 0)
+    context.check()
+
+
+async def test_an_order_of_two_types_is_paid_back_and_told_of_once(context: Context) -> None:
+    items = [Item((await context.sell(name)).id, "Ada") for name in ("Floor", "Balcony")]
+    urls = {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
+    order = await context.checkouts.place(ANNA, Purchase(user_id="anna", items=items, **urls))
+    await context.checkouts.settle(order.id, context.provider.pay(order))
+    await context.hear(EventDeleted(event_id=EVENT))
+    await context.refunds.take_back_closed()
+    assert context.orders.rows[order.id].owed == 3_000
+    assert sum(isinstance(one.message, OrderRefunded) for one in context.outbox.sent) == 1
+
+
+@pytest.mark.parametrize(
+    ("least", "most", "found"), [(0, None, ["0", "15"]), (0, 50, ["0"]), (1, None, [])]
+)
+def test_a_currency_without_a_rate_is_found_where_none_is_needed(
+    least: float, most: float | None, found: list[str]
+) -> None:
+    ranges = [one for one in CentralBankRates().ranges(least, most, "USD") if one.currency == "KWD"]
+    fitting = [price for price in ("0", "15") for one in ranges if int(price) * 1_000 <= one.most]
+    assert fitting == found
+
+
 async def test_a_price_is_told_of_again_when_its_next_phase_begins(context: Context) -> None:
     ends = context.clock.now + timedelta(hours=1)
     sold = await context.sell(phases=[PhaseTerms(ends, 9.0)])
@@ -572,7 +621,7 @@ async def test_disputed_money_goes_back_once(context: Context) -> None:
         await context.refunds.refund(CLUB, order.id, None)
     await context.hear(EventCancelled(event_id=EVENT))
     await context.events.refund(CLUB, EVENT)
-    await context.refunds._close(sold, "REFUNDED")
+    await context.refunds.take_back_closed()
     await context.look_after_all()
     assert not context.provider.refunds
     decided = Payment(disputes=(replace(opened, state="won"),))
@@ -645,7 +694,7 @@ async def test_a_cancelled_night_lets_nobody_in_and_pays_everybody_back(context:
     with pytest.raises(ConflictError, match="cancelled"):
         await context.sell("Another")
     await context.events.refund(CLUB, EVENT)
-    await context.refunds._close(sold, "REFUNDED")
+    await context.refunds.take_back_closed()
     await context.look_after_all()
     assert sum(context.provider.refunds.values()) == 3_000
     context.check()
@@ -757,8 +806,10 @@ async def test_who_may_sell_see_and_let_in(context: Context) -> None:
     for stranger in (ANNA, BRUNO):
         with pytest.raises(ForbiddenError):
             await context.tickets.admit(stranger, ticket, None)
-    with pytest.raises(ForbiddenError):
-        await context.tickets.admit(CLUB, ticket, "signed-another")
+    for named in (ticket, "unknown"):
+        with pytest.raises(ForbiddenError) as refused:
+            await context.tickets.admit(CLUB, named, "signed-another")
+        assert refused.value.code == "forged"
     with pytest.raises(ForbiddenError):
         await context.tickets.get(BRUNO, ticket)
     first = await context.tickets.admit(BAND, ticket, f"signed-{ticket}")
@@ -816,7 +867,7 @@ async def test_a_deleted_event_pays_back_unless_it_took_place(context: Context) 
     await context.events.refund(CLUB, EVENT)
     await context.hear(EventDeleted(event_id=EVENT))
     assert context.types.to_close == {sold.id: "CANCELLED"}
-    await context.refunds._close(sold, "CANCELLED")
+    await context.refunds.take_back_closed()
     await context.look_after_all()
     assert context.orders.rows[order.id].payment.left == 0
     context.check()
@@ -941,7 +992,7 @@ async def test_money_that_waits_for_a_dispute_is_not_said_to_go_back(context: Co
     order, dispute = await context.paid(sold.id), Dispute(id="d", amount=1_200)
     await context.checkouts.settle(order.id, Payment(refunded=300, disputes=(dispute,)))
     await context.hear(EventDeleted(event_id=EVENT))
-    await context.refunds._close(sold, "CANCELLED")
+    await context.refunds.take_back_closed()
     await context.look_after_all()
     waiting = context.orders.rows[order.id]
     assert (waiting.refund_due, waiting.going_back) == (1_500, 300)

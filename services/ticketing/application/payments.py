@@ -127,9 +127,10 @@ class PaymentUseCases(Ports):
         event = await self.events.get(order.event_id)
         # Money that takes days may come after the night.
         ended = {"CANCELLED", "COMPLETED"} if informed.payment.is_processing else {"CANCELLED"}
-        takes_place = event is not None and event.status not in ended
+        now = self.clock()
+        takes_place = event is not None and event.status not in ended and not event.has_ended(now)
         deliverable = takes_place and order.user_id != NOBODY
-        changed = orders.settled(informed, self.clock(), deliverable=deliverable)
+        changed = orders.settled(informed, now, deliverable=deliverable)
         if changed == order:
             return order
         creator_id = None if event is None else event.creator_id

@@ -12,7 +12,6 @@ from services.ticketing.application import outgoing_messages
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain import orders
 from services.ticketing.domain.orders import SOLD, Order, TicketStatus
-from services.ticketing.domain.ticket_types import TicketType
 
 BATCH = 50
 POLL_SECONDS = 2.0
@@ -59,24 +58,32 @@ class RefundUseCases(Ports):
     async def run(self) -> None:
         """Take back all tickets of types that are closed, until cancelled."""
         while True:
-            for ticket_type, status in await self.types.closing():
-                await self._close(ticket_type, cast("TicketStatus", status))
+            await self.take_back_closed()
             await asyncio.sleep(POLL_SECONDS)
 
-    async def _close(self, ticket_type: TicketType, status: TicketStatus) -> None:
-        while found := await self.orders.sold(ticket_type, BATCH):
-            for order in found:
-                await self._take_back_type(order.id, ticket_type.id, status)
-        await self.types.closed(ticket_type.id)
+    async def take_back_closed(self) -> None:
+        """Take back all tickets of the types that are closed by now.
 
-    async def _take_back_type(self, order_id: str, type_id: str, status: TicketStatus) -> None:
+        Those of one order go together, so that its buyer has one refund and hears of it once.
+        """
+        closing = await self.types.closing()
+        for ticket_type, status in closing:
+            alike = {other.id for other, its_status in closing if its_status == status}
+            while found := await self.orders.sold(ticket_type, BATCH):
+                for order in found:
+                    await self._take_back_types(order.id, alike, cast("TicketStatus", status))
+            await self.types.closed(ticket_type.id)
+
+    async def _take_back_types(
+        self, order_id: str, type_ids: Collection[str], status: TicketStatus
+    ) -> None:
         async def work() -> None:
             order = await self.orders.get(order_id)
             if order is not None:
                 good = [
                     ticket.id
                     for ticket in order.tickets
-                    if ticket.type_id == type_id and ticket.status in SOLD
+                    if ticket.type_id in type_ids and ticket.status in SOLD
                 ]
                 if good:
                     await self._take_back(order, good, status)

@@ -26,7 +26,7 @@ class Total(msgspec.Struct, frozen=True):
 
 
 class Day(msgspec.Struct, frozen=True):
-    """Good tickets that were bought on a day, by the clocks of the event's place."""
+    """Places that were sold on a day, by the clocks of the event's place."""
 
     date: str
     count: int
@@ -61,11 +61,11 @@ class Books(Protocol):
         ...
 
     async def attendees(self, event_id: str, asked: Window) -> tuple[Sequence[Attendee], int]:
-        """Return a part of the good tickets, the first bought first, and how many there are."""
+        """Return a part of the guests, the first bought first, and how many there are."""
         ...
 
     def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
-        """Return all good tickets, the first bought first."""
+        """Return all guests, the first bought first."""
         ...
 
 

@@ -201,10 +201,10 @@ class TicketUseCases(Ports):
             InvalidError: the key is empty or too long.
         """
         key = None if key is None else _admission_key(caller, key)
+        if signature is not None and not self.keys.is_genuine(ticket_id, signature):
+            raise ForbiddenError("s: is not the signature of this ticket", code="forged", field="s")
         order = await self.orders.of_ticket(ticket_id)
-        if order is None or (
-            signature is not None and not self.keys.is_genuine(ticket_id, signature)
-        ):
+        if order is None:
             raise ForbiddenError("ticketId: is not a ticket of your events")
         event = await self.events.get(order.event_id) or Event()
         ticket = order.ticket(ticket_id)

@@ -1,18 +1,21 @@
 """What the sale knows of an event, and who may do what about it."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
 import msgspec
 
 from services.contracts.errors import ForbiddenError
 from services.contracts.messages import EventCreated, EventDetails, EventStatus
 
+# One without an end of its own is over in the morning after it began.
+LONGEST_NIGHT = timedelta(days=1)
+
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """A copy of an event; what a message does not tell has its default.
 
-    ``date`` is UTC without saying so, ``time_zone`` that of the place, ``night_of`` the day there
-    on which the night began.
+    ``date`` and ``end_date`` are UTC without saying so, ``time_zone`` is that of the place,
+    ``night_of`` the day there on which the night began.
     """
 
     creator_id: str = ""
@@ -20,6 +23,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     status: EventStatus = "DRAFT"
     title: str | None = None
     date: str | None = None
+    end_date: str | None = None
     time_zone: str | None = None
     location_name: str | None = None
     location_address: str | None = None
@@ -43,6 +47,14 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return self.status == "COMPLETED" or (
             start is not None and start <= now.replace(tzinfo=None)
         )
+
+    def has_ended(self, now: datetime) -> bool:
+        """Tell whether its end has passed; without one, whether it began a day ago."""
+        start = begins(self)
+        if start is None:
+            return False
+        end = datetime.fromisoformat(self.end_date) if self.end_date else start + LONGEST_NIGHT
+        return end <= now.replace(tzinfo=None)
 
     def check_visible(self, visitor_id: str | None) -> None:
         """Check that somebody may see what is sold: anybody, while it is.
@@ -90,6 +102,8 @@ def of(details: EventDetails) -> Event:
         status=details.status,
         title=details.name,
         date=details.date,
+        # Not the default, which would leave an end that was taken back in the copy.
+        end_date=details.end_date or "",
         time_zone=details.time_zone,
         location_name=details.location_name,
         location_address=details.location_address,

@@ -20,10 +20,16 @@ class CentralBankRates:
     """Prices of one currency in all others."""
 
     def ranges(self, least: float, most: float | None, currency: str) -> Sequence[PriceRange]:
-        """Return what prices in one currency are in each: in its own, where there is no rate."""
+        """Return what prices in one currency are in each.
+
+        Without a rate, only what needs none is found: what is free, or anything at all.
+        """
+        if least == 0 and most is None:
+            return [PriceRange(other, 0, MAX_AMOUNT) for other in DIGITS]
         known = self._rates.currencies or set()
         others = DIGITS.keys() & known if currency in known else {currency}
-        return [self._range(least, most, currency, other) for other in sorted(others)]
+        free = [PriceRange(other, 0, 0) for other in DIGITS if least == 0 and other not in others]
+        return [*(self._range(least, most, currency, other) for other in sorted(others)), *free]
 
     def _range(self, least: float, most: float | None, currency: str, other: str) -> PriceRange:
         unit = 10 ** DIGITS[other]

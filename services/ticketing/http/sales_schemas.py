@@ -5,7 +5,7 @@ from typing import Final
 
 from services.kit.web.schemas import PageView, View
 from services.ticketing.application.sales import Attendee, Sales, Total
-from services.ticketing.domain.orders import SOLD, TicketStatus
+from services.ticketing.domain.orders import TicketStatus
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.http import schemas
 from services.ticketing.http.schemas import MoneyView, StatusView, money
@@ -29,7 +29,7 @@ class TypeSalesView(View, frozen=True, kw_only=True):
 
 
 class DayView(View, frozen=True, kw_only=True):
-    """Good tickets that were bought on a day of the event's place."""
+    """Places that were sold on a day of the event's place."""
 
     date: str
     sold: int
@@ -69,11 +69,10 @@ class AttendeePage(PageView[AttendeeView], frozen=True, kw_only=True):
 def sales(event_id: str, found: Sales) -> SalesView:
     """Return how the sale of an event goes."""
     currency = found.currency
-    good = [total for total in found.totals if total.status in SOLD]
     return SalesView(
         event_id=event_id,
-        sold=sum(total.count for total in good),
-        revenue=money(sum(total.amount for total in good), currency),
+        sold=sum(one.sold for one in found.types),
+        revenue=money(sum(total.amount for total in found.totals), currency),
         types=[_type_sales(one, found.totals) for one in found.types],
         days=[
             DayView(date=day.date, sold=day.count, revenue=money(day.amount, currency))
@@ -93,7 +92,7 @@ def _type_sales(one: TicketType, totals: Sequence[Total]) -> TypeSalesView:
         sold=one.sold,
         admitted=sum(total.admitted for total in own.values()),
         refunded=sum(own[key].count for key in TAKEN_BACK & own.keys()),
-        revenue=money(sum(own[key].amount for key in SOLD & own.keys()), one.currency),
+        revenue=money(sum(total.amount for total in own.values()), one.currency),
     )
 
 

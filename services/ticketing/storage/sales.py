@@ -11,7 +11,10 @@ from services.ticketing.storage import orders
 
 # Of a year, and the day on which it began.
 MAX_DAYS = 366
-ADMITTED_OR_EXPECTED = ("ACTIVE", "USED")
+# Who was let in is inside, paid back or not.
+ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
+GUESTS: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
+WITH_PLACE: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
 EARLIEST = {"createdAt": 1, "_id": 1, "place": 1}
 
 
@@ -24,7 +27,7 @@ class MongoSales:
     async def totals(self, event_id: str) -> Sequence[Total]:
         """Return an event's tickets by type and status."""
         key = {"typeId": "$tickets.typeId", "status": "$tickets.status"}
-        stages = [*_kept(event_id), *_tickets(event_id), _summed(key)]
+        stages = [*_kept(event_id), *_tickets(event_id, {}), _summed(key)]
         rows = await self._rows.aggregate(stages)
         return [
             Total(
@@ -42,7 +45,7 @@ class MongoSales:
         day = {"date": "$createdAt", "format": "%Y-%m-%d", "timezone": time_zone}
         stages = [
             *_kept(event_id),
-            *_tickets(event_id, SOLD),
+            *_tickets(event_id, WITH_PLACE),
             _summed({"$dateToString": day}),
             {"$sort": {"_id": -1}},
             {"$limit": MAX_DAYS},
@@ -51,27 +54,26 @@ class MongoSales:
         return [Day(row["_id"], row["count"], round(row["amount"])) for row in reversed(rows)]
 
     async def attendees(self, event_id: str, asked: Window) -> tuple[Sequence[Attendee], int]:
-        """Return a part of the good tickets, the first bought first, and how many there are."""
+        """Return a part of the guests, the first bought first, and how many there are."""
         stages = _attendees(event_id)
         part: list[Document] = [{"$skip": asked.offset}, {"$limit": asked.limit}]
         found = [_attendee(row) async for row in await self._rows.aggregate([*stages, *part])]
-        counted = _tickets(event_id, ADMITTED_OR_EXPECTED)
+        counted = _tickets(event_id, GUESTS)
         rows = await self._rows.aggregate([*counted, {"$count": "count"}])
         return found, next((int(row["count"]) for row in await rows.to_list()), 0)
 
     async def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
-        """Return all good tickets, the first bought first."""
+        """Return all guests, the first bought first."""
         async for row in await self._rows.aggregate(_attendees(event_id)):
             yield _attendee(row)
 
 
 def _attendees(event_id: str) -> list[Document]:
-    return [*_tickets(event_id, ADMITTED_OR_EXPECTED), {"$sort": EARLIEST}]
+    return [*_tickets(event_id, GUESTS), {"$sort": EARLIEST}]
 
 
-def _tickets(event_id: str, statuses: Sequence[str] | frozenset[str] = ()) -> list[Document]:
-    """Return the stages that have a row for each ticket of an event, of some statuses or any."""
-    wanted: Document = {"tickets.status": {"$in": list(statuses)}} if statuses else {}
+def _tickets(event_id: str, wanted: Document) -> list[Document]:
+    """Return the stages that have a row for each ticket of an event that matches a query."""
     one = {"$unwind": {"path": "$tickets", "includeArrayIndex": "place"}}
     return [{"$match": {"eventId": event_id, **wanted}}, one, {"$match": wanted}]
 
@@ -97,8 +99,9 @@ def _sum(array: str, condition: Document, field: str) -> Document:
 
 
 def _summed(key: Document) -> Document:
-    """Return the stage that counts tickets, what they brought, and who came in with them."""
-    brought = {"$multiply": ["$tickets.price", "$kept"]}
+    """Return the stage that counts tickets, what the good ones brought, and who came in."""
+    is_good = {"$in": ["$tickets.status", list(SOLD)]}
+    brought = {"$cond": [is_good, {"$multiply": ["$tickets.price", "$kept"]}, 0]}
     terms = {"count": 1, "amount": brought, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
     return {"$group": {"_id": key, **{name: {"$sum": term} for name, term in terms.items()}}}
 

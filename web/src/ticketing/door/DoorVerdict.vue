@@ -22,10 +22,14 @@ const VIBRATIONS: Record<string, number[]> = {
   refused: [500],
 };
 
-const isForeign = computed(() => error instanceof Failure && error.status === 403);
+/** Why a code is no ticket at all at this door. */
+const rejection = computed(() => {
+  if (!(error instanceof Failure && error.status === 403)) return undefined;
+  return error.code === "forged" ? "forged" : "foreign";
+});
 const kind = computed(() => {
   if (admission) return verdict(admission);
-  return isForeign.value ? "refused" : "unknown";
+  return rejection.value ? "refused" : "unknown";
 });
 const icon = computed(() => ICONS[kind.value]);
 const title = computed(() => {
@@ -34,7 +38,7 @@ const title = computed(() => {
   return t(`ticketing.verdict.${kind.value}`);
 });
 const reason = computed(() => {
-  if (isForeign.value) return t("ticketing.refusal.foreign");
+  if (rejection.value) return t(`ticketing.refusal.${rejection.value}`);
   if (error) return t("ticketing.notChecked");
   if (kind.value === "again") return t("ticketing.againHint");
   if (!admission?.refusal) return "";
