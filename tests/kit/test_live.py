@@ -71,6 +71,9 @@ class Journal:
     async def has_left(self, user_id: str, session: str) -> bool:
         return user_id in self.gone or session in self.ended
 
+    async def end_session(self, session: str) -> None:
+        self.ended.add(session)
+
     async def ended_sessions(self) -> Collection[str]:
         return self.ended
 
@@ -558,17 +561,20 @@ async def test_who_types_is_seen_by_whom_they_write_with(cache: str) -> None:
         assert other.events("typing") == []
 
 
-async def test_a_socket_ends_whose_logout_no_replica_was_told_of() -> None:
+async def test_a_socket_ends_whose_logout_no_replica_was_told_of(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(live, "SWEEP_SECONDS", 0.1)
     async with (
         replicas(Journal(), "", 1) as (only,),
         phone(only.url, token="bruno") as other,
         phone(only.url, token=SIGNED_OUT) as ended,
     ):
 
-        async def was_hung_up() -> bool:
-            return len(ended.events("registered")) > 1
+        async def refused() -> bool:
+            return bool(ended.refusal)
 
-        await eventually(was_hung_up)
+        await eventually(refused)
         assert len(other.events("registered")) == 1
 
 

@@ -140,12 +140,8 @@ class Subscriptions:
         if endpoint in self.rows and user_id in {None, self.rows[endpoint][0]}:
             del self.rows[endpoint]
 
-    async def forget(self, *, user_id: str | None = None, session: str | None = None) -> int:
-        gone = [
-            endpoint
-            for endpoint, (owner, began, _, _) in self.rows.items()
-            if user_id == owner or session == began
-        ]
+    async def forget(self, user_id: str) -> int:
+        gone = [endpoint for endpoint, (owner, *_) in self.rows.items() if owner == user_id]
         for endpoint in gone:
             del self.rows[endpoint]
         return len(gone)

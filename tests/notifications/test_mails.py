@@ -204,6 +204,21 @@ async def test_quiet_hours_count_for_what_was_due_before_they_were_set(post: Pos
     assert len(await post.send(hours=2)) == 1
 
 
+@pytest.mark.parametrize("is_set_first", [True, False])
+async def test_what_waits_for_quiet_hours_goes_when_they_are_lifted(
+    post: Post, *, is_set_first: bool
+) -> None:
+    hour = post.clock().hour
+    quiet = Preferences(quiet_hours=QuietHours(hour, (hour + 8) % 24))
+    await post.stored.prefer("anna", quiet if is_set_first else Preferences())
+    await post.tell("event-cancelled", "e")
+    await post.stored.prefer("anna", quiet)
+    assert await post.send(hours=1) == []
+    await post.stored.prefer("anna", Preferences())
+    assert len(await post.send(minutes=15)) == 1
+    assert len(await post.send(days=1)) == 1
+
+
 async def test_a_cancellation_is_mailed_however_many_likes_follow_it(post: Post) -> None:
     await post.stored.prefer("anna", Preferences(mailed=frozenset({"event-cancelled", "like"})))
     await post.tell("event-cancelled", "e")

@@ -175,7 +175,7 @@ async def test_a_device_is_its_last_users_and_ends_with_the_session(pushing: Pus
     assert await pushing.push() == ["own"]
     assert list(await pushing.use_cases.subscriptions.of("bruno")) == [shared]
     await pushing.stored.end_session("of anna")
-    assert await pushing.use_cases.subscriptions.forget(session="of anna") == 1
+    assert not await pushing.use_cases.subscriptions.of("anna")
     with pytest.raises(UnauthenticatedError):
         await pushing.subscribe("late")
     await pushing.stored.end_session("of carla")

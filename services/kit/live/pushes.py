@@ -50,6 +50,10 @@ class Journal(BookmarkStore, Protocol):
         """Tell whether an account was deleted, or a session ended: a token may outlive both."""
         ...
 
+    async def end_session(self, session: str) -> None:
+        """Note that a session has ended."""
+        ...
+
     async def ended_sessions(self) -> Collection[str]:
         """Return the sessions that ended within the last half minute."""
         ...

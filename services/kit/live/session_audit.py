@@ -6,7 +6,7 @@ a session would open a socket that stays for twelve hours.
 
 import asyncio
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity import session_check
@@ -23,12 +23,14 @@ class SessionAudit:
 
     Args:
         sessions: asks Keycloak.
-        hang_up: begins to close a socket.
+        end_session: does for a session what its logout would have, on every replica.
     """
 
-    def __init__(self, sessions: SessionCheck, hang_up: Callable[[str], None]) -> None:
+    def __init__(
+        self, sessions: SessionCheck, end_session: Callable[[str], Awaitable[None]]
+    ) -> None:
         self._sessions = sessions
-        self._hang_up = hang_up
+        self._end_session = end_session
         self._waiting: dict[str, tuple[Identity, str]] = {}
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
@@ -45,13 +47,15 @@ class SessionAudit:
             old = time.time() - session_check.ALIVE_SECONDS
             due = [socket for socket, (who, _) in self._waiting.items() if who.issued_at <= old]
             for socket in due:
-                if waiting := self._waiting.pop(socket, None):
-                    await self._check(socket, *waiting)
+                if waiting := self._waiting.get(socket):
+                    await self._check(*waiting)
+                    # Only now: a store that failed is written to again.
+                    self.discard(socket)
             await asyncio.sleep(PAUSE_SECONDS)
 
-    async def _check(self, socket: str, identity: Identity, token: str) -> None:
+    async def _check(self, identity: Identity, token: str) -> None:
         try:
             if time.time() < identity.expires_at - SKEW_SECONDS:
                 await self._sessions.check(identity, token)
         except UnauthenticatedError:
-            self._hang_up(socket)
+            await self._end_session(identity.session)

@@ -131,7 +131,7 @@ class Sockets:
         self._service = service
         self._journal = journal
         self._verifier = verifier
-        self._audit = SessionAudit(sessions, lambda socket: self._begin(self._hang_up(socket)))
+        self._audit = SessionAudit(sessions, journal.end_session)
         self._cache = cache
         self._presence = Presence(cache)
         self._readers = Readers(journal, self._send, self._admit)

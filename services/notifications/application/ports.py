@@ -76,7 +76,7 @@ class Notifications(Protocol):
         ...
 
     async def end_session(self, session: str) -> None:
-        """Note that a session ended; whoever is connected with it hears nothing any more."""
+        """Note that a session ended; its sockets and devices hear nothing any more."""
         ...
 
     async def preferences(self, user_id: str) -> Preferences:
@@ -229,8 +229,8 @@ class Subscriptions(Protocol):
         """Forget a device, whoever's it is, or if it is a user's."""
         ...
 
-    async def forget(self, *, user_id: str | None = None, session: str | None = None) -> int:
-        """Forget the devices of a user, or of a session, and return how many there were."""
+    async def forget(self, user_id: str) -> int:
+        """Forget the devices of a user, and return how many there were."""
         ...
 
 

@@ -28,7 +28,7 @@ class UserData(Ports):
                 "interests": await self.interests.forget(user_id),
                 "blocks": await self.blocks.forget_user(user_id),
                 "privacy": await self.privacy.delete(user_id),
-                "devices": await self.subscriptions.forget(user_id=user_id),
+                "devices": await self.subscriptions.forget(user_id),
             }
         )
 

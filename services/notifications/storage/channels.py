@@ -75,6 +75,19 @@ def preferences(reader: Document) -> Preferences:
     return msgspec.convert(reader.get("preferences", {}), Preferences)
 
 
+def woken(reader: Document, wishes: Preferences, now: datetime) -> Document:
+    """Return how a reader's document changes by wishes whose quiet hours end sooner, if at all."""
+    waits_until, awake = preferences(reader).awake(now), wishes.awake(now)
+    # With its pause, so that switching quiet hours on and off brings no more mails than news does.
+    earliest = {"mail": max(awake, now + MAIL_PAUSE), "push": awake}
+    due = {
+        f"{channel}.at": at
+        for channel, at in earliest.items()
+        if at < waits_until and waits_until in map(reader.get(channel, {}).get, ("at", "retryAt"))
+    }
+    return {"$min": due} if due else {}
+
+
 def counted(reader: Document, news: Notification, now: datetime) -> Document:
     """Return how a reader's document changes by news: one more, due by each channel they have."""
     wishes, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")

@@ -25,6 +25,7 @@ from services.notifications.application.ports import push
 from services.notifications.domain import CHAT, Kind, List, Notification, Preferences, PushedKind
 from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
+from services.notifications.storage.subscriptions import MongoSubscriptions
 
 COLLECTION = "notifications"
 REMOVALS, BOOKMARKS, ENDED, LOCKS = "removals", "bookmarks", "ended_sessions", "locks"
@@ -70,6 +71,7 @@ class MongoNotifications:
         self._has_ended = mongo.SharedRead(self._find_ended)
         self._tombstones = Tombstones(database)
         self._blocks = MongoBlocks(database)
+        self._subscriptions = MongoSubscriptions(database)
         self._clock = clock
 
     async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
@@ -125,9 +127,10 @@ class MongoNotifications:
         return [one in found for one in sessions]
 
     async def end_session(self, session: str) -> None:
-        """Note that a session ended; whoever is connected with it hears nothing any more."""
+        """Note that a session ended; its sockets and devices hear nothing any more."""
         change = {"$set": {"endedAt": self._clock()}}
         await self._ended.update_one({"_id": session}, change, upsert=True)
+        await self._subscriptions.forget_session(session)
 
     async def ended_sessions(self) -> Collection[str]:
         """Return the sessions that ended within the last half minute."""
@@ -216,7 +219,9 @@ class MongoNotifications:
     async def prefer(self, user_id: str, preferences: Preferences) -> None:
         """Note what a user wants to be told from now on, and how."""
         change = {"$set": {"preferences": msgspec.to_builtins(preferences)}}
-        await self._readers.update_one({"_id": user_id}, change, upsert=True)
+        before = await self._readers.find_one_and_update({"_id": user_id}, change, upsert=True)
+        if before and (woken := channels.woken(before, preferences, self._clock())):
+            await self._readers.update_one({"_id": user_id}, woken)
 
     async def stop_mails(self, user_id: str) -> None:
         """Note that a user wants nothing by e-mail any more."""

@@ -56,10 +56,14 @@ class MongoSubscriptions:
         query: Document = {"_id": _id(endpoint)}
         await self._rows.delete_one(query if user_id is None else {**query, "userId": user_id})
 
-    async def forget(self, *, user_id: str | None = None, session: str | None = None) -> int:
-        """Forget the devices of a user, or of a session, and return how many there were."""
-        query = {"session": session} if user_id is None else {"userId": user_id}
+    async def forget(self, user_id: str) -> int:
+        """Forget the devices of a user, and return how many there were."""
+        query = {"userId": user_id}
         return (await self._rows.delete_many(query, session=mongo.session())).deleted_count
+
+    async def forget_session(self, session: str) -> None:
+        """Forget the devices that were subscribed in a session."""
+        await self._rows.delete_many({"session": session})
 
 
 def _id(endpoint: str) -> str:
