@@ -15,13 +15,16 @@ from local.configuration import Setup
 from local.parts.part import Part
 from local.supervisor import Supervisor
 
-UNPROTECTED = {
+OPTIONS = {
+    # These data need not outlive a power cut, or a theft.
     "postgres": ("-c", "fsync=off"),
     # A quarter of a second of processor time for each password otherwise.
     "keycloak": (
         "--spi-password-hashing--argon2--iterations=1",
         "--spi-password-hashing--argon2--memory=64",
     ),
+    # Once a minute it would remove what a test stored by a clock that stands in the past.
+    "mongod": ("--setParameter", "ttlMonitorEnabled=false"),
 }
 
 
@@ -41,7 +44,7 @@ class Servers:
         site = self.setup.site
         site.bootstrap_secrets()
         self.supervisor = Supervisor(
-            [_quick(part) for part in stack.infrastructure(self.setup)],
+            [_for_tests(part) for part in stack.infrastructure(self.setup)],
             logs=site.folder("logs"),
             mark=str(site.state),
             changed=lambda: None,
@@ -113,6 +116,5 @@ class Servers:
         shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
 
 
-def _quick(part: Part) -> Part:
-    """Leave out what protects data that matter: these need not outlive a power cut or a theft."""
-    return dataclasses.replace(part, command=(*part.command, *UNPROTECTED.get(part.name, ())))
+def _for_tests(part: Part) -> Part:
+    return dataclasses.replace(part, command=(*part.command, *OPTIONS.get(part.name, ())))

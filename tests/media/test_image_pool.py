@@ -58,7 +58,7 @@ async def test_a_worker_is_used_again(pool: ImageWorkerPool) -> None:
 
 
 async def test_what_takes_too_long_is_given_up_and_the_next_is_served() -> None:
-    hasty = ImageWorkerPool(most=1, seconds=1.0)
+    hasty = ImageWorkerPool(most=1, seconds=20.0)
     await hasty.sanitize(io.BytesIO(picture()))
     pid = hasty._free[0].pid
     hasty._seconds = 0.001

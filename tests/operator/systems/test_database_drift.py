@@ -98,6 +98,7 @@ async def test_a_database_that_cannot_be_made_holds_up_no_repair(
 
 async def test_a_set_that_calls_itself_otherwise_is_no_reference(servers: Servers) -> None:
     """By another name its databases would look like nobody's, and go with whoever declared them."""
+    await servers.mongodb()
     wanted, secrets = servers.setup.resource.spec.mongodb, servers.setup.site.secrets
     (replica_set,) = wanted.replica_sets
     renamed = msgspec.structs.replace(replica_set, name="rs1")
