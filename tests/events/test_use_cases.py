@@ -549,14 +549,19 @@ async def test_a_like_counts_as_its_newest_message_says_in_any_order(
     assert await context.popularity(toggled) == expected
 
 
-async def test_the_likes_of_who_has_left_count_no_longer(context: Context) -> None:
-    event_id = await context.create()
-    before = await context.popularity(event_id)
+async def test_the_likes_of_who_has_left_count_no_longer(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.events.application.user_data.LIKES_PER_BATCH", 2)
+    event_ids = [await context.create() for _ in range(3)]
+    before = [await context.popularity(event_id) for event_id in event_ids]
     who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
-    await context.handle(LikeCreated(user_id="anna", event_id=event_id, **who))
+    for event_id in event_ids:
+        await context.handle(LikeCreated(user_id="anna", event_id=event_id, **who))
     await context.handle(UserDeleted(id="anna"))
     await context.sweep()
-    assert await context.popularity(event_id) == pytest.approx(before, abs=1e-6)
+    after = [await context.popularity(event_id) for event_id in event_ids]
+    assert after == pytest.approx(before, abs=1e-6)
 
 
 # People
