@@ -14,6 +14,7 @@ from benchmarks.measuring.stand import standing
 NAMES = (
     "idle",
     "accounts",
+    "commands",
     "reads",
     "cached",
     "tokens",

@@ -10,10 +10,10 @@ from typing import Any
 import msgspec
 
 from benchmarks.floors import listener
+from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
 from services.events.domain import times
 from services.kit.storage.mongo import Document, Mongo
 
-PROJECTION = {"terms": 0}
 HEADERS = [(b"content-type", b"application/json")]
 
 
@@ -29,7 +29,7 @@ class BareServer:
         if scope["type"] == "lifespan":
             await _lifespan(receive, send)
             return
-        row = await self._rows.find_one({"_id": scope["path"][1:]}, PROJECTION)
+        row = await self._rows.find_one({"_id": scope["path"][1:]}, WITHOUT_TERMS)
         body = self._encode(_view(row or {}))
         length = (b"content-length", str(len(body)).encode())
         await send({"type": "http.response.start", "status": 200, "headers": [*HEADERS, length]})
@@ -70,7 +70,8 @@ def _instant(moment: Any) -> str:
 
 def main() -> None:
     """Serve until ended."""
-    listener.run(BareServer(os.environ["MONGO_URL"]))
+    with raw_driver():
+        listener.run(BareServer(os.environ["MONGO_URL"]))
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from typing import Any, Generic, TypeVar
 from weakref import WeakKeyDictionary
 
-import pymongo.lock
+import pymongo
 from pymongo import AsyncMongoClient, IndexModel, UpdateOne, errors
 from pymongo.asynchronous.client_session import AsyncClientSession
 from pymongo.asynchronous.collection import AsyncCollection
@@ -23,8 +23,9 @@ from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
 
 from services.kit import tracing
-from services.kit.runtime import cancellation, logs, metrics, outages
+from services.kit.runtime import logs, metrics, outages
 from services.kit.runtime.batching import Batcher
+from services.kit.storage import pymongo_patch
 
 Document = dict[str, Any]
 Collection = AsyncCollection[Document]
@@ -54,9 +55,7 @@ OUTAGE_CODES = frozenset(
 # Whatever a call of the driver may raise.
 FAILURES = (errors.PyMongoError, TimeoutError)
 
-# Before Python 3.12 another task takes the driver's lock again after such a wait. If its waiter
-# is cancelled meanwhile, nobody gives it back: the process never reaches its database again.
-vars(pymongo.lock)["wait_for"] = cancellation.wait_for
+pymongo_patch.apply()
 
 log = logs.get(__name__)
 

@@ -1,0 +1,49 @@
+"""The caller's processor time for a command to the database: the kit beside the raw driver."""
+
+import asyncio
+import time
+
+import uvloop
+
+from benchmarks.measuring import figures, rounds
+from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring.raw_driver import raw_driver
+from benchmarks.measuring.stand import Stand
+from services.kit.storage.mongo import Collection, Mongo
+
+COUNT = 800
+# Above that, the patch is not worth touching private parts.
+BAR = Bar("at most", 0.9)
+
+
+async def measure(stand: Stand) -> list[Figure]:
+    """Return the ratio for commands one at a time and sixteen at a time, on the services' loop."""
+    url = f"{await stand.servers.mongodb()}/commands?authSource=admin&replicaSet=rs0"
+    return [await asyncio.to_thread(uvloop.run, _figure(url, at_once)) for at_once in (1, 16)]
+
+
+async def _figure(url: str, at_once: int) -> Figure:
+    database = Mongo(url, service="bench")
+    await database["rows"].insert_one({"_id": at_once})
+
+    async def patched() -> float:
+        return await _seconds(database["rows"], at_once)
+
+    async def raw() -> float:
+        with raw_driver():
+            return await patched()
+
+    costs = await rounds.interleaved({"kit": patched, "raw": raw})
+    await database.close()
+    name = f"find by id, {at_once} at a time, kit / raw driver"
+    return Figure(name, figures.ratios(*costs.values()), bar=BAR)
+
+
+async def _seconds(rows: Collection, at_once: int) -> float:
+    async def find() -> None:
+        for _ in range(COUNT // at_once):
+            await rows.find_one({"_id": at_once})
+
+    started = time.thread_time()
+    await asyncio.gather(*(find() for _ in range(at_once)))
+    return time.thread_time() - started
