@@ -378,21 +378,7 @@ async def test_a_completed_page_is_not_paid_until_the_money_comes(context: Conte
     context.check()
 
 
-async def test_money_that_comes_after_the_night_goes_back(context: Context) -> None:
-    sold = await context.sell()
-    slow, quick = await context.buy(sold.id), await context.buy(sold.id, 1, BRUNO)
-    await context.checkouts.settle(slow.id, Payment(id="pi_1", is_processing=True))
-    await context.hear(EventUpdated(event_id=EVENT, status="COMPLETED"))
-    late = await context.checkouts.settle(slow.id, Payment(id="pi_1", received=1_500))
-    assert late is not None
-    assert (late.status, late.owed) == ("CANCELLED", 1_500)
-    # Who is at the door and pays by card is let in.
-    settled = await context.checkouts.settle(quick.id, context.provider.pay(quick))
-    assert settled is not None
-    assert settled.has_tickets("ACTIVE")
-    context.check()
-
-
+@pytest.mark.parametrize("is_slow", [False, True])
 @pytest.mark.parametrize(
     ("began", "ends", "status"),
     [
@@ -402,8 +388,8 @@ async def test_money_that_comes_after_the_night_goes_back(context: Context) -> N
         (1_441, None, "CANCELLED"),
     ],
 )
-async def test_a_card_buys_a_ticket_until_the_night_ends(
-    context: Context, began: int, ends: int | None, status: str
+async def test_money_buys_a_ticket_until_the_night_ends(
+    context: Context, began: int, ends: int | None, status: str, *, is_slow: bool
 ) -> None:
     """It began so many minutes ago, and ends in so many; an earlier end was taken back."""
 
@@ -411,6 +397,7 @@ async def test_a_card_buys_a_ticket_until_the_night_ends(
         return (context.clock.now + timedelta(minutes=minutes)).replace(tzinfo=None).isoformat()
 
     order = await context.buy((await context.sell()).id)
+    await context.checkouts.settle(order.id, Payment(is_processing=is_slow))
     for end in (at(-10), None if ends is None else at(ends)):
         night = EventUpdated(event_id=EVENT, status="COMPLETED", date=at(-began), end_date=end)
         await context.hear(night)

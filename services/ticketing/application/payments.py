@@ -125,10 +125,8 @@ class PaymentUseCases(Ports):
         not have more, it goes back.
         """
         event = await self.events.get(order.event_id)
-        # Money that takes days may come after the night.
-        ended = {"CANCELLED", "COMPLETED"} if informed.payment.is_processing else {"CANCELLED"}
         now = self.clock()
-        takes_place = event is not None and event.status not in ended and not event.has_ended(now)
+        takes_place = event is not None and event.status != "CANCELLED" and not event.has_ended(now)
         deliverable = takes_place and order.user_id != NOBODY
         changed = orders.settled(informed, now, deliverable=deliverable)
         if changed == order:
