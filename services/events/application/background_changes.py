@@ -12,7 +12,8 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Change, Outbox, Transaction
 
 BATCH = 100
-POLL_INTERVAL_SECONDS = 10.0
+# Until the others are told, they sell tickets for a night that has begun, and refuse its reviews.
+POLL_INTERVAL_SECONDS = 1.0
 # An order counts like so many likes.
 ORDER_WEIGHT = 3.0
 
