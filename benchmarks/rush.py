@@ -1,7 +1,8 @@
 """A thousand buyers at once for a hundred tickets on three replicas, while others look on.
 
 In two kinds of it the services that only hear of orders stand still, as in `sales`: the two
-cores are for ticketing, its stores and the provider. The third is beside all of them.
+cores are for ticketing, its stores and the provider. The third is beside all of them. Each
+rush comes after the same one on three plain routes that only refuse: what the machine allows.
 """
 
 import asyncio
@@ -18,6 +19,7 @@ from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.rounds import ROUNDS
 from benchmarks.measuring.stand import Stand
 from benchmarks.sales import OTHERS, Sale
+from servers import free_port
 
 BUYERS, PLACES = 1_000, 100
 LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
@@ -53,26 +55,44 @@ class Rush(NamedTuple):
 async def measure(stand: Stand) -> list[Figure]:
     """Return how buyers fare who get no ticket, and those who only look."""
     processes.pin(stand.pid("ticketing"), processes.SERVER_CORE, processes.other_core())
-    async with stand.replica("ticketing") as second, stand.replica("ticketing") as third:
-        ports = (stand.port("ticketing"), second, third)
-        return [figure for kind in KINDS for figure in await _figures(stand, ports, kind)]
+    async with AsyncExitStack() as running:
+        more = [await running.enter_async_context(stand.replica("ticketing")) for _ in range(2)]
+        ports = [stand.port("ticketing"), *more]
+        plain = [await _refuser(running) for _ in ports]
+        return [figure for kind in KINDS for figure in await _figures(stand, ports, plain, kind)]
 
 
-async def _figures(stand: Stand, ports: Sequence[int], kind: Kind) -> list[Figure]:
+async def _refuser(running: AsyncExitStack) -> int:
+    """Start a floor on both cores, which ends with the stack, and return its port."""
+    port = free_port()
+    program = processes.program("benchmarks.floors.bare_refuser", {"PORT": str(port)})
+    pid = (await running.enter_async_context(program)).pid
+    await http_client.until_open(port)
+    processes.pin(pid, processes.SERVER_CORE, processes.other_core())
+    return port
+
+
+async def _figures(
+    stand: Stand, ports: Sequence[int], plain: Sequence[int], kind: Kind
+) -> list[Figure]:
     event_id = await stand.client.create_event(stand.organizer)
-    sale, look = Sale(stand, event_id), f"/events/{event_id}/ticket-types"
+    sale = Sale(stand, event_id)
+    look = http_client.request("GET", f"/events/{event_id}/ticket-types", {})
     await sale.invite()
-    rushes = []
+    rushes, floors = [], []
     for _ in range(ROUNDS + 1):
         purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
         await stand.calm()
         with processes.held(*map(stand.pid, kind.held)):
-            rushes.append(await _rush(ports, purchases, http_client.request("GET", look, {})))
+            floors.append((await _rush(plain, purchases, look)).losers)
+            rushes.append(await _rush(ports, purchases, look))
     # In the first one, the replicas open their connections to the database.
     _, losers, browsing = zip(*rushes[1:], strict=True)
     return [
         Figure(f"{kind.name}: wrong answers", [sum(one.wrong for one in rushes)], "count", EXACT),
         Figure(f"{kind.name}: losers told, p95", losers, "ms", LOSERS_BAR),
+        Figure(f"{kind.name}: the same by plain routes", floors[1:], "ms"),
+        Figure(f"{kind.name}: losers / plain routes", figures.ratios(losers, floors[1:])),
         Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", BROWSE_BAR),
     ]
 
