@@ -70,9 +70,9 @@ class Stand:
         finally:
             await processes.end(process)
 
-    async def calm(self) -> None:
-        """Wait until the services have done what earlier load left: they hardly run any more."""
-        pids = [self.pid(name) for name in SERVICES]
+    async def calm(self, *others: int) -> None:
+        """Wait until the services, and other processes, have done what earlier load left."""
+        pids = [*map(self.pid, SERVICES), *others]
 
         async def is_calm() -> bool:
             before = sum(map(processes.cpu_seconds, pids))

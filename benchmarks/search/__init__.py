@@ -24,6 +24,7 @@ from benchmarks.measuring import figures, http_client, rounds
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.http_client import Connection
+from benchmarks.measuring.raw_driver import WITHOUT_TERMS
 from benchmarks.measuring.stand import Stand
 from search import corpus
 from services.events.domain.event import Status
@@ -120,7 +121,7 @@ class Town:
 
     async def find(self, pair: Pair) -> list[Document]:
         """Return the documents of the driver's same find."""
-        rows = self.rows.find(pair.query, {"terms": 0})
+        rows = self.rows.find(pair.query, WITHOUT_TERMS)
         if pair.sort:
             rows = rows.sort(pair.sort)
         return await rows.limit(PAGE.limit + 1).to_list()

@@ -22,6 +22,7 @@ from benchmarks.data.corpus import Corpus
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.http_client import WrongAnswerError
+from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
 from benchmarks.measuring.stand import Stand
 from benchmarks.search import OF_THE_DRIVER, PAGE, PRICES, SPOTS, TYPED
 from services.kit.runtime.clock import utc_now
@@ -30,7 +31,6 @@ from services.kit.storage.mongo import Collection, Document, Mongo
 FEW, MANY = 20_000, 200_000
 TURN_SECONDS, ROUNDS = 0.6, 5
 FLOOR_BAR, GROWTH_BAR = Bar("at most", 2), Bar("at most", 1.5)
-WITHOUT_TERMS = {"terms": 0}
 CITIES = ("Bologna", "Milano", "Roma", "Berlin", "Cesena")
 
 Query = dict[str, str]
@@ -48,7 +48,7 @@ class Served(NamedTuple):
 async def measure(stand: Stand) -> list[Figure]:
     """Return each kind's cost beside its floor, and how it grows with the events."""
     async with _served(stand, FEW) as few, _served(stand, MANY) as many:
-        await stand.calm()
+        await stand.calm(few.pid, many.pid)
         database = stand.pid("mongod")
         return [
             figure
@@ -93,7 +93,7 @@ async def _figures(
     for count, served in zip((FEW, MANY), sizes, strict=True):
         floors = [await _floor(served, query) for query in queries]
         sides[f"{count:,}, product"] = partial(_product, served, queries, database)
-        sides[f"{count:,}, floor"] = partial(_cost, floors, [os.getpid(), database])
+        sides[f"{count:,}, floor"] = partial(_driver, floors, database)
     costs = await rounds.interleaved(sides, ROUNDS)
     few, under_few, many, under_many = costs.values()
     return [
@@ -115,6 +115,11 @@ async def _product(served: Served, queries: Sequence[Query], database: int) -> f
     async with http_client.connections(served.port, 1) as (line,):
         asks = [partial(line.ask, _request(query), 200) for query in queries]
         return await _cost(asks, [served.pid, database])
+
+
+async def _driver(floors: Sequence[Ask], database: int) -> float:
+    with raw_driver():
+        return await _cost(floors, [os.getpid(), database])
 
 
 async def _floor(served: Served, query: Query) -> Ask:

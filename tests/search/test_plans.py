@@ -21,7 +21,7 @@ from services.events.domain.search.facets import NAMES
 from services.events.domain.times import stretch
 from services.events.storage.events import INDEXES, PROFILES, MongoEvents
 from services.events.storage.events_by_organizer import MongoUserEvents
-from services.events.storage.search import buckets
+from services.events.storage.search import buckets, term_pairs
 from services.events.storage.search.term_index import TermIndex
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
@@ -178,9 +178,23 @@ async def test_typos_are_looked_for_without_reading_the_words_events_again(
     index = TermIndex(stocked.database, rows)
     words = await index.query_terms(texts({"query": "karaoke night"}))
     words[0].add_typo_match("karaoki", "t", 1)
-    assert (
-        await keys(buckets.matching_by_typos(words)) <= 1 < await keys(buckets.matching(words, 1))
-    )
+    statistics = await index.statistics()
+    assert await keys(buckets.matching_by_typos(words, statistics)) <= 1
+    assert await keys(buckets.matching(words, 1, statistics)) > 1
+
+
+@pytest.mark.parametrize("query", ["jazz cesena", "street food torino", "circolo aurora"])
+async def test_several_words_read_the_events_that_have_two_of_them_not_all_of_the_rarest(
+    stocked: Stocked, monkeypatch: pytest.MonkeyPatch, query: str
+) -> None:
+    async def keys() -> int:
+        criteria = Criteria(statuses=EXPLORED, texts=texts({"query": query}))
+        search = partial(stocked.events.search, criteria, Window(20, 0), NOW)
+        return sum(plan.keys for plan in await sent(stocked.database, search))
+
+    by_pairs = await keys()
+    monkeypatch.setattr(term_pairs, "lookup", lambda *_: None)
+    assert 2 * by_pairs < await keys()
 
 
 async def test_a_page_through_a_scan_would_be_noticed(stocked: Stocked) -> None:

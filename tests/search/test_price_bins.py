@@ -4,7 +4,8 @@ from search.corpus import NOW, realistic
 from services.events.application.ports import TicketType
 from services.events.domain.search.criteria import Criteria
 from services.events.storage.events import INDEXES, MongoEvents
-from services.events.storage.search.price_bins import EDGES, REPAIR_EVERY, BinRepair
+from services.events.storage.search.maintenance import FIRST_PAUSE, Backfill
+from services.events.storage.search.price_bins import EDGES
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
@@ -50,12 +51,12 @@ async def test_a_price_that_was_changed_without_its_bins_is_found_after_the_next
     events, event_id = await with_one_event(database)
     await events.set_price("t", TicketType(12.0, event_id), 1)
     now = NOW
-    repair = BinRepair(database["events"], clock=lambda: now)
+    repair = Backfill(database["events"], clock=lambda: now)
     assert [await repair.advance(1) for _ in range(2)] == [1, 0]
     changed = {"prices.0.price": 80.0, "leastPrice": 80.0}
     await database["events"].update_many({}, {"$set": changed})
     assert await repair.advance(1) == 0
     assert not await finds(events, 50, 100)
-    now += REPAIR_EVERY
+    now += FIRST_PAUSE
     assert await repair.advance(1) == 1
     assert await finds(events, 50, 100)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from services.events.domain.event import Event
 from services.events.domain.search import shingles, tokenizer
-from services.events.storage.search import places, price_bins
+from services.events.storage.search import places, price_bins, term_pairs
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document
 
@@ -30,16 +30,15 @@ def document(event: Event) -> Document:
 
 
 def search_fields(event: Event) -> Document:
-    """Return what a search compares: folded texts, the terms, and the place."""
+    """Return what a search compares: folded texts, the terms and their pairs, and the place."""
     city = None if event.location is None else event.location.city
     at = point(event)
+    terms = [f"{field}:{word}" for field, word in search_terms(event)]
     return {
         "titleKey": tokenizer.fold(event.title or ""),
         "cityKey": tokenizer.name_key(city or ""),
-        "terms": [
-            *(f"{field}:{word}" for field, word in search_terms(event)),
-            *shingles.terms(tokenizer.tokens(event.title)),
-        ],
+        "terms": [*terms, *shingles.terms(tokenizer.tokens(event.title))],
+        term_pairs.FIELD: term_pairs.of(terms),
         "spot": None if at is None else places.name(at),
     }
 

@@ -12,14 +12,14 @@ from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.storage import documents
-from services.events.storage.search import filters, places, price_bins, term_index
+from services.events.storage.search import filters, places, price_bins, term_index, term_pairs
+from services.events.storage.search.buckets import PAIRS_INDEX, TERMS_INDEX
 from services.events.storage.search.facets import Counter
 from services.events.storage.search.index_scan import DERIVED
 from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.pages import Search
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
-from services.events.storage.search.text_query import TERMS_INDEX
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -50,6 +50,7 @@ INDEXES: Indexes = {
         _index("tagged", "tags", "status", "date", "_id"),
         _index("placed", "cityKey", "status", "date", "_id"),
         _index(TERMS_INDEX, "terms", "date", "_id"),
+        _index(PAIRS_INDEX, term_pairs.FIELD, "date", "_id"),
         _index("creator", "creatorId", "status"),
         _index("collaborators", "collaboratorIds"),
         # For a narrow range in a bin that is full of other prices.

@@ -74,6 +74,8 @@ class QueryTerm:
     too_many_matches: bool = False
     events: int = 0
     typo_events: int = 0
+    # Weights that were computed: the events of one search share most of their terms.
+    _unlisted: dict[str, int] = field(default_factory=dict, compare=False)
 
     @cached_property
     def synonym_terms(self) -> dict[str, MatchKind]:
@@ -123,8 +125,10 @@ class QueryTerm:
         listed = not self.too_many_matches
         if found or listed or term[0] not in self.fields or term[0] not in TEXT_FIELDS:
             return found
-        kind = matching.match_kind(self.word, term[2:])
-        return 0 if kind is None else WEIGHTS[kind][term[0]]
+        if term not in self._unlisted:
+            kind = matching.match_kind(self.word, term[2:])
+            self._unlisted[term] = 0 if kind is None else WEIGHTS[kind][term[0]]
+        return self._unlisted[term]
 
     def best_weight(self, terms: Sequence[str]) -> int:
         """Return the weight of the best of an event's terms, typos not counted."""

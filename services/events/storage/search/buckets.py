@@ -13,7 +13,9 @@ from services.events.domain.search.query_term import (
     QueryTerm,
 )
 from services.events.domain.search.scoring import Query
-from services.events.storage.search import filters
+from services.events.storage.search import filters, term_pairs
+from services.events.storage.search.index_scan import MAX_MERGED_RANGES
+from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Document
 
 # Stages of a search: what matches without typos, then what matches but for typos.
@@ -24,22 +26,27 @@ BUCKET_FLOORS: Final = (EXACT_WEIGHTS["t"], EXACT_WEIGHTS["c"], EXACT_WEIGHTS["g
 # What has the stop words too comes before what has not, and the words side by side before that.
 STOP_WORD_BONUS, PHRASE_BONUS = 100, 200
 MIN_TELLING_LENGTH: Final = 4
-# Above so many terms an index's ranges cannot be merged in order any more.
-MAX_MERGED_RANGES: Final = 150
+TERMS_INDEX, PAIRS_INDEX = "spoken", "paired"
 
 
-def matching(words: Sequence[QueryTerm], least: int) -> Document:
+def matching(words: Sequence[QueryTerm], least: int, statistics: Statistics) -> Document:
     """Select events in which each word matches with at least a weight.
 
-    The rarest word is looked up in the index, the others are compared in what it finds: the
-    database would try each of them in turn to find out the same.
+    A pair of the words is looked up in an index, or else the rarest word, and the others are
+    compared in what that finds: the database would try each in turn to find out the same.
     """
+    listed = [
+        term_pairs.Word(_terms(word, least), word.events)
+        for word in words
+        if not word.too_many_matches
+    ]
+    if paired := term_pairs.lookup(listed, statistics):
+        return filters.every([paired, _all_compared(words, least)])
     rarest, *others = sorted(words, key=lambda word: (word.too_many_matches, word.events))
-    compared = [_compared(_terms(word, least)) for word in others]
-    return filters.every([_looked_up(rarest, least), *compared])
+    return filters.every([_looked_up(rarest, least), _all_compared(others, least)])
 
 
-def matching_by_typos(words: Sequence[QueryTerm]) -> Document:
+def matching_by_typos(words: Sequence[QueryTerm], statistics: Statistics) -> Document:
     """Select events in which each word matches; those that need no typo for it may be left out.
 
     Where typos are rarer than any of the words, they are looked up instead: the events of the
@@ -48,39 +55,44 @@ def matching_by_typos(words: Sequence[QueryTerm]) -> Document:
     typos = sorted({term for word in words for term in word.typo_matches})
     are_rarer = sum(word.typo_events for word in words) < min(word.events for word in words)
     if not are_rarer or len(typos) > MAX_MERGED_RANGES:
-        return matching(words, 1)
-    compared = [_compared(_terms(word, 1)) for word in words]
-    return filters.every([{"terms": {"$in": typos}}, *compared])
+        return matching(words, 1, statistics)
+    return filters.every([{"terms": {"$in": typos}}, _all_compared(words, 1)])
 
 
-def is_looked_up(condition: Document) -> bool:
-    """Tell whether what `matching` or `matching_by_typos` returned is a lookup in the index."""
-    return "terms" in condition.get("$and", [condition])[0]
+def index_of(condition: Document) -> str | None:
+    """Return the index in which a condition of this module is looked up, if in any."""
+    while "$and" in condition:
+        condition = condition["$and"][0]
+    if term_pairs.FIELD in condition:
+        return PAIRS_INDEX
+    return TERMS_INDEX if "terms" in condition else None
 
 
-def relevance_buckets(query: Query, stage: int) -> Iterator[tuple[int, Document]]:
+def relevance_buckets(
+    query: Query, stage: int, statistics: Statistics
+) -> Iterator[tuple[int, Document]]:
     """Yield conditions that exclude each other, the best first, each with a number.
 
     The number is the weight of the weakest word, so that it stays the same while events come and
     go.
     """
-    done = [matching(query.required, MIN_MATCH_WEIGHT)] if stage == TYPOS else []
+    done = [_all_compared(query.required, MIN_MATCH_WEIGHT)] if stage == TYPOS else []
     phrase = _phrase(query.required) if stage == EXACT else None
     if phrase:
         yield PHRASE_BONUS, phrase
         done.append(phrase)
     telling = [word for word in query.optional if len(word.word) >= MIN_TELLING_LENGTH]
     if telling and stage == EXACT:
-        stop_words = matching(telling, EXACT_WEIGHTS["c"])
+        stop_words = matching(telling, EXACT_WEIGHTS["c"], statistics)
         for floor in (EXACT_WEIGHTS["c"], WEIGHTS[MatchKind.PREFIX]["c"]):
-            complete = filters.every([matching(query.required, floor), stop_words])
+            complete = filters.every([matching(query.required, floor, statistics), stop_words])
             yield STOP_WORD_BONUS + floor, _without(complete, done)
             done.append(complete)
     better: list[Document] = []
     for floor in _floors(query.required, stage):
-        here = matching(query.required, floor)
+        here = matching(query.required, floor, statistics)
         yield floor, _without(here, [*done, *better])
-        better = [here]
+        better = [_all_compared(query.required, floor)]
 
 
 def _phrase(words: Sequence[QueryTerm]) -> Document | None:
@@ -121,6 +133,10 @@ def _looked_up(word: QueryTerm, least: int) -> Document:
     if len(terms) > MAX_MERGED_RANGES or (word.too_many_matches and _patterns(word, least)):
         return _compared(terms)
     return {"terms": {"$in": terms}}
+
+
+def _all_compared(words: Sequence[QueryTerm], least: int) -> Document:
+    return filters.every([_compared(_terms(word, least)) for word in words])
 
 
 def _compared(terms: Sequence[Any]) -> Document:

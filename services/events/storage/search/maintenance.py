@@ -1,19 +1,26 @@
-"""Keeps what searches read in step with the events: terms, places and the bins of prices."""
+"""Keeps what searches read in step with the events: terms, places, price bins and term pairs."""
 
 import asyncio
-from collections.abc import Sequence
-from datetime import timedelta
+from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime, timedelta
 from typing import Final
 
+from pymongo import UpdateOne
+
 from services.events.domain.search import shingles
+from services.events.storage.search import price_bins, term_pairs
 from services.events.storage.search.places import Places
-from services.events.storage.search.price_bins import BinRepair
 from services.events.storage.search.term_index import TermIndex
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Collection, Document, Mongo
 
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
+# Between two walks of the backfill.
+FIRST_PAUSE, MAX_PAUSE = timedelta(minutes=30), timedelta(days=1)
+BACKOFF_FACTOR: Final = 4
+PROJECTION: Final = ("leastPrice", "prices.price", "priceBins", "terms", term_pairs.FIELD)
 
 
 class IndexMaintenance:
@@ -25,7 +32,7 @@ class IndexMaintenance:
         self._events = events
         self._term_index = term_index
         self._places = places
-        self._bins = BinRepair(events)
+        self._backfill = Backfill(events)
         self._lease = Lease(database, "vocabulary", term=timedelta(seconds=2 * PAUSE_SECONDS))
 
     async def prepare(self) -> None:
@@ -34,17 +41,20 @@ class IndexMaintenance:
             await self._reindex()
 
     async def run(self) -> None:
-        """Recount terms and places, and repair bins, until cancelled."""
+        """Recount terms and places, and backfill, until cancelled."""
+        clock = asyncio.get_running_loop().time
         try:
             while True:
+                started = clock()
                 busy = await self._lease.claim() and await self.run_once()
-                await asyncio.sleep(0 if busy else PAUSE_SECONDS)
+                # As long as the batch took: searches share the process and the database with it.
+                await asyncio.sleep(clock() - started if busy else PAUSE_SECONDS)
         finally:
             await self._lease.release()
 
     async def run_once(self) -> bool:
         """Do a batch of each and tell whether more waits."""
-        steps = self._term_index.recount, self._places.recount, self._bins.advance
+        steps = self._term_index.recount, self._places.recount, self._backfill.advance
         return BATCH in [await step(BATCH) for step in steps]
 
     async def index(self, events: Sequence[Document]) -> None:
@@ -66,3 +76,46 @@ class IndexMaintenance:
             rows = await found.to_list()
             await self.index(rows)
             last = rows[-1]["_id"] if rows else last
+
+
+class Backfill:
+    """Walks all events by id, and stores the price bins and term pairs that are missing or stale.
+
+    A version that does not know these fields leaves them as they are when it changes a price or a
+    title. It only runs beside a process that has just started: so there is a walk at once, one
+    after half an hour, and ever fewer while all is well.
+    """
+
+    def __init__(self, events: Collection, *, clock: Clock = utc_now) -> None:
+        self._events = events
+        self._clock = clock
+        self._last = ""
+        self._due = datetime.fromtimestamp(0, tz=UTC)
+        self._pause = FIRST_PAUSE
+
+    async def advance(self, limit: int) -> int:
+        """Check the next events of the walk; return how many, 0 between two walks."""
+        if self._clock() < self._due:
+            return 0
+        found = self._events.find({"_id": {"$gt": self._last}}, PROJECTION, batch_size=limit)
+        rows = await found.sort("_id").limit(limit).to_list()
+        if repairs := [repair for row in rows for repair in _repairs(row)]:
+            await self._events.bulk_write(repairs, ordered=False)
+            self._pause = FIRST_PAUSE
+        if len(rows) < limit:
+            self._last, self._due = "", self._clock() + self._pause
+            self._pause = min(BACKOFF_FACTOR * self._pause, MAX_PAUSE)
+        else:
+            self._last = rows[-1]["_id"]
+        return len(rows)
+
+
+def _repairs(row: Document) -> Iterator[UpdateOne]:
+    prices = [row["leastPrice"], *(price["price"] for price in row["prices"])]
+    if sorted(row.get("priceBins", ())) != price_bins.of(prices):
+        yield UpdateOne({"_id": row["_id"]}, [price_bins.STAGE])
+    pairs = term_pairs.of(row["terms"])
+    if row.get(term_pairs.FIELD) != pairs:
+        # Whoever saves other terms meanwhile stores their pairs, too.
+        unchanged = {"_id": row["_id"], "terms": row["terms"]}
+        yield UpdateOne(unchanged, {"$set": {term_pairs.FIELD: pairs}}, hint="_id_")

@@ -17,6 +17,7 @@ from pymongo import ASCENDING, IndexModel, UpdateOne
 
 from services.events.domain.search import matching
 from services.events.domain.search.query_term import QueryTerm
+from services.events.storage.search import term_pairs
 from services.events.storage.search.known_keys import KnownKeys
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
@@ -38,7 +39,7 @@ MAX_COUNTED: Final = 5_000
 # A save relies on words seen since FRESH, and none is deleted that was seen since KEPT.
 FRESH, KEPT = timedelta(hours=6), timedelta(hours=12)
 COUNTED_FOR = timedelta(hours=3)
-TOTAL_FOR = timedelta(minutes=1)
+STATISTICS_FOR = timedelta(minutes=1)
 PROJECTION: Final = {"spots": 1, "events": 1}
 
 
@@ -50,15 +51,20 @@ class TermIndex:
         self._events = events
         self._clock = clock
         self._known_keys = KnownKeys()
-        self._total = 0
-        self._totalled = datetime.fromtimestamp(0, tz=UTC)
+        self._statistics = term_pairs.Statistics(0, 0)
+        self._statistics_at = datetime.fromtimestamp(0, tz=UTC)
 
-    async def total(self) -> int:
-        """Return about how many events there are."""
-        if self._clock() - self._totalled > TOTAL_FOR:
-            self._total = await self._events.estimated_document_count()
-            self._totalled = self._clock()
-        return self._total
+    async def statistics(self) -> term_pairs.Statistics:
+        """Return the counts by which a search is planned; they are up to a minute old."""
+        if self._clock() - self._statistics_at > STATISTICS_FOR:
+            self._statistics = term_pairs.Statistics(
+                await self._events.estimated_document_count(),
+                await self._events.count_documents(
+                    {term_pairs.FIELD: None}, limit=term_pairs.MAX_UNPAIRED
+                ),
+            )
+            self._statistics_at = self._clock()
+        return self._statistics
 
     async def is_empty(self) -> bool:
         """Tell whether there is not a single word."""

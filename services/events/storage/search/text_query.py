@@ -15,14 +15,14 @@ from services.events.domain.search import scoring, synonyms
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.query_term import MIN_MATCH_WEIGHT, QueryTerm
 from services.events.domain.search.scoring import Query
-from services.events.storage.search import buckets, filters
+from services.events.storage.search import buckets, filters, term_pairs
 from services.events.storage.search.buckets import TYPOS
 from services.events.storage.search.index_scan import Hit, IndexScan, ResultStream
 from services.events.storage.search.sort_keys import EARLIEST, SortKey
 from services.events.storage.search.term_index import MAX_COUNTED, TermIndex
+from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Collection, Document
 
-TERMS_INDEX: Final = "spoken"
 # So many words are looked up with their forms and typos; more of them must stand as they are.
 MAX_LOOKED_UP: Final = 12
 # How a stage is read: scored one by one, or by buckets.
@@ -44,6 +44,7 @@ class TextQuery:
 
     rows: Collection
     term_index: TermIndex
+    statistics: Statistics
     query: Query
     criteria: Criteria
     now: datetime
@@ -66,7 +67,8 @@ class TextQuery:
         required += [_as_it_is(*one) for one in asked[MAX_LOOKED_UP:]]
         optional = [_as_it_is(*one) for one in criteria.texts if one not in must]
         idf_weights = tuple(scoring.idf_weight(word.events) for word in required)
-        return cls(rows, term_index, Query(required, optional, idf_weights), criteria, now, as_of)
+        query = Query(required, optional, idf_weights)
+        return cls(rows, term_index, await term_index.statistics(), query, criteria, now, as_of)
 
     async def allows_typos(self, *, surely: bool = False) -> bool:
         """Tell whether typos count: only where hardly any event matches the words as they are.
@@ -112,18 +114,18 @@ class TextQuery:
             return
         if stage != TYPOS and not all(word.matches or word.too_many_matches for word in required):
             return
-        if mode != BUCKETS and (mode == SCORED or await self._is_selective()):
+        if mode != BUCKETS and (mode == SCORED or self._is_selective()):
             scored = ScoredScan(self, stage)
             if mode == SCORED or not await scored.overflows():
                 yield (stage, SCORED, 0, 0, 0), scored
                 return
-        found = list(buckets.relevance_buckets(self.query, stage))
+        found = list(buckets.relevance_buckets(self.query, stage, self.statistics))
         for undated in (False, True):
             for floor, condition in found:
                 for when, stream in self._scans(condition, undated=undated):
                     yield (stage, BUCKETS, int(undated), -floor, when), stream
 
-    async def _is_selective(self) -> bool:
+    def _is_selective(self) -> bool:
         """Tell whether matches are likely few enough to be scored one by one."""
         required = self.query.required
         counts = [MAX_COUNTED if word.too_many_matches else word.events for word in required]
@@ -131,7 +133,7 @@ class TextQuery:
             return True
         if min(counts) >= MAX_COUNTED or (len(counts) == 1 and not self.conditions):
             return False
-        total = max(await self.term_index.total(), 1)
+        total = max(self.statistics.events, 1)
         expected = total * FILTERED_SHARE ** len(self.conditions)
         for count in counts:
             expected *= min(count / total, 1)
@@ -139,7 +141,7 @@ class TextQuery:
 
     def matching(self, least: int) -> Document:
         """Select events in which each required word matches with at least a weight."""
-        return buckets.matching(self.query.required, least)
+        return buckets.matching(self.query.required, least, self.statistics)
 
     def _scans(self, condition: Document, *, undated: bool) -> Iterator[tuple[int, ResultStream]]:
         """Yield what is to come, soonest first, then what is past, latest first."""
@@ -188,16 +190,16 @@ class ScoredScan:
         if self._found is None:
             text = self.text
             words = (
-                buckets.matching_by_typos(text.query.required)
+                buckets.matching_by_typos(text.query.required, text.statistics)
                 if self.stage == TYPOS
                 else text.matching(MIN_MATCH_WEIGHT)
             )
             conditions = [words, filters.some(text.alternatives), *text.conditions]
-            fields = {} if self.reads_documents else {"terms": 1, "date": 1}
+            fields = {term_pairs.FIELD: 0} if self.reads_documents else {"terms": 1, "date": 1}
             rows = text.rows.find(filters.every(conditions), fields)
-            if buckets.is_looked_up(words) and not text.conditions:
+            if not text.conditions:
                 # The planner would race every index that begins with the status against it.
-                rows = rows.hint(TERMS_INDEX)
+                rows = rows.hint(buckets.index_of(words))
             most = MAX_SCORED + 1
             self._found = await rows.batch_size(most).limit(most).to_list()
         return self._found
