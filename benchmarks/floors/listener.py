@@ -4,18 +4,14 @@ import os
 from typing import Any
 
 import uvloop
-from granian.constants import HTTPModes, Interfaces
-from granian.server.embed import Server
+
+from services.kit.web.server import server
+
+# More than any benchmark opens: who is beyond it waits until another one hangs up.
+CONNECTIONS = 2_000
 
 
 def run(app: Any) -> None:
     """Serve an ASGI application at the port that ``PORT`` names, until ended."""
-    server = Server(
-        app,
-        port=int(os.environ["PORT"]),
-        interface=Interfaces.ASGI,
-        http=HTTPModes.http1,
-        websockets=False,
-        log_enabled=False,
-    )
-    uvloop.run(server.serve())
+    port = int(os.environ["PORT"])
+    uvloop.run(server(app, address="127.0.0.1", port=port, connections=CONNECTIONS).serve())
