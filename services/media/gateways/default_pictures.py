@@ -1,11 +1,14 @@
 """Keeps the pictures in the store that are shown where there is none."""
 
 import asyncio
+from pathlib import Path
 
 from services.media import domain
 from services.media.application.ports import Store
 
 REST_SECONDS = 30.0
+# Each under its key. To draw them here would keep Pillow in a process that decodes nothing.
+FOLDER = Path(__file__).with_name("defaults")
 
 
 async def keep_defaults(store: Store) -> None:
@@ -19,7 +22,5 @@ async def store_defaults(store: Store) -> None:
     """Put the default pictures into the store unless they are there."""
     for key in domain.DEFAULTS:
         if await store.head(key) is None:
-            from services.media.gateways import drawings  # noqa: PLC0415 - 4 MiB, needed once
-
-            content = await asyncio.to_thread(drawings.png, key)
+            content = await asyncio.to_thread((FOLDER / key).read_bytes)
             await store.put(key, content, domain.FORMATS["PNG"])
