@@ -14,7 +14,7 @@ from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus, Night
 from benchmarks.measuring import figures, rounds
 from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS
+from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
 from benchmarks.measuring.stand import Stand
 from services.contracts.roles import MEMBER
 from services.events.application.feed import FeedUseCases
@@ -81,7 +81,8 @@ def _asked(database: Mongo, feed: FeedUseCases) -> dict[str, Ask]:
     async def find() -> Any:
         coming = {"status": "PUBLISHED", "date": {"$gt": utc_now()}}
         found = rows.find(coming, WITHOUT_TERMS).sort({"date": 1, "_id": 1})
-        return await found.limit(PAGE + 1).to_list()
+        with raw_driver():
+            return await found.limit(PAGE + 1).to_list()
 
     async def page() -> Any:
         return await feed.page(CALLER, PAGE, here=None, cursor=None)

@@ -13,6 +13,7 @@ from typing import Any, Final
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.processes import Program
+from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.stand import Stand
 from client import Person, eventually
 from services.contracts.messages import LikeCreated
@@ -171,7 +172,8 @@ async def _lists(database: Mongo) -> list[Figure]:
     rows = database["likes"]
 
     async def find() -> Any:
-        return await rows.find({"target": "e7"}).limit(PAGE.limit).to_list()
+        with raw_driver():
+            return await rows.find({"target": "e7"}).limit(PAGE.limit).to_list()
 
     sides: dict[str, Ask] = {
         "find": find,

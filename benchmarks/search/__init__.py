@@ -24,7 +24,7 @@ from benchmarks.measuring import figures, http_client, rounds
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.http_client import Connection
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS
+from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
 from benchmarks.measuring.stand import Stand
 from search import corpus
 from services.events.domain.event import Status
@@ -124,7 +124,8 @@ class Town:
         rows = self.rows.find(pair.query, WITHOUT_TERMS)
         if pair.sort:
             rows = rows.sort(pair.sort)
-        return await rows.limit(PAGE.limit + 1).to_list()
+        with raw_driver():
+            return await rows.limit(PAGE.limit + 1).to_list()
 
 
 async def measure(stand: Stand) -> list[Figure]:
