@@ -69,13 +69,10 @@ class IndexMaintenance:
         await self._places.add(point for point in points if point is not None)
 
     async def _reindex(self) -> None:
-        last, rows = "", [Document()]
-        while rows:
-            query = {"_id": {"$gt": last}}
-            found = self._events.find(query, {"terms": 1, "geo": 1}).sort("_id").limit(BATCH)
-            rows = await found.to_list()
+        last = ""
+        while rows := await _page_after(self._events, last, ("terms", "geo"), BATCH):
             await self.index(rows)
-            last = rows[-1]["_id"] if rows else last
+            last = rows[-1]["_id"]
 
 
 class Backfill:
@@ -97,8 +94,7 @@ class Backfill:
         """Check the next events of the walk; return how many, 0 between two walks."""
         if self._clock() < self._due:
             return 0
-        found = self._events.find({"_id": {"$gt": self._last}}, PROJECTION, batch_size=limit)
-        rows = await found.sort("_id").limit(limit).to_list()
+        rows = await _page_after(self._events, self._last, PROJECTION, limit)
         if repairs := [repair for row in rows for repair in _repairs(row)]:
             await self._events.bulk_write(repairs, ordered=False)
             self._pause = FIRST_PAUSE
@@ -108,6 +104,13 @@ class Backfill:
         else:
             self._last = rows[-1]["_id"]
         return len(rows)
+
+
+async def _page_after(
+    events: Collection, last_id: str, fields: Sequence[str], limit: int
+) -> list[Document]:
+    rows = events.find({"_id": {"$gt": last_id}}, fields, batch_size=limit)
+    return await rows.sort("_id").limit(limit).to_list()
 
 
 def _repairs(row: Document) -> Iterator[UpdateOne]:
