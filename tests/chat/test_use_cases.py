@@ -26,6 +26,7 @@ from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
     InvalidError,
+    KeyReusedError,
     NotFoundError,
     RefusedError,
 )
@@ -240,7 +241,7 @@ async def test_a_message_sent_again_with_its_key_is_stored_once(context: Context
     first = await context.send(ANNA, chat, "Siamo in due", key="k")
     assert await context.send(ANNA, chat, "Siamo in due", key="k") == first
     assert len(context.stored.of(chat)) == 2
-    with pytest.raises(InvalidError, match="Idempotency-Key"):
+    with pytest.raises(KeyReusedError, match="Idempotency-Key"):
         await context.send(ANNA, chat, "Siamo in tre", key="k")
     # Keys are everybody's own.
     await context.send(CLUB, chat, "Siamo in tre", key="k")

@@ -12,6 +12,7 @@ from services.chat.domain import Conversation, Message, Party
 from services.contracts.errors import (
     ConflictError,
     InvalidError,
+    KeyReusedError,
 )
 from services.contracts.messages import MessageCreated
 from services.kit.identity.verifier import Identity
@@ -57,6 +58,7 @@ class MessageUseCases(Ports):
             ForbiddenError: as somebody else.
             InvalidError: a bad text or key; a user who is not known (yet), blocks the sender or may
                 not be written to; or an organization with whom there is a conversation already.
+            KeyReusedError: the key was used for another message.
         """
         caller.check_self(user_id)
         draft = _draft(user_id, content, event_id, key)
@@ -92,6 +94,7 @@ class MessageUseCases(Ports):
             ForbiddenError: as somebody else, in a conversation of others, or to somebody who left
                 or blocks the sender.
             InvalidError: a bad text or key.
+            KeyReusedError: the key was used for another message.
             NotFoundError: no such conversation.
         """
         caller.check_self(user_id)
@@ -123,7 +126,7 @@ class MessageUseCases(Ports):
             same = stored.edited_at is not None or stored.content == draft.content
             if stored.conversation_id != conversation.id or not same:
                 words = "Idempotency-Key: expected a new one for another message"
-                raise InvalidError(words, field="Idempotency-Key")
+                raise KeyReusedError(words, field="Idempotency-Key")
             return stored
         message = Message(
             id=draft.id,

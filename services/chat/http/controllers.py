@@ -46,7 +46,7 @@ class UserController(Controller):
 
     @post(
         "/conversations",
-        responses=documented(400, 401, 403, 409, 503),
+        responses=documented(400, 401, 403, 409, 422, 503),
         summary="Write to somebody for the first time",
     )
     async def start(
@@ -135,7 +135,7 @@ class UserController(Controller):
 
     @post(
         "/conversations/{conversation_id:str}/messages",
-        responses=documented(400, 401, 403, 404, 409, 503),
+        responses=documented(400, 401, 403, 404, 409, 422, 503),
         summary="Write in a conversation",
     )
     async def send(
