@@ -6,7 +6,8 @@ use `Mongo.transaction`.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager
 from contextvars import Context, copy_context
 from typing import Any, NamedTuple, TypeVar
 
@@ -94,18 +95,31 @@ class _Group:
         """
         self.failed = True
         buffer = WriteBuffer()
-        ran = [await self._run(one, buffer) for one in self._members]
+        ran = await asyncio.create_task(self._run_members(buffer), context=Context())
         await buffer.flush()
         self.failed = False
         return ran
 
-    async def _run(self, member: _Member, buffer: WriteBuffer) -> Outcome:
-        async def limited() -> Any:
-            left = self._until - asyncio.get_running_loop().time()
-            with buffer.active(), pymongo.timeout(max(left, 0.001)):
-                return await member.work()
+    async def _run_members(self, buffer: WriteBuffer) -> Sequence[Outcome]:
+        """Run all in one task, each with its caller's context variables and nobody else's.
 
-        task = asyncio.create_task(limited(), context=member.context)
-        await asyncio.wait([task])
-        task.result()
-        return task
+        A task for each would take three iterations of the event loop. Under load these are long,
+        and all that time the transaction keeps other replicas from what it has written.
+        """
+        loop = asyncio.get_running_loop()
+        outcomes = [loop.create_future() for _ in self._members]
+        for member, outcome in zip(self._members, outcomes, strict=True):
+            left = max(self._until - loop.time(), 0.001)
+            with _variables_of(member.context), buffer.active(), pymongo.timeout(left):
+                outcome.set_result(await member.work())
+        return outcomes
+
+
+@contextmanager
+def _variables_of(context: Context) -> Iterator[None]:
+    tokens = [variable.set(value) for variable, value in context.items()]
+    try:
+        yield
+    finally:
+        for token in tokens:
+            token.var.reset(token)

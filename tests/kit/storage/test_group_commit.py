@@ -179,3 +179,28 @@ async def test_a_group_with_nothing_to_count_is_written(store: Mongo) -> None:
         await mongo.increment(store["days"], {})
     await buffer.flush()
     assert await store["days"].count_documents({}) == 0
+
+
+async def test_nobody_inherits_the_log_ids_of_another_member(store: Mongo) -> None:
+    group = GroupCommit(store)
+
+    async def whose() -> str:
+        return caller.get("nobody's")
+
+    async def named() -> str:
+        caller.set("x")
+        return await group(whose)
+
+    assert list(await asyncio.gather(named(), group(whose))) == ["x", "nobody's"]
+
+
+async def test_other_work_of_the_process_does_not_come_between_members(store: Mongo) -> None:
+    group = GroupCommit(store)
+    order: list[str] = []
+
+    async def work() -> None:
+        order.append("member")
+        asyncio.get_running_loop().call_soon(order.append, "other")
+
+    await asyncio.gather(group(work), group(work))
+    assert order == ["member", "member", "other", "other"]
