@@ -31,6 +31,7 @@ class Realm(httpx.AsyncBaseTransport):
         self.status = 200
         self.away = False
         self.silent = False
+        self.seconds = 0.0
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         self.asked += 1
@@ -38,6 +39,7 @@ class Realm(httpx.AsyncBaseTransport):
             raise httpx.ConnectError("away", request=request)
         if self.silent:
             await asyncio.Event().wait()
+        await asyncio.sleep(self.seconds)
         token = request.headers["Authorization"].removeprefix("Bearer ")
         return httpx.Response(401 if token in self.ended else self.status, request=request)
 
@@ -119,6 +121,30 @@ async def test_silent_keycloak_delays_a_change_once(
         for _ in range(100):
             await sessions.check(CALLER, "token")
     assert realm.asked == 1
+
+
+def _crowd(size: int) -> list[Identity]:
+    return [Identity("s", "u", frozenset(), "web", 7_200.0, f"s{number}") for number in range(size)]
+
+
+async def test_a_crowd_that_waits_for_its_turn_does_not_switch_the_check_off(
+    sessions: SessionCheck, realm: Realm
+) -> None:
+    realm.seconds = session_check.ASK_SECONDS / 100
+    realm.ended.add("stolen")
+    crowd = [sessions.check(one, "token") for one in _crowd(110 * session_check.AT_ONCE)]
+    *_, last = await asyncio.gather(
+        *crowd, sessions.check(CALLER, "stolen"), return_exceptions=True
+    )
+    assert isinstance(last, UnauthenticatedError)
+
+
+async def test_a_crowd_waits_for_a_silent_keycloak_once(
+    sessions: SessionCheck, realm: Realm
+) -> None:
+    realm.silent = True
+    await asyncio.gather(*(sessions.check(one, "token") for one in _crowd(100)))
+    assert realm.asked == session_check.AT_ONCE
 
 
 async def test_token_that_keycloak_tells_nothing_about_stops_no_other_question(

@@ -19,9 +19,11 @@ from services.kit.runtime import logs
 
 ALIVE_SECONDS = 60.0
 ASK_SECONDS = 1.0
+# Waiting for a turn says nothing about Keycloak: a crowd must not switch the check off.
+QUEUE_SECONDS = 10.0
 AWAY_SECONDS = 5.0
-# The other calls that a service makes need connections as well.
-AT_ONCE = 20
+# httpx looks at each connection for each request: with twenty, a question costs twice as much.
+AT_ONCE = 8
 MAX_SESSIONS = 10_000
 
 log = logs.get(__name__)
@@ -72,25 +74,26 @@ class SessionCheck:
         """Return what is known of a session; who needs it at the same moment shares one call."""
         asked = self._answers.get(session)
         if asked is None or (asked.done() and asked.result().until <= self._clock()):
-            asked = self._answers[session] = asyncio.create_task(self._ask(token))
+            asked = self._answers[session] = asyncio.create_task(self._ask_in_turn(token))
             self._answers.move_to_end(session)
             if len(self._answers) > MAX_SESSIONS:
                 self._answers.popitem(last=False)
         return await asyncio.shield(asked)
 
-    async def _ask(self, token: str) -> _Answer:
-        now = self._clock()
-        if now < self._away_until:
-            return _Answer(is_alive=True, until=self._away_until)
-        headers = {"Authorization": f"Bearer {token}"}
+    async def _ask_in_turn(self, token: str) -> _Answer:
         try:
-            async with asyncio.timeout(ASK_SECONDS), self._turns:
-                response = await self._client.get(self._url, headers=headers, timeout=ASK_SECONDS)
-            if response.is_server_error:
-                response.raise_for_status()
+            async with asyncio.timeout(QUEUE_SECONDS), self._turns:
+                if self._away_until <= self._clock():
+                    return await self._ask(token)
         except (httpx.HTTPError, TimeoutError) as error:
             log.warning("Keycloak does not say whether a session lives", error=repr(error))
             self._away_until = self._clock() + AWAY_SECONDS
-            return _Answer(is_alive=True, until=self._away_until)
-        is_alive = response.status_code != httpx.codes.UNAUTHORIZED
-        return _Answer(is_alive, until=now + ALIVE_SECONDS)
+        return _Answer(is_alive=True, until=self._away_until)
+
+    async def _ask(self, token: str) -> _Answer:
+        until, headers = self._clock() + ALIVE_SECONDS, {"Authorization": f"Bearer {token}"}
+        async with asyncio.timeout(ASK_SECONDS):
+            response = await self._client.get(self._url, headers=headers, timeout=ASK_SECONDS)
+        if response.is_server_error:
+            response.raise_for_status()
+        return _Answer(response.status_code != httpx.codes.UNAUTHORIZED, until)
