@@ -333,3 +333,7 @@ class Provider(Remote):
 class Printer:
     async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
         return f"{language}:{','.join(one.address for one in tickets)}".encode()
+
+
+async def signed_in() -> None:
+    """Check a session that lives."""

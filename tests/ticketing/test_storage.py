@@ -33,7 +33,7 @@ from services.ticketing.storage.provider_news import MongoProviderNews
 from services.ticketing.storage.stores import INDEXES, stores
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
-from ticketing.fakes import Provider
+from ticketing.fakes import Provider, signed_in
 from ticketing.test_use_cases import Back, Links, NewEvents
 
 EVENT, URLS = "event", {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
@@ -79,7 +79,7 @@ class Replica:
     async def buy(self, type_id: str, buyer: str, count: int = 1, key: str | None = None) -> Order:
         items = [Item(type_id, "Ada")] * count
         wanted = Purchase(user_id=buyer, items=items, **URLS)
-        return await self.checkouts.place(as_caller(buyer), wanted, key)
+        return await self.checkouts.place(as_caller(buyer), wanted, key, check_session=signed_in)
 
     async def statement(self) -> Statement:
         return await StatementUseCases(**self.ports).of(EVENT)

@@ -56,6 +56,7 @@ from ticketing.fakes import (
     Provider,
     ProviderNews,
     TicketTypes,
+    signed_in,
 )
 
 EVENT = "4f0e8a52-8f43-4a0e-9d0a-5a2f6f2f3c11"
@@ -176,7 +177,7 @@ class Context:
     ) -> Order:
         items = [Item(type_id, f"Guest {number}") for number in range(count)]
         wanted = Purchase(user_id=buyer.as_user(), items=items, **URLS)
-        return await self.checkouts.place(buyer, wanted, key)
+        return await self.checkouts.place(buyer, wanted, key, check_session=signed_in)
 
     async def paid(self, type_id: str, count: int = 1, buyer: Identity = ANNA) -> Order:
         order = await self.buy(type_id, count, buyer)
@@ -409,8 +410,8 @@ async def test_money_buys_a_ticket_until_the_night_ends(
 
 async def test_an_order_of_two_types_is_paid_back_and_told_of_once(context: Context) -> None:
     items = [Item((await context.sell(name)).id, "Ada") for name in ("Floor", "Balcony")]
-    urls = {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
-    order = await context.checkouts.place(ANNA, Purchase(user_id="anna", items=items, **urls))
+    wanted = Purchase(user_id="anna", items=items, **URLS)
+    order = await context.checkouts.place(ANNA, wanted, check_session=signed_in)
     await context.checkouts.settle(order.id, context.provider.pay(order))
     await context.hear(EventDeleted(event_id=EVENT))
     await context.refunds.take_back_closed()

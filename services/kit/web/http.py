@@ -44,6 +44,8 @@ SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
 # The `opt` of a route that only reads, but whose response opens something for longer than a token.
 REVEALS_CREDENTIAL = MappingProxyType({"reveals_credential": True})
+# The `opt` of a route that refuses most callers, and calls `check_session` before its first effect.
+DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -59,11 +61,20 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
             something would be changed or a credential revealed.
     """
     if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
-        caller = await _identity(connection)
-        if not handler.http_methods <= SAFE_METHODS or handler.opt.get("reveals_credential"):
-            sessions: SessionCheck = connection.app.state.sessions
-            await sessions.check(caller, _bearer(connection))
-        connection.scope["auth"] = caller
+        connection.scope["auth"] = await _identity(connection)
+        is_due = not handler.http_methods <= SAFE_METHODS or handler.opt.get("reveals_credential")
+        if is_due and not handler.opt.get("defers_session_check"):
+            await check_session(connection)
+
+
+async def check_session(connection: AnyConnection) -> None:
+    """Check that the verified caller of a request is still signed in; see `SessionCheck`.
+
+    Raises:
+        UnauthenticatedError: the session has ended.
+    """
+    sessions: SessionCheck = connection.app.state.sessions
+    await sessions.check(connection.scope["auth"], _bearer(connection))
 
 
 async def check_names(connection: AnyConnection, handler: BaseRouteHandler) -> None:

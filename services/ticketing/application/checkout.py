@@ -4,7 +4,7 @@ import asyncio
 import hashlib
 import uuid
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
@@ -48,6 +48,8 @@ HELD_ORDERS = Metric(
 )
 _IDS = uuid.UUID("3f0a7c52-98f1-5d0e-a3c1-6f2f4d6a5b10")
 
+Check = Callable[[], Awaitable[None]]
+
 
 class Item(msgspec.Struct, frozen=True):
     """A ticket that somebody wants, and whose name it is to carry."""
@@ -89,6 +91,15 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True):
         return hashlib.sha256(msgspec.json.encode(self)).hexdigest()
 
 
+class _Attempt(msgspec.Struct, frozen=True):
+    """One request for a purchase; with a key, each retry has the same order id."""
+
+    order_id: str
+    wanted: Purchase
+    has_key: bool
+    check_session: Check
+
+
 @dataclass(frozen=True, kw_only=True)
 class CheckoutUseCases(PaymentUseCases):
     """The use cases, on ports.
@@ -100,13 +111,19 @@ class CheckoutUseCases(PaymentUseCases):
     back: ReturnAddresses
     _turns: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(AT_ONCE))
 
-    async def place(self, caller: Identity, purchase: Purchase, key: str | None = None) -> Order:
+    async def place(
+        self, caller: Identity, purchase: Purchase, key: str | None = None, *, check_session: Check
+    ) -> Order:
         """Hold tickets for a buyer and open the page on which they are paid.
 
         What costs nothing needs no page. The same key has the same order, however often it is sent;
         who comes back without one, and could not buy the same again, is led to the page of before.
 
+        `check_session` is called before anything is held and before an order is shown. It may ask
+        Keycloak, which costs as much as ten refusals, so who finds nothing on sale is spared it.
+
         Raises:
+            UnauthenticatedError: from `check_session`.
             ForbiddenError: for somebody else.
             InvalidError: names the field; the event is not on sale.
             NotFoundError: no such event, ticket type or user.
@@ -118,62 +135,59 @@ class CheckoutUseCases(PaymentUseCases):
         caller.check_self(purchase.user_id)
         asked = purchase.checked()
         wanted = replace(asked, success_url=self.back.checked(asked.success_url))
-        order_id = _order_id(wanted.user_id, key)
-        order = await self._place(order_id, wanted, has_key=key is not None)
+        attempt = _Attempt(_order_id(wanted.user_id, key), wanted, key is not None, check_session)
+        order = await self._place(attempt)
         if order.status == "PENDING":
             # A page costs as much as ten refusals: who still waits for an answer comes first.
             async with self._turns:
                 await self._check_unpaid_again(order)
-            return await self._with_page(order, has_key=key is not None)
+            return await self._with_page(order, has_key=attempt.has_key)
         if order.status == "CANCELLED":
             raise _ended()
         return order
 
-    async def _known(self, order_id: str, wanted: Purchase) -> Order | None:
-        order = await self.orders.get(order_id)
-        if order is not None and order.request != wanted.digest:
-            raise KeyReusedError("Idempotency-Key: was used for another purchase")
-        return order
-
-    async def _place(self, order_id: str, wanted: Purchase, *, has_key: bool) -> Order:
+    async def _place(self, attempt: _Attempt) -> Order:
         """Return a new order, or the one that the same purchase made before."""
         types: Mapping[str, TicketType] = {}
         try:
             async with self._turns:
                 for _ in range(LOOKS):
-                    types = await self.types.look({item.type_id for item in wanted.items})
-                    self._check_types(wanted, types)
-                    known = await self._known(order_id, wanted) if has_key else None
-                    if placed := known or await self._place_new(order_id, wanted, types):
+                    types = await self.types.look({item.type_id for item in attempt.wanted.items})
+                    self._check_types(attempt.wanted, types)
+                    earlier = await self._earlier(attempt) if attempt.has_key else None
+                    if placed := earlier or await self._place_new(attempt, types):
                         return placed
                 raise _sold_out()
         except (ConflictError, InvalidError, NotFoundError) as refusal:
             # The same purchase, sent twice: the other one has the tickets.
             may_be_held = any(one.held or one.free for one in types.values())
-            if has_key:
-                known = await self._known(order_id, wanted)
-            elif may_be_held and isinstance(refusal, ConflictError):
-                known = await self._unpaid(wanted)
-            else:
-                known = None
-            if known is None:
-                raise
-            return known
+            may_repeat = attempt.has_key or (may_be_held and isinstance(refusal, ConflictError))
+            if may_repeat and (earlier := await self._earlier(attempt)):
+                return earlier
+            raise
 
-    async def _place_new(
-        self, order_id: str, wanted: Purchase, types: Mapping[str, TicketType]
-    ) -> Order | None:
+    async def _earlier(self, attempt: _Attempt) -> Order | None:
+        """Return the order of the same key; without a key, the same purchase if it can be paid."""
+        if attempt.has_key:
+            order = await self.orders.get(attempt.order_id)
+        else:
+            order = await self.orders.unpaid_of(attempt.wanted.digest)
+        if order is None or not (attempt.has_key or self.clock() < order.checkout.ends_at):
+            return None
+        await attempt.check_session()
+        if order.request != attempt.wanted.digest:
+            raise KeyReusedError("Idempotency-Key: was used for another purchase")
+        return order
+
+    async def _place_new(self, attempt: _Attempt, types: Mapping[str, TicketType]) -> Order | None:
         """Return a new order, ``None`` if the types are no longer as they were seen."""
         event = await self._event_of(types)
-        order = await self._draft(order_id, wanted, types, event)
+        order = await self._draft(attempt.order_id, attempt.wanted, types, event)
         if order.status == "PENDING":
             await self._check_unpaid(order)
+        # Last, as its answers come one by one: the reads before are shared by all who have a turn.
+        await attempt.check_session()
         return await self._hold(order, types, event.creator_id)
-
-    async def _unpaid(self, wanted: Purchase) -> Order | None:
-        """Return the same purchase as it was made before, if it can still be paid."""
-        made = await self.orders.unpaid_of(wanted.digest)
-        return made if made is not None and self.clock() < made.checkout.ends_at else None
 
     async def _check_unpaid(self, order: Order) -> None:
         """Refuse to hold more for a buyer who has not paid for so many."""

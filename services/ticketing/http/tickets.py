@@ -1,9 +1,8 @@
 """Buying tickets, having them, and being let in with them."""
 
 from functools import partial
-from typing import Any
 
-from litestar import Controller, Request, Response, get, head, post, put
+from litestar import Controller, Response, get, head, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect
@@ -11,7 +10,15 @@ from litestar.response import Redirect
 from services.contracts.errors import InvalidError, RefusedError
 from services.kit.runtime import logs
 from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, check_names
+from services.kit.web.http import (
+    BEARER,
+    DEFERS_SESSION_CHECK,
+    REVEALS_CREDENTIAL,
+    AnyRequest,
+    Caller,
+    check_names,
+    check_session,
+)
 from services.kit.web.paging import counted
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.refunds import RefundUseCases
@@ -65,18 +72,26 @@ class CheckoutController(Controller):
         "/",
         guards=[check_names],
         middleware=[paced],
+        opt=DEFERS_SESSION_CHECK,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 409, 422, 429, 503),
         summary="Buy tickets",
     )
     async def place(
-        self, data: JSONBody[PurchaseInput], caller: Caller, checkouts: Checkouts, key: Key = None
+        self,
+        request: AnyRequest,
+        data: JSONBody[PurchaseInput],
+        caller: Caller,
+        checkouts: Checkouts,
+        key: Key = None,
     ) -> CheckoutView:
         """Hold tickets for half an hour and return where they are paid.
 
         With an `Idempotency-Key` the same purchase is made once, however often it is sent.
         """
-        return schemas.checkout(await checkouts.place(caller, data.purchase(), key))
+        check = partial(check_session, request)
+        order = await checkouts.place(caller, data.purchase(), key, check_session=check)
+        return schemas.checkout(order)
 
     @get("/{session_id:str}/cancel", status_code=302, summary="Give a purchase up")
     async def cancel(
@@ -109,7 +124,7 @@ class CheckoutController(Controller):
     responses=documented(400, 503),
     summary="What the payment provider tells",
 )
-async def payment_webhook(request: Request[Any, Any, Any], checkouts: Checkouts) -> Received:
+async def payment_webhook(request: AnyRequest, checkouts: Checkouts) -> Received:
     """Store signed news of payments; it has its effect soon after."""
     signature = request.headers.get(SIGNATURE)
     if not signature:
