@@ -3,6 +3,9 @@
 In two kinds of it the services that only hear of orders stand still, as in `sales`: the two
 cores are for ticketing, its stores and the provider. The third is beside all of them. Each
 rush comes after the same one on three plain routes that only refuse: what the machine allows.
+
+These three share twenty new tokens. The fourth is as a real sale: each buyer has a token that the
+replica has not verified, of a session that Keycloak has to vouch for. It takes six minutes.
 """
 
 import asyncio
@@ -20,6 +23,7 @@ from benchmarks.measuring.rounds import ROUNDS
 from benchmarks.measuring.stand import Stand
 from benchmarks.sales import OTHERS, Sale
 from servers import free_port
+from services.kit.identity.session_check import ALIVE_SECONDS
 
 BUYERS, PLACES = 1_000, 100
 LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
@@ -35,12 +39,14 @@ class Kind(NamedTuple):
     price: int
     keyed: bool
     held: Sequence[str] = OTHERS
+    own_sessions: bool = False
 
 
 KINDS = (
     Kind("free, without keys", 0, keyed=False),
     Kind("for money, with keys", 15, keyed=True),
     Kind("free, beside all other services", 0, keyed=False, held=()),
+    Kind("for money, each in an older session", 15, keyed=True, own_sessions=True),
 )
 
 
@@ -78,9 +84,14 @@ async def _figures(
     event_id = await stand.client.create_event(stand.organizer)
     sale = Sale(stand, event_id)
     look = http_client.request("GET", f"/events/{event_id}/ticket-types", {})
-    await sale.invite()
-    rushes, floors = [], []
+    await (sale.invite(BUYERS) if kind.own_sessions else sale.invite())
+    rushes: list[Rush] = []
+    floors = []
     for _ in range(ROUNDS + 1):
+        if kind.own_sessions:
+            # Each comes to the next replica, and to the same again when that has forgotten them.
+            ports = [*ports[1:], ports[0]]
+            await asyncio.sleep(ALIVE_SECONDS / (len(ports) if rushes else 1))
         purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
         await stand.calm()
         with processes.held(*map(stand.pid, kind.held)):

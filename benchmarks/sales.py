@@ -47,9 +47,9 @@ class Sale:
         terms = {"type": name, "price": price, "quantity": quantity}
         return await self._stand.client.sell(self._stand.organizer, self._event_id, **terms)
 
-    async def invite(self) -> None:
+    async def invite(self, count: int = BUYERS) -> None:
         """Have new buyers from now on: tokens live for minutes, and unpaid tickets are limited."""
-        self._buyers = [await self._stand.client.register() for _ in range(BUYERS)]
+        self._buyers = [await self._stand.client.register() for _ in range(count)]
 
     def purchases(self, type_id: str, count: int, *, keyed: bool = False) -> list[bytes]:
         """Return so many purchases, by all buyers in turn; `keyed`: with idempotency keys."""
