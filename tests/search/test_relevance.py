@@ -65,9 +65,10 @@ async def _is_among_the_first(stocked: Stocked, event: Event, text: str) -> bool
     return event.title in {one.title for one in page.items}
 
 
+@pytest.mark.parametrize("typed", ["notte rosa", "notte ros", "lunga notte ros"])
 @pytest.mark.parametrize("many", [False, True])
 async def test_words_side_by_side_come_before_the_same_words_apart(
-    database: Mongo, monkeypatch: pytest.MonkeyPatch, *, many: bool
+    database: Mongo, monkeypatch: pytest.MonkeyPatch, typed: str, *, many: bool
 ) -> None:
     if many:  # so that they come in buckets, unscored
         monkeypatch.setattr(text_query, "FEW", 0)
@@ -75,7 +76,7 @@ async def test_words_side_by_side_come_before_the_same_words_apart(
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
     for number in range(30):
-        title = "Notte in Rosa" if number >= 20 else "Rosa e Nero, una Notte"
+        title = "Lunga Notte in Rosa" if number >= 20 else "Rosa e Nero, una lunga Notte"
         event = replace(
             realistic(NOW)[0].event,
             id=f"e{number:02}",
@@ -83,7 +84,7 @@ async def test_words_side_by_side_come_before_the_same_words_apart(
             date=(NOW + timedelta(hours=1 + number)).replace(tzinfo=None),
         )
         await events.insert(event, 1.0)
-    criteria = Criteria(texts=texts({"query": "notte rosa"}))
+    criteria = Criteria(texts=texts({"query": typed}))
     page = await events.search(criteria, Window(20, 0), NOW)
     assert [event.id for event in page.items[:10]] == [f"e{number}" for number in range(20, 30)]
     assert len(page.items) == 20

@@ -96,11 +96,20 @@ def relevance_buckets(
 
 
 def _phrase(words: Sequence[QueryTerm]) -> Document | None:
-    """Select events whose title has several words side by side, in their order."""
+    """Select events whose title has several words side by side, in their order.
+
+    A last word that no title has is still being typed: it stands for those that begin with it.
+    """
     terms = shingles.terms([word.word for word in words])
     if not terms or any("t" not in word.fields for word in words):
         return None
-    return {"terms": {"$all": terms}}
+    begun = f"t:{words[-1].word}"
+    endings = [term.removeprefix(begun) for term in words[-1].matches if term.startswith(begun)]
+    if "" in endings or not 0 < len(endings) <= MAX_MERGED_RANGES:
+        return {"terms": {"$all": terms}}
+    *whole, last = terms
+    completed = {"terms": {"$in": [last + ending for ending in endings]}}
+    return filters.every([completed, *(_compared([term]) for term in whole)])
 
 
 def _floors(words: Sequence[QueryTerm], stage: int) -> list[int]:
