@@ -66,6 +66,7 @@ def test_every_part_of_a_word_begins_it_or_one_of_its_endings(text: str, part: s
         ("Notte Élettronica!", ["notte", "elettronica"]),
         ("L'Elisir d'Amore", ["l", "elisir", "d", "amore"]),
         ("Straße Łódź Ærø", ["strasse", "lodz", "aero"]),
+        ("\N{MATHEMATICAL BOLD CAPITAL D}\N{MATHEMATICAL BOLD CAPITAL J}", ["dj"]),
         ("a_b", ["a", "b"]),
         ("東京の夜", ["東京の夜"]),
         ("", []),
@@ -73,6 +74,16 @@ def test_every_part_of_a_word_begins_it_or_one_of_its_endings(text: str, part: s
 )
 def test_words_of_a_text(text: str, expected: list[str]) -> None:
     assert tokenizer.tokens(text) == expected
+
+
+@given(st.integers(1, 200), st.data())
+def test_each_part_of_a_title_without_spaces_is_found(length: int, data: st.DataObject) -> None:
+    title = "".join(chr(ord("東") + number) for number in range(length))
+    start = data.draw(st.integers(0, length - 1))
+    typed = title[start : data.draw(st.integers(start + 1, length))]
+    asked = tokenizer.query_tokens(typed)
+    assert set("".join(asked)) == set(typed)
+    assert all(any(one in indexed for indexed in tokenizer.tokens(title)) for one in asked)
 
 
 def test_signs_inside_a_word_may_be_left_out() -> None:

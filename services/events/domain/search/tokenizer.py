@@ -8,6 +8,8 @@ from services.contracts.texts import is_invisible
 
 MAX_WORDS: Final = 100
 MAX_WORD: Final = 40
+# Windows of a long run overlap by so many letters, so each piece of that length is whole in one.
+STRIDE: Final = MAX_WORD // 2
 MAX_QUERY_WORDS: Final = 40
 SHORT: Final = 2
 # Letters that Unicode does not take apart into a letter and an accent.
@@ -58,7 +60,8 @@ def fold(text: str) -> str:
     if text.isascii():
         return text.lower()
     decomposed = unicodedata.normalize("NFKD", text.casefold().translate(PUNCTUATION))
-    letters = decomposed.translate(WHOLE_LETTERS)
+    # Once more: capitals in the bold and script styles of posters have a case only by now.
+    letters = decomposed.casefold().translate(WHOLE_LETTERS)
     return "".join(one for one in letters if not _is_left_out(one))
 
 
@@ -79,7 +82,7 @@ def tokens(text: str | None, limit: int = MAX_WORDS) -> list[str]:
 
     A picture is a word by itself: what is glued to it is found without it.
     """
-    runs = (run[:MAX_WORD] for run in TOKEN.findall(fold(text or "")))
+    runs = (one for run in TOKEN.findall(fold(text or "")) for one in _windows(run, MAX_WORD))
     return list(dict.fromkeys(runs))[:limit]
 
 
@@ -90,7 +93,7 @@ def query_tokens(text: str) -> list[str]:
         runs, pictures = _parts(chunk)
         together = "".join(runs)
         short = len(runs) > 1 and max(map(len, runs)) <= SHORT and len(together) <= MAX_WORD
-        found += [together] if short else [run[:MAX_WORD] for run in runs]
+        found += [together] if short else [one for run in runs for one in _windows(run, STRIDE)]
         found += pictures
     return list(dict.fromkeys(found))
 
@@ -101,6 +104,17 @@ def compound_tokens(text: str | None) -> list[str]:
     chunks = (_parts(chunk)[0] for chunk in signed)
     together = ("".join(runs) for runs in chunks if len(runs) > 1)
     return [word for word in dict.fromkeys(together) if len(word) <= MAX_WORD]
+
+
+def _windows(run: str, length: int) -> list[str]:
+    """Return a run cut to a bound; in a script without case, windows of a length that cover it.
+
+    Chinese, Japanese and Thai have no spaces: one run may be a whole title.
+    """
+    if len(run) <= length or all(unicodedata.category(one) != "Lo" for one in run):
+        return [run[:MAX_WORD]]
+    last = len(run) - length
+    return [run[start : start + length] for start in (*range(0, last, STRIDE), last)]
 
 
 def _parts(chunk: str) -> tuple[list[str], list[str]]:
