@@ -65,10 +65,18 @@ async def _is_among_the_first(stocked: Stocked, event: Event, text: str) -> bool
     return event.title in {one.title for one in page.items}
 
 
-@pytest.mark.parametrize("typed", ["notte rosa", "notte ros", "lunga notte ros"])
+@pytest.mark.parametrize(
+    ("typed", "phrase"),
+    [
+        ("notte rosa", "Notte in Rosa"),
+        ("notte rosa", "Notte Fest: Notte Rosa"),
+        ("notte ros", "Notte in Rosa"),
+        ("lunga notte ros", "Lunga Notte in Rosa"),
+    ],
+)
 @pytest.mark.parametrize("many", [False, True])
 async def test_words_side_by_side_come_before_the_same_words_apart(
-    database: Mongo, monkeypatch: pytest.MonkeyPatch, typed: str, *, many: bool
+    database: Mongo, monkeypatch: pytest.MonkeyPatch, typed: str, phrase: str, *, many: bool
 ) -> None:
     if many:  # so that they come in buckets, unscored
         monkeypatch.setattr(text_query, "FEW", 0)
@@ -76,7 +84,7 @@ async def test_words_side_by_side_come_before_the_same_words_apart(
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
     for number in range(30):
-        title = "Lunga Notte in Rosa" if number >= 20 else "Rosa e Nero, una lunga Notte"
+        title = phrase if number >= 20 else "Rosa e Nero, una lunga Notte"
         event = replace(
             realistic(NOW)[0].event,
             id=f"e{number:02}",

@@ -37,7 +37,7 @@ def search_fields(event: Event) -> Document:
     return {
         "titleKey": tokenizer.fold(event.title or ""),
         "cityKey": tokenizer.name_key(city or ""),
-        "terms": [*terms, *shingles.terms(tokenizer.tokens(event.title))],
+        "terms": [*terms, *shingles.of_title(event.title)],
         term_pairs.FIELD: term_pairs.of(terms),
         "spot": None if at is None else places.name(at),
     }

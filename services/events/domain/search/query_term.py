@@ -63,6 +63,7 @@ class QueryTerm:
         matches: weights of indexed terms that match it without typos, synonyms among them.
         typo_matches: weights of indexed terms that match it but for typos.
         too_many_matches: so many indexed words match it that they are not listed.
+        prefixes_listed: those that begin with it are listed all the same.
         events: in about how many events they are, at most.
         typo_events: how many of those are by typos.
     """
@@ -72,6 +73,7 @@ class QueryTerm:
     matches: dict[str, int] = field(default_factory=dict)
     typo_matches: dict[str, int] = field(default_factory=dict)
     too_many_matches: bool = False
+    prefixes_listed: bool = False
     events: int = 0
     typo_events: int = 0
     # Weights that were computed: the events of one search share most of their terms.

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Final
 
 from services.events.domain.search import shingles
@@ -65,8 +66,14 @@ class Query:
         telling = shingles.telling(title)
         asked = [one.word for one in self.required]
         phrase = len(asked) > 1 and " ".join(asked) in " ".join(telling)
+        # Terms have each word once: only shingles know where it stands a second time.
+        phrase = phrase or (bool(self._shingles) and self._shingles.issubset(terms))
         whole = telling and all(self._names(f"t:{word}") for word in telling)
         return (PHRASE_BONUS if phrase else 0) + (WHOLE_TITLE_BONUS if whole else 0)
+
+    @cached_property
+    def _shingles(self) -> frozenset[str]:
+        return frozenset(shingles.terms([one.word for one in self.required]))
 
     def _names(self, term: str) -> bool:
         return any(word.weight(term) >= SAME_WORD for word in self.required)

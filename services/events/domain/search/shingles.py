@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import Final
 
+from services.events.domain.search import tokenizer
 from services.events.domain.search.synonyms import STOP_WORDS
 
 # Where a term stands in the title, the place or elsewhere, its field has another letter.
@@ -18,3 +19,9 @@ def telling(words: Sequence[str]) -> Sequence[str]:
 def terms(words: Sequence[str]) -> list[str]:
     """Return the terms of a text's shingles; stop words between two words do not part them."""
     return [f"{PREFIX}{one} {other}" for one, other in pairwise(telling(words))]
+
+
+def of_title(title: str | None) -> list[str]:
+    """Return a title's shingles as it stands, and as a query has it: without repeated words."""
+    standing = tokenizer.token_stream(title)[: tokenizer.MAX_WORDS]
+    return list(dict.fromkeys([*terms(standing), *terms(list(dict.fromkeys(standing)))]))

@@ -82,8 +82,12 @@ def tokens(text: str | None, limit: int = MAX_WORDS) -> list[str]:
 
     A picture is a word by itself: what is glued to it is found without it.
     """
-    runs = (one for run in TOKEN.findall(fold(text or "")) for one in _windows(run, MAX_WORD))
-    return list(dict.fromkeys(runs))[:limit]
+    return list(dict.fromkeys(token_stream(text)))[:limit]
+
+
+def token_stream(text: str | None) -> list[str]:
+    """Return the words of `tokens` as they stand in the text, repeated ones again."""
+    return [one for run in TOKEN.findall(fold(text or "")) for one in _windows(run, MAX_WORD)]
 
 
 def query_tokens(text: str) -> list[str]:

@@ -15,6 +15,7 @@ from services.events.domain.search.query_term import (
 from services.events.domain.search.scoring import Query
 from services.events.storage.search import filters, term_pairs
 from services.events.storage.search.index_scan import MAX_MERGED_RANGES
+from services.events.storage.search.term_index import MAX_COUNTED
 from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Document
 
@@ -139,7 +140,9 @@ def _without(condition: Document, done: Sequence[Document]) -> Document:
 def _looked_up(word: QueryTerm, least: int) -> Document:
     """Select events with a term that matches a word so well, by index if it can be."""
     terms = _terms(word, least)
-    if len(terms) > MAX_MERGED_RANGES or (word.too_many_matches and _patterns(word, least)):
+    # Ranges that cannot be merged are sorted, which pays for few events only.
+    is_broad = len(terms) > MAX_MERGED_RANGES and word.events >= MAX_COUNTED
+    if is_broad or (word.too_many_matches and _patterns(word, least)):
         return _compared(terms)
     return {"terms": {"$in": terms}}
 
@@ -163,9 +166,10 @@ def _terms(word: QueryTerm, least: int) -> list[Any]:
 def _patterns(word: QueryTerm, least: int) -> list[re.Pattern[str]]:
     """Return patterns of terms in place of a list of them."""
     text = re.escape(word.word)
+    prefixes = [] if word.prefixes_listed else [(MatchKind.PREFIX, "")]
     return [
         re.compile(f"^{field}:{middle}{text}")
-        for kind, middle in ((MatchKind.PREFIX, ""), (MatchKind.INFIX, ".*"))
+        for kind, middle in (*prefixes, (MatchKind.INFIX, ".*"))
         for field in word.fields
         if field in TEXT_FIELDS and WEIGHTS[kind][field] >= least
     ]

@@ -33,6 +33,8 @@ INDEXES: Indexes = {
     ]
 }
 MAX_LISTED_WORDS: Final = 300
+# Where that many words are in fewer events than FREQUENT, more are listed.
+FREQUENT, MAX_RARE_WORDS = 2_000, 5_000
 MAX_TYPO_CANDIDATES: Final = 1_000
 MIN_HALF: Final = 3
 MAX_COUNTED: Final = 5_000
@@ -93,7 +95,40 @@ class TermIndex:
             halves = [] if matched else await self._halves(term.word)
             split = await self._looked_up([(half, term.fields) for half in halves])
             found += split if split and all(half.matches for half in split) else [term]
+        if found and all(term.too_many_matches for term in found):
+            longest = max(found, key=lambda term: len(term.word))
+            found[found.index(longest)] = await self._expanded(longest)
         return found
+
+    async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
+        """Return a query term with its prefix matches listed, and its infix matches if need be.
+
+        What is not listed is compared with one event after the other. That fills a page soon where
+        matches are frequent, and reads all events where they are not: many words end in "ght", and
+        none begins with it.
+        """
+        term = QueryTerm(cut_off.word, cut_off.fields)
+        rows, term.prefixes_listed = await self._rare_words(_prefixed(term))
+        is_complete = False
+        if term.prefixes_listed and not _are_frequent(rows):
+            inside, is_complete = await self._rare_words([{"ends": _beginning(term.word)}])
+            rows += inside if is_complete else ()
+        term.too_many_matches = not is_complete
+        for row in rows:
+            term.add_match(row["_id"], row["spots"], row["events"])
+        return term
+
+    async def _rare_words(self, conditions: list[Document]) -> tuple[list[Document], bool]:
+        """Return words that fulfil any condition, and whether these are all."""
+        rows = await self._find(conditions, MAX_LISTED_WORDS + 1)
+        if len(rows) <= MAX_LISTED_WORDS or _are_frequent(rows):
+            return rows, len(rows) <= MAX_LISTED_WORDS
+        more = await self._find(conditions, MAX_RARE_WORDS + 1)
+        return (more, True) if len(more) <= MAX_RARE_WORDS else (rows, False)
+
+    async def _find(self, conditions: list[Document], limit: int) -> list[Document]:
+        rows = self._words.find({"$or": conditions}, PROJECTION, batch_size=limit)
+        return await rows.limit(limit).to_list()
 
     async def _halves(self, word: str) -> list[str]:
         """Return two indexed words that make up a word, the shorter as long as can be; or none."""
@@ -122,18 +157,14 @@ class TermIndex:
 
     async def _matches(self, *terms: QueryTerm) -> list[Document]:
         """Return indexed words that match any; above ``MAX_LISTED_WORDS`` they are cut off."""
-        synonyms = _named(name for term in terms for name in term.synonym_terms)
-        begins = [{"_id": _beginning(matching.stem(term.word))} for term in terms]
         holds = [{"ends": _beginning(term.word)} for term in terms]
-        rows = self._words.find({"$or": [*synonyms, *begins, *holds]}, PROJECTION)
-        return await rows.limit(MAX_LISTED_WORDS + 1).to_list()
+        return await self._find([*_prefixed(*terms), *holds], MAX_LISTED_WORDS + 1)
 
     async def add_typo_matches(self, terms: Sequence[QueryTerm]) -> None:
         """Add to query terms what they match but for typos."""
         deletes = sorted({rest for term in terms for rest in term.deletes()})
         synonyms = _named(name for term in terms for name in term.typo_synonym_terms)
-        query = {"$or": [{"rests": {"$in": deletes}}, *synonyms]}
-        rows = await self._words.find(query, PROJECTION).limit(MAX_TYPO_CANDIDATES).to_list()
+        rows = await self._find([{"rests": {"$in": deletes}}, *synonyms], MAX_TYPO_CANDIDATES)
         for term in terms:
             for row in rows if term.max_typos else ():
                 term.add_typo_match(row["_id"], row["spots"], row["events"])
@@ -170,6 +201,16 @@ def _upsert(word: str, fields: set[str], now: datetime) -> UpdateOne:
         "$addToSet": {"spots": {"$each": sorted(fields)}},
     }
     return UpdateOne({"_id": word}, change, upsert=True)
+
+
+def _are_frequent(words: Iterable[Document]) -> bool:
+    return sum(int(word["events"]) for word in words) >= FREQUENT
+
+
+def _prefixed(*terms: QueryTerm) -> list[Document]:
+    """Return conditions on words that begin like any of these, or mean the same."""
+    synonyms = _named(name for term in terms for name in term.synonym_terms)
+    return [*synonyms, *({"_id": _beginning(matching.stem(term.word))} for term in terms)]
 
 
 def _beginning(text: str) -> Document:

@@ -11,6 +11,7 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any, Final, Self
 
+from services.events.domain.event import Status
 from services.events.domain.search import scoring, synonyms
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.query_term import MIN_MATCH_WEIGHT, QueryTerm
@@ -89,7 +90,9 @@ class TextQuery:
         if any(not one.too_many_matches and one.events < TYPOS_BELOW for one in required):
             return True
         exact = self.matching(MIN_MATCH_WEIGHT)
-        return await self.rows.count_documents(exact, limit=TYPOS_BELOW) < TYPOS_BELOW
+        # What is in drafts changes nobody's results. As an expression, no index is tried for it.
+        public = filters.every([exact, {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}])
+        return await self.rows.count_documents(public, limit=TYPOS_BELOW) < TYPOS_BELOW
 
     async def filter(self) -> Document:
         """Return the words as a condition, for a search that has another order."""
