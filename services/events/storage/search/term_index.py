@@ -101,7 +101,7 @@ class TermIndex:
         return found
 
     async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
-        """Return a query term with its prefix matches listed, and its infix matches if need be.
+        """Return a query term with its prefix matches listed, and then its infix matches, if rare.
 
         What is not listed is compared with one event after the other. That fills a page soon where
         matches are frequent, and reads all events where they are not: many words end in "ght", and
@@ -110,7 +110,7 @@ class TermIndex:
         term = QueryTerm(cut_off.word, cut_off.fields)
         rows, term.prefixes_listed = await self._rare_words(_prefixed(term))
         is_complete = False
-        if term.prefixes_listed and not _are_frequent(rows):
+        if term.prefixes_listed:
             inside, is_complete = await self._rare_words([{"ends": _beginning(term.word)}])
             rows += inside if is_complete else ()
         term.too_many_matches = not is_complete
