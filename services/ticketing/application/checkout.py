@@ -39,8 +39,8 @@ from services.ticketing.domain.ticket_types import TicketType
 
 MAX_ATTENDEE = 200
 RETRY = timedelta(minutes=1)
-# Two groups of a group commit.
-AT_ONCE = 64
+# One group of a group commit. Of more, more would be checked in vain as the last tickets go.
+AT_ONCE = 32
 # After a hold that failed, another look tells why: sold out, withdrawn, or on other terms now.
 LOOKS = 3
 HELD_ORDERS = Metric(
