@@ -165,6 +165,7 @@ async def test_who_has_an_answer_is_told_so(notes: Notes) -> None:
     again = await notes.http.get("/open", headers=known)
     assert (again.status_code, again.content) == (304, b"")
     assert again.headers["etag"] == first.headers["etag"]
+    assert (await notes.http.get("/open", headers={"If-None-Match": "*"})).status_code == 304
     notes.texts["open"] = "second"
     notes.cache.changed(["open"])
     assert (await notes.http.get("/open", headers=known)).status_code == 200

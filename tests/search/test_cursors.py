@@ -254,3 +254,18 @@ async def test_a_cursor_outlives_the_client_secret(mongo_url: str) -> None:
     dependencies: list[Any] = [one.app.dependencies["search"] for one in services]
     before, after = (one.dependency().cursors for one in dependencies)
     assert after.open(b"asked", before.seal(b"asked", b"position")) == b"position"
+
+
+@pytest.mark.parametrize(
+    "criteria",
+    [Criteria(other="upcoming"), Criteria(texts=texts({"query": "rock"})), WALKS["date"]],
+)
+async def test_an_unchanged_page_has_the_same_cursor_and_so_the_same_etag(
+    stocked: Stocked, criteria: Criteria
+) -> None:
+    first, again = [
+        await stocked.events.search(criteria, Window(2, 0), NOW + timedelta(milliseconds=later))
+        for later in (1, 5)
+    ]
+    assert first.has_more
+    assert first.position == again.position

@@ -262,7 +262,7 @@ async def _send(response: Response, scope: HTTPScope, send: Send) -> None:
     """Send a response, or that it is the one that the client has."""
     status, headers, body = response.status, response.headers, response.body
     known = _header(scope, IF_NONE_MATCH)
-    if known and status == HTTPStatus.OK and headers[-1][1] in known:
+    if known and status == HTTPStatus.OK and (known == b"*" or headers[-1][1] in known):
         status, headers, body = HTTPStatus.NOT_MODIFIED, headers[-1:], b""
     await send({"type": "http.response.start", "status": status, "headers": headers})
     await send({"type": "http.response.body", "body": body, "more_body": False})

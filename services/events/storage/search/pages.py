@@ -35,7 +35,7 @@ class Position:
     """Where a page begins.
 
     Args:
-        as_of: when the first page was read: what was to come then counts as to come on all.
+        as_of: what was to come then counts as to come on all pages; see `Search._as_of`.
         stream: the one that the last page ended in.
         after: where in that stream.
         idf_weights: of the words, as they were on the first page.
@@ -77,7 +77,7 @@ class Search:
 
     async def page(self, asked: Window, position: bytes | None) -> Page[Event]:
         """Return a page; ``position`` is where the last one said that it goes on."""
-        start = Position.decode(position) if position else Position(self._now)
+        start = Position.decode(position) if position else Position(self._as_of())
         wanted, skip = asked.limit + 1, asked.offset
         found: list[tuple[StreamKey, Hit]] = []
         async for key, stream in self._streams(start):
@@ -89,6 +89,16 @@ class Search:
             if skip:
                 skip = 0 if hits else skip - await stream.size(skip)
         return await self._page(found, asked, start.as_of)
+
+    def _as_of(self) -> datetime:
+        """Return what parts coming from past events on all pages; it is a part of the cursor.
+
+        Where the order does not depend on it, it is midnight: an unchanged page keeps its ETag.
+        """
+        criteria = self._criteria
+        if criteria.statuses != filters.COMING_ONLY and (criteria.texts or criteria.other):
+            return self._now
+        return self._now.replace(hour=0, minute=0, second=0, microsecond=0)
 
     async def _page(
         self, found: list[tuple[StreamKey, Hit]], asked: Window, as_of: datetime
