@@ -1,4 +1,5 @@
 # The one-machine stack: everything `make up` starts and provisions is described here.
+# Each service runs as one process here: `replicas` counts in a cluster only.
 # `make generated` writes the marked lists from what the services declare.
 apiVersion: eventonight.io/v1alpha1
 kind: EvenToNight
