@@ -157,7 +157,7 @@ test-faults: venv web ## kill, hang and fill parts under load (50 minutes; SHORT
 	@$(BIN)/python -m local fetch
 	@SHORT=$(SHORT) FAULT_SEED=$(FAULT_SEED) $(BIN)/pytest -m faults $(or $(tests),tests/faults)
 
-bench: venv web ## compare what the product costs with the least it could; fails under a bar (half an hour; name="live sockets": only those)
+bench: venv web ## compare what the product costs with the least it could; fails under a bar (40 minutes; name="live sockets": only those)
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m benchmarks $(name)
 
