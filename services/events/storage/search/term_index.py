@@ -111,7 +111,7 @@ class TermIndex:
         rows, term.prefixes_listed = await self._rare_words(_prefixed(term))
         is_complete = False
         if term.prefixes_listed:
-            inside, is_complete = await self._rare_words([{"ends": _beginning(term.word)}])
+            inside, is_complete = await self._rare_words(_infixed(term))
             rows += inside if is_complete else ()
         term.too_many_matches = not is_complete
         for row in rows:
@@ -157,8 +157,7 @@ class TermIndex:
 
     async def _matches(self, *terms: QueryTerm) -> list[Document]:
         """Return indexed words that match any; above ``MAX_LISTED_WORDS`` they are cut off."""
-        holds = [{"ends": _beginning(term.word)} for term in terms]
-        return await self._find([*_prefixed(*terms), *holds], MAX_LISTED_WORDS + 1)
+        return await self._find([*_prefixed(*terms), *_infixed(*terms)], MAX_LISTED_WORDS + 1)
 
     async def add_typo_matches(self, terms: Sequence[QueryTerm]) -> None:
         """Add to query terms what they match but for typos."""
@@ -211,6 +210,11 @@ def _prefixed(*terms: QueryTerm) -> list[Document]:
     """Return conditions on words that begin like any of these, or mean the same."""
     synonyms = _named(name for term in terms for name in term.synonym_terms)
     return [*synonyms, *({"_id": _beginning(matching.stem(term.word))} for term in terms)]
+
+
+def _infixed(*terms: QueryTerm) -> list[Document]:
+    """Return conditions on words that have any of these after their first letter."""
+    return [{"ends": _beginning(term.word)} for term in terms]
 
 
 def _beginning(text: str) -> Document:
