@@ -220,8 +220,17 @@ async def test_files_never_change_and_go_out_compressed(site: httpx.AsyncClient)
     )
     worker = await site.get("/sw.js")
     assert worker.headers["cache-control"] == "no-cache"
-    known = {"If-None-Match": worker.headers["etag"]}
-    assert (await site.get("/sw.js", headers=known)).status_code == 304
+
+
+@pytest.mark.parametrize(
+    ("known", "status"),
+    [("{}", 304), ("W/{}", 304), ('"older", {}', 304), ("*", 304), ('"older"', 200), ('"*"', 200)],
+)
+async def test_a_file_is_not_sent_to_who_has_it(
+    site: httpx.AsyncClient, known: str, status: int
+) -> None:
+    headers = {"If-None-Match": known.format((await site.get("/sw.js")).headers["etag"])}
+    assert (await site.get("/sw.js", headers=headers)).status_code == status
 
 
 async def test_a_page_is_in_the_readers_language_and_theme(site: httpx.AsyncClient) -> None:

@@ -22,6 +22,7 @@ import msgspec
 from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
 
 from services.contracts.errors import UnauthenticatedError, UnavailableError
+from services.kit.caching import entity_tags
 from services.kit.caching.change_stream import NEVER, ChangeStream
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.runtime import metrics
@@ -261,8 +262,8 @@ async def _respond(app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response
 async def _send(response: Response, scope: HTTPScope, send: Send) -> None:
     """Send a response, or that it is the one that the client has."""
     status, headers, body = response.status, response.headers, response.body
-    known = _header(scope, IF_NONE_MATCH)
-    if known and status == HTTPStatus.OK and (known == b"*" or headers[-1][1] in known):
+    known = [value.decode("latin-1") for name, value in scope["headers"] if name == IF_NONE_MATCH]
+    if known and status == HTTPStatus.OK and entity_tags.matches(headers[-1][1].decode(), known):
         status, headers, body = HTTPStatus.NOT_MODIFIED, headers[-1:], b""
     await send({"type": "http.response.start", "status": status, "headers": headers})
     await send({"type": "http.response.body", "body": body, "more_body": False})

@@ -28,6 +28,7 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
+from services.kit.caching import entity_tags
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.runtime import metrics
@@ -262,7 +263,7 @@ class File(Protocol):
 def file_response(request: AnyRequest, file: File, cache_control: str) -> Response[bytes]:
     """Return a file, compressed where the client can read that; 304 to who has it already."""
     headers = {"ETag": file.etag, "Cache-Control": cache_control, "Vary": "Accept-Encoding"}
-    if request.headers.get("if-none-match") == file.etag:
+    if entity_tags.matches(file.etag, request.headers.getall("if-none-match", [])):
         return Response(b"", status_code=HTTPStatus.NOT_MODIFIED, headers=headers)
     accepted = request.headers.get("accept-encoding", "")
     coding = next((one for one in file.coded if one in accepted), None)

@@ -7,11 +7,11 @@ from datetime import datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
+from services.kit.caching import entity_tags
 from services.kit.runtime.clock import parse_instant
 from services.media.application.ports import ByteRange, ObjectMetadata
 from services.media.domain import ImageEncoding
 
-_TAG = re.compile(r'(?:W/)?"([^"]*)"')
 _RANGE = re.compile(r"\s*bytes\s*=\s*(\d{0,18})\s*-\s*(\d{0,18})\s*", re.IGNORECASE)
 
 
@@ -53,8 +53,7 @@ def evaluate(
 
 def _is_known(conditions: RequestConditions, found: ObjectMetadata, *, is_default: bool) -> bool:
     if conditions.if_none_match:
-        known = _TAG.findall(conditions.if_none_match)
-        return conditions.if_none_match.strip() == "*" or found.etag in known
+        return entity_tags.matches(f'"{found.etag}"', [conditions.if_none_match])
     since = _date(conditions.if_modified_since)
     if since is None:
         return False
