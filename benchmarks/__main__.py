@@ -24,6 +24,7 @@ NAMES = (
     "search.costs",
     "feed",
     "interactions",
+    "interactions.erasure",
     "sockets",
     "live",
     "sales",

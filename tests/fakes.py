@@ -295,7 +295,7 @@ class Intents:
         return self._locks[f"{kind}:{subject}"]
 
     async def open(self, kind: str, subject: str, **data: object) -> None:
-        if self._recovering == f"{kind}:{subject}":
+        if self._recovering == f"{kind}:{subject}" and self._recovering in self._rows:
             raise UnavailableError("being recovered")
         self._rows.setdefault(f"{kind}:{subject}", {"kind": kind, "subject": subject, **data})
 

@@ -63,20 +63,20 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
         status=message.status,
         name=message.name,
     )
-    await use_cases.insights.event_created(message.event_id, event, delivery.version)
+    await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventUpdated)
 async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: Delivery) -> None:
     helpers = tuple(message.collaborator_ids or ())
     event = Event(collaborator_ids=helpers, status=message.status, name=message.name)
-    await use_cases.events.put(message.event_id, event, delivery.version)
+    await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(creator_id=message.creator_id, status="PUBLISHED", name=message.name)
-    await use_cases.insights.event_created(message.event_id, event, delivery.version)
+    await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventCancelled, EventCompleted)

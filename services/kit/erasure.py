@@ -2,20 +2,26 @@
 
 A context says what it keeps and how that is deleted (`PersonalData`); when, how often and who hears
 of it is here. A request of the user may still be under way during the first erasure, so an intent
-has the sweeper erase once more, a grace period later.
+has the sweeper erase once more, a grace period later. What is too much for one transaction is left
+to that, too: it goes pass by pass (`write_budget`), and the last pass reports.
 """
 
+from collections import Counter
 from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Protocol
 
 import msgspec
 
 from services.contracts.messages import Kept, UserErased
 from services.contracts.personal_data import ExportLine
+from services.kit.runtime import write_budget
 from services.kit.storage.ports import Intents, Outbox, Transaction
 
 ERASURE = "erasure"
+# A tenth of the time that a transaction has, on a slow machine.
+ROWS_PER_PASS = 1_000
 
 
 class Erased(msgspec.Struct, frozen=True):
@@ -23,6 +29,22 @@ class Erased(msgspec.Struct, frozen=True):
 
     removed: dict[str, int]
     kept: Sequence[Kept] = ()
+
+    def plus(self, other: "Erased") -> "Erased":
+        """Return what two passes did together."""
+        removed, kept = Counter(self.removed), Counter[tuple[str, str]]()
+        removed.update(other.removed)
+        for one in (*self.kept, *other.kept):
+            kept[one.kind, one.reason] += one.count
+        stays = [Kept(kind=kind, count=count, reason=why) for (kind, why), count in kept.items()]
+        return Erased(dict(removed), stays)
+
+
+class _Progress(msgspec.Struct, frozen=True):
+    """How far an erasure is; ``unreported`` is ``None`` once the report has gone."""
+
+    unreported: Erased | None
+    is_done: bool = False
 
 
 class PersonalData(Protocol):
@@ -33,7 +55,10 @@ class PersonalData(Protocol):
         ...
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete what is kept of a user; inside a transaction, and safe to be done again."""
+        """Delete what is kept of a user; inside a transaction, and safe to be done again.
+
+        What a user can have any number of goes by `write_budget`; counts are those of this pass.
+        """
         ...
 
 
@@ -66,20 +91,41 @@ class Erasure:
     transaction: Transaction
 
     async def user_deleted(self, user_id: str) -> None:
-        """Erase a user's data and append the report; inside the caller's transaction."""
-        await self.intents.open(ERASURE, user_id)
+        """Erase a user's data, or the first of very much; inside the caller's transaction."""
         await self.tombstones.add(user_id)
-        erased = await self.data.erase(user_id)
-        report = UserErased(
-            user_id=user_id, service=self.service, removed=erased.removed, kept=list(erased.kept)
-        )
-        await self.outbox.append(report, key=user_id, version=1)
+        progress = await self._pass(user_id, _Progress(unreported=Erased({})))
+        await self._note(user_id, progress)
 
-    async def recover(self, user_id: str, _: Mapping[str, Any]) -> None:
-        """Erase what a request wrote that was under way during the first erasure."""
+    async def recover(self, user_id: str, intent: Mapping[str, Any]) -> None:
+        """Erase what the first pass left, and what a request wrote that was under way during it."""
 
-        async def work() -> None:
-            await self.data.erase(user_id)
+        async def work(before: _Progress) -> _Progress:
+            if not await self.intents.exists(ERASURE, user_id):  # another sweeper finished it
+                return _Progress(None, is_done=True)
+            after = await self._pass(user_id, before)
             await self.intents.close(ERASURE, user_id)
+            if not after.is_done:  # anew, so that no other sweeper takes this one for dead
+                await self._note(user_id, after)
+            return after
 
-        await self.transaction(work)
+        progress = _Progress(msgspec.convert(intent.get("unreported"), Erased | None))
+        while not progress.is_done:
+            progress = await self.transaction(partial(work, progress))
+
+    async def _note(self, user_id: str, progress: _Progress) -> None:
+        unreported = msgspec.to_builtins(progress.unreported)
+        await self.intents.open(ERASURE, user_id, unreported=unreported)
+
+    async def _pass(self, user_id: str, before: _Progress) -> _Progress:
+        """Erase what one transaction can, and append the report with the last of it."""
+        with write_budget.limited(ROWS_PER_PASS) as budget:
+            erased = await self.data.erase(user_id)
+        total = None if before.unreported is None else before.unreported.plus(erased)
+        if budget.is_exceeded:
+            return _Progress(total)
+        if total is not None:
+            report = UserErased(
+                user_id=user_id, service=self.service, removed=total.removed, kept=list(total.kept)
+            )
+            await self.outbox.append(report, key=user_id, version=1)
+        return _Progress(None, is_done=True)

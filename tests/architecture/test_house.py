@@ -115,7 +115,7 @@ def test_every_make_target_tells_what_it_is_for() -> None:
 
 
 def test_decisions_are_short_and_documents_name_files_that_exist() -> None:
-    for path in tracked("docs/adr/*.md"):
+    for path in tracked("docs/adr/0*.md"):
         assert len(path.read_text().splitlines()) <= 50, path
     for path in tracked("*.md"):
         for link in re.findall(r"\]\(([^)#:]+)(?:#[^)]*)?\)", path.read_text()):

@@ -165,6 +165,9 @@ class Tastes:
         pairs = [{tie.user_id, tie.target} for tie in blocks if tie.until is None]
         return [one for pair in pairs if user_id in pair for one in pair - {user_id}]
 
+    async def counted_likes(self, user_id: str, limit: int) -> Sequence[Tie]:
+        return [tie async for tie in self.ties(user_id) if tie.since is not None][:limit]
+
     async def liked_tags(self, user_id: str) -> Sequence[str]:
         return [tag for tie in self._lasting(TieKind.LIKE, user_id) for tag in tie.tags]
 

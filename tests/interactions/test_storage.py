@@ -14,7 +14,7 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from services.contracts.errors import ConflictError, RefusedError
-from services.contracts.messages import Message, OrderConfirmed, encode
+from services.contracts.messages import NOBODY, Message, OrderConfirmed, encode
 from services.contracts.personal_data import Item
 from services.interactions import messaging
 from services.interactions.application.attendance import AttendanceUseCases
@@ -317,7 +317,7 @@ async def test_tickets_count_for_a_creator_who_is_told_of_later(
         await attendance.confirmed("new", user_id, "2026-05-01T23:59:59.999Z")
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     for version in (1, 2):
-        await one["transaction"](lambda v=version: insights.event_created("new", event, v))
+        await one["transaction"](lambda v=version: insights.event_changed("new", event, v))
     await attendance.confirmed("new", "u3", "2026-05-02T00:00:00Z")
     assert await counted_days(one) == [{"participants": 3}, {"participants": 1}]
     await one["events"].put("draft", Event(creator_id="club", status="DRAFT", name="Bozza"), 1)
@@ -428,3 +428,27 @@ async def test_people_are_shown_with_their_picture_at_the_host_that_pictures_hav
         "http://media.here/users/default.png",
         "",
     ]
+
+
+async def test_a_review_that_the_deletion_of_its_night_overtakes_is_refused(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    async def after_the_deletion(work: Callable[[], Awaitable[None]]) -> None:
+        await database.transaction(partial(UserData(**replicas[0]).erase_event, "e"))
+        await database.transaction(work)
+
+    await replicas[0]["attendance"].add("e", "u0", utc_now())
+    overtaken = ReviewUseCases(**replicas[0] | {"group_commit": after_the_deletion})
+    with pytest.raises(RefusedError, match="no such event"):
+        await overtaken.create(as_caller("u0"), "e", "u0", Words(5, "Bella", None))
+    assert await database["reviews"].count_documents({}) == 0
+
+
+async def test_a_late_message_of_an_event_names_nobody_who_left(
+    replicas: list[dict[str, Any]],
+) -> None:
+    for user_id in ("club", "band"):
+        await UserData(**replicas[0]).erase(user_id)
+    late = Event(creator_id="club", collaborator_ids=("band", "u0"))
+    await InsightUseCases(**replicas[0]).event_changed("e", late, 2)
+    assert list((await replicas[0]["events"].get("e")).organizations) == [NOBODY, "u0"]

@@ -498,3 +498,9 @@ async def test_who_is_paid_back_does_not_go_unless_they_keep_tickets(context: Co
         await context.told(told)
         found = await context.attendance.took_part(ANNA, "anna", "next")
         assert found == (goes, False)
+
+
+async def test_what_an_erasure_has_not_reached_yet_is_told_to_nobody(context: Context) -> None:
+    await context.likes.like(ANNA, "past")
+    await context.likes.users.delete("anna")
+    assert not await context.likes.has_liked(None, "past", "anna")

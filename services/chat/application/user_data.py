@@ -7,6 +7,7 @@ from services.contracts.messages import Kept
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.contracts.pictures import NAMES
 from services.kit.erasure import Erased
+from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
 from services.kit.web.paging import Window
 
@@ -19,9 +20,13 @@ class UserData(Ports):
 
     async def erase(self, user_id: str) -> Erased:
         """Remove all that somebody wrote, and their name from what others wrote to them."""
-        for message in await self.messages.pictured(user_id):
+        pictured = write_budget.take(
+            await self.messages.pictured(user_id), write_budget.ROUND_TRIPS
+        )
+        for message in pictured:
+            await self.messages.remove(message)
             await self.tell_of_deletion(message)  # media deletes the picture then
-        messages = await self.messages.forget_user(user_id)
+        messages = len(pictured) + await self.messages.forget_user(user_id)
         removed, kept = await self.conversations.forget_user(user_id)
         return Erased(
             removed={

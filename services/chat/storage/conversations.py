@@ -116,11 +116,12 @@ class MongoConversations:
     async def forget_user(self, user_id: str) -> tuple[int, int]:
         """Remove somebody's without any message, and their id from the others; return both."""
         session, mine = mongo.session(), {"parties": user_id}
-        steps = [{"$match": mine}, NEWEST_MESSAGE, {"$match": {"newest": []}}]
+        some = await mongo.within_budget(self._rows, mine)
+        steps = [{"$match": some}, NEWEST_MESSAGE, {"$match": {"newest": []}}]
         ids = [row["_id"] async for row in await self._rows.aggregate(steps, session=session)]
         removed = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
         change = {"$set": {"parties.$": NOBODY}, "$unset": {"pair": ""}}
-        kept = await self._rows.update_many(mine, change, session=session)
+        kept = await self._rows.update_many(some | mine, change, session=session)
         return removed.deleted_count, kept.modified_count
 
 

@@ -112,6 +112,5 @@ class MongoMessages:
 
     async def forget_user(self, user_id: str) -> int:
         """Remove what somebody wrote, and who it is that has not read; return the first number."""
-        session = mongo.session()
-        await self._rows.update_many({"unreadBy": user_id}, READ, session=session)
-        return (await self._rows.delete_many({"senderId": user_id}, session=session)).deleted_count
+        await mongo.update_within_budget(self._rows, {"unreadBy": user_id}, READ)
+        return await mongo.delete_within_budget(self._rows, {"senderId": user_id})

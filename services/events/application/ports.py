@@ -122,6 +122,10 @@ class Tastes(Protocol):
         """Return whom somebody blocks, and who blocks them."""
         ...
 
+    async def counted_likes(self, user_id: str, limit: int) -> Sequence[Tie]:
+        """Return likes of a user that count in the popularity of their events."""
+        ...
+
     async def liked_tags(self, user_id: str) -> Sequence[str]: ...
     async def going(self, user_ids: Sequence[str], now: datetime) -> Mapping[str, Sequence[str]]:
         """Return the events that some of these users go to, each with who does."""

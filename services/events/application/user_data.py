@@ -13,12 +13,13 @@ from services.events.application.events import EventUseCases
 from services.events.application.ports import Calendars, FeedPorts, UserEvents
 from services.events.domain.event import Event, Status
 from services.events.domain.feed import Muted
-from services.kit.erasure import Erased
+from services.kit.erasure import ROWS_PER_PASS, Erased
+from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text, local_text
-from services.kit.storage.ports import Change
 
 KEPT_REASON = "others have tickets, likes and reviews of them; they no longer name who made them"
-LIKES_PER_BATCH = 500
+# Newer than any message about a like.
+LAST_VERSION = 2**62
 
 
 @dataclass(frozen=True)
@@ -37,7 +38,8 @@ class UserData:
         One that is on is cancelled, too: with its maker gone, nobody answers for its tickets.
         """
         now, drafts = self.feed.clock(), 0
-        for event_id in await self.user_events.open_ids(user_id, now):
+        open_ids = await self.user_events.open_ids(user_id, now)
+        for event_id in write_budget.take(open_ids, write_budget.ROUND_TRIPS):
             event = await self.feed.events.get(event_id)
             if event is not None and event.ongoing_at(now):
                 await self.use_cases.cancel(event)
@@ -60,11 +62,11 @@ class UserData:
         )
 
     async def _take_back_likes(self, user_id: str) -> None:
-        """Have popularity no longer count a user's likes; their events are read batch by batch."""
-        likes = [tie async for tie in self.feed.tastes.ties(user_id) if tie.since is not None]
-        changes = [Change(like, replace(like, since=None)) for like in likes]
-        for start in range(0, len(changes), LIKES_PER_BATCH):
-            await self.background.count_likes(changes[start : start + LIKES_PER_BATCH])
+        """Have popularity no longer count a user's likes; a later pass finds them ended."""
+        likes = await self.feed.tastes.counted_likes(user_id, ROWS_PER_PASS)
+        taken = write_budget.take(likes, write_budget.LARGE_ROW)
+        if ended := [(replace(like, since=None), LAST_VERSION) for like in taken]:
+            await self.background.count_likes(await self.feed.tastes.replace_many(ended))
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Return what is held of a person, and which pictures belong to it."""

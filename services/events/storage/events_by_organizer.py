@@ -8,6 +8,7 @@ from services.events.domain.event import Event
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
 from services.events.storage.search.index_scan import DERIVED
+from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
@@ -27,21 +28,21 @@ class MongoUserEvents:
 
     async def clear_creator(self, user_id: str) -> int:
         """Take somebody's name off the events they made and return how many there were."""
-        done = await self._rows.update_many(
+        return await mongo.update_within_budget(
+            self._rows,
             {"creatorId": user_id},
             {"$set": {"creatorId": NOBODY}, "$pull": {"organizations": user_id}},
-            session=mongo.session(),
+            write_budget.LARGE_ROW,
         )
-        return done.modified_count
 
     async def remove_collaborator(self, user_id: str) -> int:
         """Drop somebody from the events they collaborate on and return how many there were."""
-        done = await self._rows.update_many(
+        return await mongo.update_within_budget(
+            self._rows,
             {"collaboratorIds": user_id},
             {"$pull": {"collaboratorIds": user_id, "organizations": user_id}},
-            session=mongo.session(),
+            write_budget.LARGE_ROW,
         )
-        return done.modified_count
 
     def created_by(self, user_id: str) -> AsyncIterator[Event]:
         """Return every event that somebody made."""

@@ -12,10 +12,11 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 
 from services.events.domain.distance import Position
 from services.events.domain.event import HALF_LIFE_SECONDS, Event
-from services.events.domain.feed import Entry, Taste
+from services.events.domain.feed import Entry, Muted, Taste
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
 from services.events.storage.search.index_scan import DERIVED
+from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 
@@ -23,6 +24,8 @@ FEEDS: Final = "feeds"
 KEPT_FOR: Final = timedelta(hours=1)
 # The document that says since when feeds are whole; it expires with those that it is about.
 OLDEST: Final = "oldest"
+# Each other position makes a feed.
+MOST_PER_USER: Final = 20
 MOST_OF_EACH: Final = 80
 # With more of them than this, one organization crowds out others that somebody follows.
 FAIR_SHARE: Final = MOST_OF_EACH // 4
@@ -51,7 +54,7 @@ class MongoFeeds:
     ) -> tuple[Sequence[Event], frozenset[str]]:
         """Return the next events of each reason and the next of all, and which are popular."""
         votes = now.timestamp() / HALF_LIFE_SECONDS + POPULAR_VOTES
-        muted = taste.muted.organizations
+        muted = taste.muted
         conditions: list[Document] = [
             {"tags": {"$in": sorted(set(taste.tags).difference(taste.muted.tags))}},
             {"_id": {"$in": sorted(taste.going)}},
@@ -67,8 +70,8 @@ class MongoFeeds:
 
     async def _of_followed(self, taste: Taste, now: datetime) -> list[Event]:
         """Return the next events of who is followed; where few fill the list, the others' too."""
-        muted = taste.muted.organizations
-        followed = taste.followed.difference(muted)
+        muted = taste.muted
+        followed = taste.followed.difference(muted.organizations)
         found = await self._coming({"organizations": {"$in": sorted(followed)}}, muted, now)
         counts = Counter(
             one for event in found for one in (event.creator_id, *event.collaborator_ids)
@@ -79,23 +82,27 @@ class MongoFeeds:
         return found
 
     async def _coming(
-        self, condition: Document, muted: Sequence[str], now: datetime, order: Document = SOONEST
+        self, condition: Document, muted: Muted, now: datetime, order: Document = SOONEST
     ) -> list[Event]:
         query = {"status": "PUBLISHED", "date": {"$gt": now}, **condition}
-        if muted:  # in a form that no index is tried for
-            query["$nor"] = [{"organizations": {"$in": muted}}]
+        if muted != Muted():  # in a form that no index is tried for
+            query["$nor"] = [
+                {"organizations": {"$in": muted.organizations}},
+                {"tags": {"$in": muted.tags}},
+            ]
         rows = self._events.find(query, DERIVED).sort(order).limit(MOST_OF_EACH)
         return [documents.event(row) async for row in rows]
 
     async def store(
         self, user_id: str, here: Position | None, now: datetime, entries: Sequence[Entry]
     ) -> str:
-        """Store a feed and return its id."""
+        """Store a feed and return its id; of a user's, the last 20 are kept."""
         feed_id = uuid.uuid4().hex
         names = {one for entry in entries for reason in entry.reasons for one in reason.user_ids}
         row = {"_id": feed_id, "userId": user_id, "madeAt": now, "here": here}
         row |= {"names": sorted(names), "entries": msgspec.to_builtins(entries)}
         await self._feeds.insert_one(row)
+        await mongo.keep_newest(self._feeds, {"userId": user_id}, "madeAt", MOST_PER_USER)
         return feed_id
 
     async def latest(
@@ -130,4 +137,4 @@ class MongoFeeds:
     async def forget(self, user_id: str) -> None:
         """Delete a user's feeds, and those that name the user."""
         query = {"$or": [{"userId": user_id}, {"names": user_id}]}
-        await self._feeds.delete_many(query, session=mongo.session())
+        await mongo.delete_within_budget(self._feeds, query, write_budget.LARGE_ROW)

@@ -24,7 +24,14 @@ TASTE_INDEXES: Indexes = {
         IndexModel([(key, ASCENDING) for key in ("userId", "kind", "until")], name="of_user"),
         IndexModel("target", name="target"),
         IndexModel("until", expireAfterSeconds=int(KEPT_FOR.total_seconds()), name="expiry"),
-    ]
+        # Else each page of a feed would read who follows its reader.
+        IndexModel(
+            ["target", "until"],
+            name="blockers",
+            partialFilterExpression={"kind": TieKind.BLOCK.value},
+        ),
+    ],
+    MUTED: [IndexModel("organizations")],
 }
 
 
@@ -38,7 +45,8 @@ class MongoTastes:
 
     async def put(self, tie: Tie, version: int) -> None:
         """Store a tie, unless a newer version is known."""
-        await self._told.put(_key(tie), tie, version)
+        # Whole: field by field, a late end would fill in the `until` that a newer tie has not.
+        await self.replace_many([(tie, version)])
 
     async def replace_many(self, ties: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
         """Store ties with their versions, unless newer ones are known; return what that changed."""
@@ -56,19 +64,26 @@ class MongoTastes:
 
     async def apart(self, user_id: str) -> Sequence[str]:
         """Return whom somebody blocks and who blocks them, at most a thousand."""
-        query: Document = {"kind": TieKind.BLOCK.value, "until": None}
-        query["$or"] = [{"userId": user_id}, {"target": user_id}]
+        block = {"kind": TieKind.BLOCK.value, "until": None}
+        query = {"$or": [{"userId": user_id, **block}, {"target": user_id, **block}]}
         rows = self._ties.find(query, {"target": 1, "userId": 1}).limit(MOST_BLOCKS)
         return [row["target"] if row["userId"] == user_id else row["userId"] async for row in rows]
 
+    async def counted_likes(self, user_id: str, limit: int) -> Sequence[Tie]:
+        """Return likes of a user that count in the popularity of their events."""
+        query = {"userId": user_id, "kind": TieKind.LIKE.value, "since": {"$ne": None}}
+        rows = self._ties.find(query, session=mongo.session()).limit(limit)
+        return [msgspec.convert(row, Tie) async for row in rows]
+
     async def liked_tags(self, user_id: str) -> Sequence[str]:
-        """Return the tags of liked events, each as often as it was liked."""
+        """Return the tags of the last liked events, each as often as it was liked."""
         rows = await self._lasting(TieKind.LIKE, user_id, MOST_LIKED)
         return [tag for row in rows for tag in row["tags"]]
 
     async def _lasting(self, kind: TieKind, user_id: str, limit: int) -> list[Document]:
         query = {"userId": user_id, "kind": kind.value, "until": None}
-        return await self._ties.find(query, {"target": 1, "tags": 1}).limit(limit).to_list()
+        rows = self._ties.find(query, {"target": 1, "tags": 1}).sort("since", DESCENDING)
+        return await rows.limit(limit).to_list()
 
     async def going(self, user_ids: Sequence[str], now: datetime) -> Mapping[str, Sequence[str]]:
         """Return the events that some of these users go to, each with who does."""
@@ -87,9 +102,8 @@ class MongoTastes:
         query: Document = {"userId": user_id, **GOING, "until": {"$gt": since}}
         rows = self._ties.find(query, {"target": 1}).limit(MOST_GOING)
         going = {row["target"]: True async for row in rows}
-        query = {"userId": user_id, "kind": TieKind.LIKE.value, "until": None}
-        rows = self._ties.find(query, {"target": 1}).sort("since", DESCENDING).limit(MOST_LIKED)
-        return {row["target"]: False async for row in rows} | going
+        liked = await self._lasting(TieKind.LIKE, user_id, MOST_LIKED)
+        return {row["target"]: False for row in liked} | going
 
     async def muted(self, user_id: str) -> Muted:
         """Return what somebody wants to see nothing of."""
@@ -104,12 +118,11 @@ class MongoTastes:
         """Delete every tie of a user or to an event, and what the user mutes; return how many."""
         session = mongo.session()
         query = {"$or": [{"userId": key}, {"target": key}]}
-        done = await self._ties.delete_many(query, session=session)
+        count = await mongo.delete_within_budget(self._ties, query)
         await self._muted.delete_one({"_id": key}, session=session)
-        await self._muted.update_many(
-            {"organizations": key}, {"$pull": {"organizations": key}}, session=session
-        )
-        return done.deleted_count
+        muting = {"organizations": key}
+        await mongo.update_within_budget(self._muted, muting, {"$pull": muting})
+        return count
 
     async def ties(self, user_id: str) -> AsyncIterator[Tie]:
         """Return every tie of a user."""

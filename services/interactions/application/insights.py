@@ -3,6 +3,9 @@
 from collections.abc import Sequence
 from datetime import date
 
+from msgspec.structs import replace
+
+from services.contracts.messages import NOBODY
 from services.interactions.application.people import known
 from services.interactions.application.ports import Ports
 from services.interactions.domain import Day, Event
@@ -15,9 +18,18 @@ NOTHING = Day()
 class InsightUseCases(Ports):
     """The use cases, on ports."""
 
-    async def event_created(self, event_id: str, event: Event, version: int) -> None:
+    async def event_changed(self, event_id: str, event: Event, version: int) -> None:
         """Store a copy of an event; its tickets may have been told of before its creator was."""
-        await self.insights.adopt_event(event_id, event.creator_id or "")
+        helpers = event.collaborator_ids
+        # A late message names who has left since.
+        gone = await self.users.deleted(event.creator_id or NOBODY, *helpers or ())
+        event = replace(
+            event,
+            creator_id=NOBODY if event.creator_id in gone else event.creator_id,
+            collaborator_ids=helpers and tuple(one for one in helpers if one not in gone),
+        )
+        if event.creator_id:
+            await self.insights.adopt_event(event_id, event.creator_id)
         await self.events.put(event_id, event, version)
 
     async def of_organization(

@@ -98,7 +98,7 @@ class LikeUseCases(Ports):
     async def has_liked(self, visitor: Identity | None, event_id: str, user_id: str) -> bool:
         """Tell whether somebody likes an event, as far as the visitor may know."""
         user = await self.users.get(user_id)
-        if user is not None and user.hides_likes and not is_self(visitor, user_id):
+        if user is None or (user.hides_likes and not is_self(visitor, user_id)):
             return False
         return await self.likes.exists(event_id, user_id)
 

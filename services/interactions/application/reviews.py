@@ -64,6 +64,8 @@ class ReviewUseCases(Ports):
             revision = await self.reviews.insert(review)
             if revision is None:
                 raise ConflictError("you reviewed this event already")
+            if not revision:  # deleted since it was read
+                raise NotFoundError("no such event")
             reviewed = ReviewCreated(
                 creator_id=creator_id,
                 event_id=event_id,

@@ -42,7 +42,7 @@ class MongoPurchaseTimes:
 
     async def forget_user(self, user_id: str) -> None:
         """Remove all of somebody's."""
-        await self._rows.delete_many({"userId": user_id}, session=mongo.session())
+        await mongo.delete_within_budget(self._rows, {"userId": user_id})
 
     async def forget_event(self, event_id: str) -> None:
         """Remove all of an event's."""

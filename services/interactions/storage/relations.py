@@ -135,8 +135,9 @@ class MongoRelation:
     async def forget_user(self, user_id: str) -> int:
         """Remove all of somebody's and return how many there were."""
         session = mongo.session()
-        rows = await self._rows.find({"userId": user_id}, session=session).to_list()
-        await self._rows.delete_many({"userId": user_id}, session=session)
+        theirs = await mongo.within_budget(self._rows, {"userId": user_id})
+        rows = await self._rows.find(theirs, session=session).to_list()
+        await self._rows.delete_many(theirs, session=session)
         targets = {"_id": {"$in": [row["target"] for row in rows]}}
         change = {"$inc": {self._counter: -1, "revision": 1}}
         await self._targets.update_many(targets, change, session=session)
@@ -150,8 +151,7 @@ class MongoRelation:
 
     async def forget_target(self, target: str) -> int:
         """Remove all pairs of a target and return how many there were."""
-        done = await self._rows.delete_many({"target": target}, session=mongo.session())
-        return done.deleted_count
+        return await mongo.delete_within_budget(self._rows, {"target": target})
 
 
 def _id(target: str, user_id: str) -> str:

@@ -12,6 +12,7 @@ from services.interactions.domain import RATINGS, Ratings, Review, counted
 from services.interactions.storage import days, targets
 from services.interactions.storage.days import DAYS, Change
 from services.interactions.storage.relations import EVENTS, NEWEST, USERS
+from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
@@ -137,7 +138,8 @@ class MongoReviews:
 
     async def forget_user(self, user_id: str) -> int:
         """Remove the reviews that somebody wrote and return how many there were."""
-        rows = await self._rows.find({"userId": user_id}, session=mongo.session()).to_list()
+        own = await mongo.within_budget(self._rows, {"userId": user_id}, write_budget.ROUND_TRIPS)
+        rows = await self._rows.find(own, session=mongo.session()).to_list()
         for row in rows:
             await self.remove(from_document(row, Review))
         return len(rows)
@@ -145,19 +147,17 @@ class MongoReviews:
     async def forget_answers(self, user_id: str) -> int:
         """Remove the answers that somebody gave and return how many there were."""
         query, change = {ANSWERED: user_id}, {"$set": {"answer": None}}
-        return (await self._rows.update_many(query, change, session=mongo.session())).modified_count
+        return await mongo.update_within_budget(self._rows, query, change)
 
     async def clear_maker(self, user_id: str) -> int:
         """Take somebody's name off reviews of their events; return how many."""
-        session, kept = mongo.session(), {"organizations": user_id}
-        number = await self._rows.count_documents(kept, session=session)
-        for rows in (self._rows, self._database[EVENTS]):
-            made = {"$set": {"creatorId": NOBODY}}
-            await rows.update_many({"creatorId": user_id}, made, session=session)
-            helped = {"$pull": {"collaboratorIds": user_id}}
-            await rows.update_many({"collaboratorIds": user_id}, helped, session=session)
-        await self._rows.update_many(kept, {"$pull": kept}, session=session)
-        return number
+        made: Document = {"$set": {"creatorId": NOBODY}}
+        events, helped = self._database[EVENTS], {"collaboratorIds": user_id}
+        update, named = mongo.update_within_budget, {"organizations": user_id}
+        await update(events, {"creatorId": user_id}, made)
+        await update(events, helped, {"$pull": helped})
+        own = await update(self._rows, {"creatorId": user_id}, made | {"$pull": named})
+        return own + await update(self._rows, helped, {"$pull": helped | named})
 
 
 def _document(review: Review) -> Document:

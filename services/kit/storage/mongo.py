@@ -23,7 +23,7 @@ from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
 
 from services.kit import tracing
-from services.kit.runtime import logs, metrics, outages
+from services.kit.runtime import logs, metrics, outages, write_budget
 from services.kit.runtime.batching import Batcher
 from services.kit.storage import pymongo_patch
 
@@ -111,6 +111,36 @@ async def increment(collection: Collection, counts: Mapping[str, Mapping[str, in
     else:
         updates = [_increment(key, fields) for key, fields in counts.items()]
         await collection.bulk_write(updates, session=session())
+
+
+async def within_budget(collection: Collection, query: Document, cost: int = 1) -> Document:
+    """Return a query for as many of its rows as the caller's `write_budget` allows."""
+    most = write_budget.affordable(cost)
+    if most is None:
+        return query
+    rows = collection.find(query, {"_id": 1}, session=session()).limit(most + 1)
+    return {"_id": {"$in": write_budget.take([row["_id"] async for row in rows], cost)}}
+
+
+async def delete_within_budget(collection: Collection, query: Document, cost: int = 1) -> int:
+    """Delete rows `within_budget`, in the caller's transaction; return how many."""
+    some = await within_budget(collection, query, cost)
+    return (await collection.delete_many(some, session=session())).deleted_count
+
+
+async def update_within_budget(
+    collection: Collection, query: Document, change: Document, cost: int = 1
+) -> int:
+    """Change rows `within_budget` so that the query no longer finds them; return how many."""
+    some = await within_budget(collection, query, cost)
+    return (await collection.update_many(some, change, session=session())).modified_count
+
+
+async def keep_newest(collection: Collection, query: Document, field: str, most: int) -> None:
+    """Delete what a query finds beyond so many, by a date's field; to be called after an insert."""
+    rows = collection.find(query, {"_id": 1}).sort(field, pymongo.DESCENDING)
+    if older := [row["_id"] async for row in rows.skip(most).limit(MAX_TOGETHER)]:
+        await collection.delete_many({**query, "_id": {"$in": older}})
 
 
 def shared() -> Document | None:

@@ -180,8 +180,7 @@ class MongoBlocks(MongoReplica[Block]):
 
     async def forget_user(self, user_id: str) -> int:
         """Remove all blocks by and of somebody and return how many there were."""
-        done = await self._rows.delete_many(_with(user_id), session=mongo.session())
-        return done.deleted_count
+        return await mongo.delete_within_budget(self._rows, _with(user_id))
 
 
 def _with(user_id: str) -> Document:

@@ -10,6 +10,8 @@ from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, Final
 
+import pymongo
+
 from benchmarks.measuring import figures, http_client, processes, rounds
 from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.processes import Program
@@ -34,6 +36,8 @@ STORM_SECONDS = 600
 LIKE: Final = {"routingKey": LikeCreated.routing_key}
 PAGE: Final = Window(20, 0)
 SAMPLES, LATE = 60, 0.95
+# A batch may meet a checkpoint, and take longer than a request has.
+FILL_SECONDS = 120.0
 NOW: Final = datetime.now(UTC)
 COMMITS_BAR, WAIT_BAR, EXACT = Bar("at least", 0.6), Bar("at most", 5), Bar("at most", 0)
 CONVERGED_BAR = Bar("at most", 2)
@@ -197,7 +201,8 @@ async def _fill(database: Mongo) -> None:
     """Store a million likes of a thousand events, and an organization with 100,000 ratings."""
     left = _likes()
     while batch := list(itertools.islice(left, BATCH)):
-        await database["likes"].insert_many(batch, ordered=False)
+        with pymongo.timeout(FILL_SECONDS):
+            await database["likes"].insert_many(batch, ordered=False)
     ratings = {str(rating): 20_000 for rating in range(1, 6)}
     await database["users"].insert_one({"_id": "maker", "version": 1, "ratings": ratings})
 
