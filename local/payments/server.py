@@ -129,6 +129,14 @@ def expire_session(request: AnyRequest, session_id: FromPath[str]) -> Object:
         return provider.sessions.expire(session_id)
 
 
+@get("/v1/charges", sync_to_thread=False)
+def list_charges(request: AnyRequest, payment_intent: FromQuery[str]) -> Object:
+    """Return what was charged for a payment, and how much of it is paid back."""
+    provider = _provider(request)
+    provider.check(request)
+    return {"object": "list", "data": [provider.sessions.charge(payment_intent)], "has_more": False}
+
+
 @post("/v1/refunds", status_code=200)
 async def create_refund(request: AnyRequest) -> Object:
     """Pay money back."""
@@ -168,7 +176,7 @@ def build(provider: Provider) -> Litestar:
     """Return the application."""
     session_routes = (create_session, get_session, expire_session)
     app = Litestar(
-        [*session_routes, create_refund, payment_page, choose, health],
+        [*session_routes, list_charges, create_refund, payment_page, choose, health],
         exception_handlers={RefusedError: _refused, KeyUsedError: _key_used},
         openapi_config=None,
         logging_config=None,

@@ -157,16 +157,7 @@ class Sessions:
             raise RefusedError(f"amount: expected at most what is left, {left}")
         refunded = payment["amount_refunded"] + (amount or left)
         payment = self._store.put({**payment, "amount_refunded": refunded})
-        charge = {
-            "id": payment["charge"],
-            "object": "charge",
-            "payment_intent": payment_id,
-            "amount": payment["amount"],
-            "amount_refunded": refunded,
-            "currency": payment["currency"],
-            "metadata": payment["metadata"],
-        }
-        self._store.tell("charge.refunded", charge)
+        self._store.tell("charge.refunded", self.charge(payment_id))
         return {
             "id": f"re_{uuid.uuid4().hex}",
             "object": "refund",
@@ -174,6 +165,19 @@ class Sessions:
             "currency": payment["currency"],
             "payment_intent": payment_id,
             "status": "succeeded",
+        }
+
+    def charge(self, payment_id: str) -> Object:
+        """Return the one charge of a payment."""
+        payment = self._payment(payment_id)
+        return {
+            "id": payment["charge"],
+            "object": "charge",
+            "payment_intent": payment_id,
+            "amount": payment["amount"],
+            "amount_refunded": payment["amount_refunded"],
+            "currency": payment["currency"],
+            "metadata": payment["metadata"],
         }
 
     def dispute(self, payment_id: str, status: str) -> None:

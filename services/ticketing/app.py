@@ -34,13 +34,13 @@ def build(settings: Settings) -> Service:
     ports = {**stores(database), "outbox": context.outbox, "transaction": database.transaction}
     keys, link_key = TicketKeys(database), SharedKey(database, "cancel-links")
     links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
-    in_a_rush = {**ports, "transaction": RushCommit(database)}
+    in_a_rush, beside = ({**ports, "transaction": RushCommit(database)} for _ in range(2))
     paid_by, news, back = provider(settings), MongoProviderNews(database), ReturnAddress(app)
     checkouts = CheckoutUseCases(**in_a_rush, provider=paid_by, links=links, news=news, back=back)
-    events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**in_a_rush)
+    events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**beside)
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
     new, rates = HttpNewEvents(settings.events_url, context), CentralBankRates()
-    types = TicketTypeUseCases(**in_a_rush, rates=rates, new_events=new, provider=paid_by)
+    types = TicketTypeUseCases(**beside, rates=rates, new_events=new, provider=paid_by)
     makers, addresses = documents(settings), TicketAddresses(app, keys)
     watches = {"refunds": refunds.run, "prices": types.run, "sale watch": SaleWatch(**ports).run}
     return context.service(

@@ -8,7 +8,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from fakes import Database, Remote, Replica, Table
-from services.contracts.errors import ConflictError
+from services.contracts.errors import ConflictError, UnavailableError
 from services.contracts.messages import NOBODY
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import News, PriceRange
@@ -156,6 +156,12 @@ class Orders:
 
     async def shorten_hold(self, order_id: str, until: datetime) -> None:
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
+
+    async def extend_hold(self, order_id: str, until: datetime) -> bool:
+        if order_id in self.put_off:
+            return False
+        self.rows[order_id] = replace(self.rows[order_id], held_until=until)
+        return True
 
     async def end_holds(self, event_id: str) -> None:
         for row in list(self.rows.values()):
@@ -315,8 +321,8 @@ class Provider(Remote):
 
     async def refund(self, order: Order) -> Payment:
         await self._called()
-        key = f"{order.id}:{order.payment.refunded}:{order.refund_due}"
-        self.refunds[key] = order.payable
+        if self.refunds.setdefault(order.refund_key, order.payable) != order.payable:
+            raise UnavailableError("the key was used with another amount")
         await self._wrote()
         return replace(order.payment, refunded=order.payment.refunded + order.payable)
 

@@ -3,6 +3,7 @@
 import resource
 from collections.abc import Sequence
 from datetime import UTC, datetime
+from pathlib import Path
 from typing import Any
 
 import pypdfium2
@@ -185,3 +186,11 @@ async def test_ten_tickets_cost_less_than_counting_to_five_million(printer: PdfP
             pass
         ratios.append((printed - begun) / (processor_seconds() - printed))
     assert min(ratios) < 5, ratios
+
+
+def test_large_documents_leave_no_memory_behind(printer: PdfPrinter) -> None:
+    sizes = []
+    for run in range(6):
+        printer._pdf(tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en")
+        sizes.append(int(Path("/proc/self/statm").read_text().split()[1]) * resource.getpagesize())
+    assert sizes[-1] - sizes[1] < 40 * 2**20

@@ -8,6 +8,7 @@ import asyncio
 import hmac
 import os
 import shutil
+import socket
 import subprocess
 import time
 from collections.abc import AsyncIterator
@@ -16,12 +17,17 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
+import uvicorn
+from aiohttp import web
+from aiohttp.test_utils import RawTestServer
 from msgspec.structs import replace
+from prometheus_client import REGISTRY
 from stripe import APIConnectionError
 
 from local import fetch
-from local.payments import sessions
+from local.payments import server, sessions
 from local.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
+from local.payments.store import Store
 from servers import free_port
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.ticketing.domain.money import DIGITS
@@ -149,6 +155,73 @@ async def test_an_answer_that_breaks_off_is_asked_for_again_and_then_an_outage(
         with pytest.raises(UnavailableError):
             await provider.open(paid_order(), CANCEL)
     assert len(asked) == 2
+
+
+@asynccontextmanager
+async def answering(status: int, error: str, header: str = "") -> AsyncIterator[StripePayments]:
+    """Yield the client of a provider that has one error for every call."""
+
+    async def answer(_: web.BaseRequest) -> web.Response:
+        headers = {header: "true"} if header else {}
+        return web.json_response({"error": {"type": error}}, status=status, headers=headers)
+
+    port = free_port()
+    async with RawTestServer(answer, port=port), provider_at(port) as provider:
+        yield provider
+
+
+async def test_a_hold_ends_whose_page_stripe_will_never_make() -> None:
+    order = order_of(1_000)
+    async with answering(500, "api_error") as provider:
+        with pytest.raises(UnavailableError):
+            await provider.end(order, CANCEL)
+    async with answering(500, "api_error", "idempotent-replayed") as provider:
+        assert await provider.end(order, CANCEL) == Payment(has_ended=True)
+
+
+async def test_a_refund_whose_answer_was_lost_is_found_and_not_made_again(tmp_path: Path) -> None:
+    store, port = Store(tmp_path / "payments.db"), free_port()
+    simulated = sessions.Sessions(store, "http://pay.test")
+    app = server.build(server.Provider(store, simulated, "sk_test_123"))
+    serving = uvicorn.Server(uvicorn.Config(app, log_config=None, ws="none"))
+    task = asyncio.create_task(serving.serve([socket.create_server(("127.0.0.1", port))]))
+    try:
+        async with provider_at(port) as provider:
+            payment_id = simulated.pay((await provider.open(paid_order(), CANCEL)).id)[
+                "payment_intent"
+            ]
+            order = replace(paid_order(), payment=Payment(id=payment_id, received=3_000))
+            await provider.refund(order)
+            assert (await provider.refund(replace(order, refund_due=2_000))).refunded == 1_000
+        assert simulated.charge(payment_id)["amount_refunded"] == 1_000
+    finally:
+        serving.should_exit = True
+        await task
+        store.close()
+
+
+def failed_refunds() -> float:
+    return REGISTRY.get_sample_value("eventonight_failed_refunds_total") or 0.0
+
+
+@pytest.mark.parametrize(
+    ("error", "counted"), [("invalid_request_error", 1), ("idempotency_error", 0)]
+)
+async def test_a_refused_refund_counts_as_failed_unless_it_only_waits(
+    error: str, counted: int
+) -> None:
+    before = failed_refunds()
+    async with answering(400, error) as provider:
+        with pytest.raises(UnavailableError):
+            await provider.refund(paid_order())
+    assert failed_refunds() - before == counted
+
+
+def test_a_refund_that_the_bank_sends_back_counts_as_failed() -> None:
+    before = failed_refunds()
+    for metadata in ({"orderId": "order_1"}, {}):
+        stripe._news({"type": "refund.failed", "data": {"object": {"metadata": metadata}}})
+    assert failed_refunds() - before == 1
 
 
 def test_the_least_that_stripe_charges_is_known_of_usual_currencies() -> None:

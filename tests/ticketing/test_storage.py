@@ -9,8 +9,11 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 from prometheus_client import REGISTRY
+from pymongo.errors import ConnectionFailure, ExecutionTimeout
 
 from client import eventually
+from fakes import Clock
+from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
@@ -30,6 +33,7 @@ from services.ticketing.domain.orders import Order, Payment, StockChange
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.gateways.rates import CentralBankRates
 from services.ticketing.storage.provider_news import MongoProviderNews
+from services.ticketing.storage.rush import RushCommit
 from services.ticketing.storage.stores import INDEXES, stores
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
@@ -331,6 +335,41 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
     for one in replicas:
         await one.checkouts.cancel(order.id)
     assert (await replicas[0].statement()).types[0].free == 50
+
+
+async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replica]) -> None:
+    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    order = await replicas[0].buy(sold.id, "anna")
+    await orders.shorten_hold(order.id, utc_now())
+    assert await orders.extend_hold(order.id, order.held_until)
+    assert await orders.claim_due(utc_now()) is None
+    await orders.end_holds(EVENT)
+    assert not await orders.extend_hold(order.id, order.held_until)
+    assert await orders.claim_due(utc_now())
+    assert not await orders.extend_hold(order.id, order.held_until)
+
+
+async def test_news_that_finds_no_order_is_tried_ever_less_often(database: Mongo) -> None:
+    clock, tries = Clock(), 0
+    news = MongoProviderNews(database, clock=clock)
+    await news.add(News(id="foreign", payment=Payment(id="pi")))
+    clock.now += timedelta(days=1)
+    for _ in range(24):
+        clock.now += timedelta(hours=1)
+        tries += await news.claim() is not None
+    assert 4 <= tries <= 8
+
+
+async def test_a_busy_database_is_told_from_one_that_is_away(database: Mongo) -> None:
+    async def too_late() -> None:
+        raise ExecutionTimeout("operation would exceed time limit")
+
+    with pytest.raises(TooManyRequestsError):
+        await RushCommit(database)(too_late)
+    away = Mongo(f"mongodb://127.0.0.1:{free_port()}/away", service="test")
+    with pytest.raises(ConnectionFailure):
+        await RushCommit(away)(too_late)
+    await away.close()
 
 
 async def test_holds_of_an_event_are_ended_unless_money_is_on_its_way(

@@ -39,7 +39,7 @@ from services.kit.web.paging import Window
 from services.ticketing import messaging
 from services.ticketing.application.checkout import CheckoutUseCases, Item, Purchase
 from services.ticketing.application.events import EventUseCases
-from services.ticketing.application.ports import News
+from services.ticketing.application.ports import News, PriceRange
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.ticket_types import PhaseTerms, Terms, TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
@@ -48,6 +48,7 @@ from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import Dispute, Order, Payment
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.gateways.rates import CentralBankRates
+from services.ticketing.gateways.wording import where
 from ticketing.fakes import (
     Events,
     Ledger,
@@ -600,6 +601,32 @@ async def test_an_organization_pays_single_tickets_back_once(context: Context) -
     context.check()
 
 
+async def test_a_refund_that_overtakes_another_pays_no_ticket_twice(context: Context) -> None:
+    order = await context.paid((await context.sell()).id, 3)
+
+    async def take_back(number: int) -> None:
+        await context.refunds.refund(CLUB, order.id, [order.tickets[number].id])
+        await context.look_after_all()
+
+    context.provider.meanwhile = lambda: take_back(1)
+    await take_back(0)
+    assert sum(context.provider.refunds.values()) == 3_000
+    assert context.orders.rows[order.id].owed == 0
+    context.check()
+
+
+async def test_slow_money_for_a_night_that_was_called_off_goes_back(context: Context) -> None:
+    order = await context.buy((await context.sell()).id)
+    await context.checkouts.settle(order.id, Payment(is_processing=True))
+    await context.hear(EventUpdated(event_id=EVENT, status="COMPLETED"))
+    await context.events.refund(CLUB, EVENT)
+    await context.refunds.take_back_closed()
+    await context.checkouts.settle(order.id, context.provider.pay(order))
+    await context.look_after_all()
+    assert sum(context.provider.refunds.values()) == 1_500
+    context.check()
+
+
 async def test_disputed_money_goes_back_once(context: Context) -> None:
     sold = await context.sell()
     order = await context.paid(sold.id, 2)
@@ -710,7 +737,7 @@ async def test_an_unpaid_order_is_given_up_by_its_own_link_only(context: Context
     assert context.orders.rows[other.id].status == "PENDING"
 
 
-async def test_a_provider_that_does_not_answer_costs_a_minute_of_the_hold(context: Context) -> None:
+async def test_who_gets_a_page_at_the_second_try_has_the_whole_time(context: Context) -> None:
     sold = await context.sell()
     context.provider.away = True
     with pytest.raises(UnavailableError):
@@ -718,6 +745,36 @@ async def test_a_provider_that_does_not_answer_costs_a_minute_of_the_hold(contex
     context.provider.away = False
     again = await context.buy(sold.id, key="k")
     assert again.checkout.url
+    context.clock.now += timedelta(minutes=30)
+    await context.look_after_all()
+    assert context.types.rows[sold.id].held == 1
+
+
+async def test_no_page_is_shown_of_a_hold_that_is_being_ended(context: Context) -> None:
+    sold = await context.sell()
+    context.provider.away = True
+    with pytest.raises(UnavailableError):
+        await context.buy(sold.id, key="k")
+    context.clock.now += timedelta(minutes=1)
+    await context.look_after_all()
+    context.provider.away = False
+    with pytest.raises(ConflictError, match="has ended"):
+        await context.buy(sold.id, key="k")
+    assert context.types.rows[sold.id].held == 0
+
+
+@pytest.mark.parametrize("key", ["k", None])
+async def test_a_second_tab_that_gets_no_page_leaves_the_first_its_hold(
+    context: Context, key: str | None
+) -> None:
+    sold = await context.sell(quantity=1)
+    await context.buy(sold.id, key=key)
+    context.provider.away = True
+    with pytest.raises(UnavailableError):
+        await context.buy(sold.id, key=key)
+    context.provider.away = False
+    context.clock.now += timedelta(minutes=30)
+    await context.look_after_all()
     assert context.types.rows[sold.id].held == 1
 
 
@@ -1028,3 +1085,13 @@ async def test_two_doors_with_the_same_key_admit_once(context: Context) -> None:
     ticket = (await context.paid((await context.sell()).id)).tickets[0].id
     found = [await context.tickets.admit(one, ticket, None, key="1") for one in (CLUB, BAND, CLUB)]
     assert [one.refusal for one in found] == [None, "used", None]
+
+
+async def test_a_night_that_moves_keeps_nothing_of_its_old_place(context: Context) -> None:
+    await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", location_name="Teatro"))
+    await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", location_address="Rimini"))
+    assert where(await context.events.event(EVENT)) == "Rimini"
+
+
+def test_a_range_of_prices_has_its_own_bounds() -> None:
+    assert PriceRange("EUR", 1_999, 1_999) in CentralBankRates().ranges(19.99, 19.99, "EUR")

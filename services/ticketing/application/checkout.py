@@ -136,18 +136,20 @@ class CheckoutUseCases(PaymentUseCases):
         asked = purchase.checked()
         wanted = replace(asked, success_url=self.back.checked(asked.success_url))
         attempt = _Attempt(_order_id(wanted.user_id, key), wanted, key is not None, check_session)
-        order = await self._place(attempt)
+        order, is_new = await self._place(attempt)
         if order.status == "PENDING":
             # A page costs as much as ten refusals: who still waits for an answer comes first.
             async with self._turns:
                 await self._check_unpaid_again(order)
-            return await self._with_page(order, has_key=attempt.has_key)
+            paged = await self._with_page(order, has_key=attempt.has_key, is_new=is_new)
+            await self._restore_hold(order)
+            return paged
         if order.status == "CANCELLED":
             raise _ended()
         return order
 
-    async def _place(self, attempt: _Attempt) -> Order:
-        """Return a new order, or the one that the same purchase made before."""
+    async def _place(self, attempt: _Attempt) -> tuple[Order, bool]:
+        """Return an order, and whether it is new, not one that the same purchase made before."""
         types: Mapping[str, TicketType] = {}
         try:
             async with self._turns:
@@ -156,14 +158,14 @@ class CheckoutUseCases(PaymentUseCases):
                     self._check_types(attempt.wanted, types)
                     earlier = await self._earlier(attempt) if attempt.has_key else None
                     if placed := earlier or await self._place_new(attempt, types):
-                        return placed
+                        return placed, earlier is None
                 raise _sold_out()
         except (ConflictError, InvalidError, NotFoundError) as refusal:
             # The same purchase, sent twice: the other one has the tickets.
             may_be_held = any(one.held or one.free for one in types.values())
             may_repeat = attempt.has_key or (may_be_held and isinstance(refusal, ConflictError))
             if may_repeat and (earlier := await self._earlier(attempt)):
-                return earlier
+                return earlier, False
             raise
 
     async def _earlier(self, attempt: _Attempt) -> Order | None:
@@ -272,7 +274,7 @@ class CheckoutUseCases(PaymentUseCases):
             HELD_ORDERS.inc()
         return held
 
-    async def _with_page(self, order: Order, *, has_key: bool) -> Order:
+    async def _with_page(self, order: Order, *, has_key: bool, is_new: bool) -> Order:
         """Return an order with the page on which it is paid; without one, its tickets are free."""
         if self.provider is None:  # it was begun when there was one
             await self.give_up(order)
@@ -280,13 +282,25 @@ class CheckoutUseCases(PaymentUseCases):
         try:
             checkout = await self.provider.open(order, self.links.make(order))
         except (ConflictError, UnavailableError) as error:
-            if has_key and isinstance(error, UnavailableError):
+            # An earlier order outlasts an outage: its buyer may be paying in another tab.
+            if isinstance(error, ConflictError) or (is_new and not has_key):
+                await self.settle(order.id, Payment(has_ended=True))
+            elif is_new:
                 # Who tries again with the same key has a minute for it.
                 await self.orders.shorten_hold(order.id, self.clock() + RETRY)
-            else:
-                await self.settle(order.id, Payment(has_ended=True))
             raise
         return replace(order, checkout=checkout)
+
+    async def _restore_hold(self, order: Order) -> None:
+        """Have a hold that was shortened last as long as the page that it has after all.
+
+        Raises:
+            ConflictError: it is being ended already, and the page would end under the buyer.
+        """
+        is_shortened = order.held_until < order.checkout.ends_at
+        if is_shortened and not await self.orders.extend_hold(order.id, order.created_at + HOLD):
+            await self.give_up(order)
+            raise _ended()
 
 
 def _order_id(user_id: str, key: str | None) -> str:

@@ -71,6 +71,8 @@ class EventUseCases(Ports):
             )
 
         async def work() -> None:
+            # For money that is on its way; version 0 leaves what messages told as it is.
+            await self.events.put(event_id, Event(refunded_at=self.clock()), version=0)
             await self.orders.end_holds(event_id)
             await self.pay_back(event_id, "REFUNDED")
 

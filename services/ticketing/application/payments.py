@@ -126,7 +126,7 @@ class PaymentUseCases(Ports):
         """
         event = await self.events.get(order.event_id)
         now = self.clock()
-        takes_place = event is not None and event.status != "CANCELLED" and not event.has_ended(now)
+        takes_place = event is not None and event.honours(order.created_at, now)
         deliverable = takes_place and order.user_id != NOBODY
         changed = orders.settled(informed, now, deliverable=deliverable)
         if changed == order:

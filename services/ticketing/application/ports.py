@@ -148,6 +148,10 @@ class Orders(Protocol):
         """Have the hold of an order that is not paid end earlier."""
         ...
 
+    async def extend_hold(self, order_id: str, until: datetime) -> bool:
+        """Have the hold of an unpaid order end later; ``False`` if it is being ended."""
+        ...
+
     async def end_holds(self, event_id: str) -> None:
         """Make an event's unpaid orders due at once, but for those whose money is on its way."""
         ...

@@ -1,6 +1,8 @@
 """An event's accounts: places and money, counted anew from the orders and compared."""
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 
 import msgspec
 
@@ -68,35 +70,69 @@ class StatementUseCases(Ports):
 
         async def work() -> Statement:
             types = await self.types.every(event_id)
-            orders = [order async for order in self.orders.of_event(event_id)]
-            return _statement(event_id, types, orders, await self.ledger.balances(event_id))
+            tally = _Tally()
+            async for order in self.orders.of_event(event_id):
+                tally.add(order)
+            return _statement(event_id, types, tally, await self.ledger.balances(event_id))
 
         return await self.transaction(work)
 
 
+@dataclass
+class _Tally:
+    """Sums over orders, which are not kept: those of a large event would not fit into a pod."""
+
+    held: Counter[str] = field(default_factory=Counter)
+    sold: Counter[str] = field(default_factory=Counter)
+    currencies: set[str] = field(default_factory=set)
+    underpaid: list[str] = field(default_factory=list)
+    received: int = 0
+    refunded: int = 0
+    lost: int = 0
+    left: int = 0
+    owed: int = 0
+    unpaid: int = 0
+
+    def add(self, order: Order) -> None:
+        (held, sold), paid, total = places(order.tickets), order.payment, order.total
+        self.held.update(held)
+        self.sold.update(sold)
+        self.currencies.add(order.currency)
+        self.received += paid.received
+        self.refunded += min(paid.refunded, paid.received)
+        self.lost += paid.lost
+        self.left += paid.left
+        self.owed += order.owed
+        if total and not paid.received:
+            self.unpaid += sum(ticket.status in SOLD for ticket in order.tickets)
+        elif paid.received < total and order.has_tickets(*SOLD):
+            self.underpaid.append(
+                f"PROBLEM {order.id} has good tickets for {paid.received} of {total}"
+            )
+
+
 def _statement(
-    event_id: str,
-    types: Sequence[TicketType],
-    orders: Sequence[Order],
-    ledger: Mapping[str, int],
+    event_id: str, types: Sequence[TicketType], tally: _Tally, ledger: Mapping[str, int]
 ) -> Statement:
-    unpaid = [order for order in orders if order.total and not order.payment.received]
     return Statement(
         event_id=event_id,
-        currency=orders[0].currency if orders else currency_of(types),
+        currency=min(tally.currencies, default=currency_of(types)),
         types=types,
-        received=sum(order.payment.received for order in orders),
-        refunded=sum(min(order.payment.refunded, order.payment.received) for order in orders),
-        lost=sum(order.payment.lost for order in orders),
-        owed=sum(order.owed for order in orders),
-        unpaid=sum(ticket.status in SOLD for order in unpaid for ticket in order.tickets),
-        misplaced=_places(types, orders),
-        miscounted=[*_money(ledger, orders), *_currencies(orders)],
+        received=tally.received,
+        refunded=tally.refunded,
+        lost=tally.lost,
+        owed=tally.owed,
+        unpaid=tally.unpaid,
+        misplaced=_places(types, tally.held, tally.sold),
+        miscounted=[
+            *tally.underpaid,
+            *_money(ledger, tally.owed, tally.left),
+            *_currencies(sorted(tally.currencies)),
+        ],
     )
 
 
-def _places(types: Sequence[TicketType], orders: Sequence[Order]) -> Sequence[str]:
-    held, sold = places([ticket for order in orders for ticket in order.tickets])
+def _places(types: Sequence[TicketType], held: Counter[str], sold: Counter[str]) -> Sequence[str]:
     return [
         f"PROBLEM {one.name}: {held[one.id]} held and {sold[one.id]} sold tickets were found"
         for one in types
@@ -106,18 +142,12 @@ def _places(types: Sequence[TicketType], orders: Sequence[Order]) -> Sequence[st
     ]
 
 
-def _currencies(orders: Sequence[Order]) -> Sequence[str]:
-    found = sorted({order.currency for order in orders})
+def _currencies(found: Sequence[str]) -> Sequence[str]:
     return [f"PROBLEM orders in {' and '.join(found)} were added up"] if len(found) > 1 else []
 
 
-def _money(ledger: Mapping[str, int], orders: Sequence[Order]) -> Sequence[str]:
-    owed, left = sum(one.owed for one in orders), sum(one.payment.left for one in orders)
-    found = [
-        f"PROBLEM {one.id} has good tickets for {one.payment.received} of {one.total}"
-        for one in orders
-        if 0 < one.payment.received < one.total and one.has_tickets(*SOLD)
-    ]
+def _money(ledger: Mapping[str, int], owed: int, left: int) -> Sequence[str]:
+    found = []
     if ledger.get("provider", 0) != left:
         found.append(
             f"PROBLEM {ledger.get('provider', 0)} is there by the ledger, {left} by orders"

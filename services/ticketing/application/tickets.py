@@ -14,10 +14,10 @@ from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import MAX_KEY, Order, Ticket, TicketStatus
+from services.ticketing.domain.orders import MAX_KEY, MAX_TICKETS, Order, Ticket, TicketStatus
 
 Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event"]
-# Of one event, in one document: pages cost time.
+# Of one event, those that were given up among them.
 EVERY_TICKET = Window(500, 0)
 REFUSALS: dict[TicketStatus, Refusal] = {
     "PENDING_PAYMENT": "unpaid",
@@ -265,9 +265,9 @@ class TicketUseCases(Ports):
             ConflictError: more than one document has.
         """
         found, total = await self.page(caller, user_id, event_id, EVERY_TICKET)
-        if total > EVERY_TICKET.limit:
-            raise ConflictError(f"more than {EVERY_TICKET.limit} tickets: take them order by order")
         good = [(order, ticket) for order, ticket in found if ticket.status == "ACTIVE"]
+        if total > EVERY_TICKET.limit or len(good) > MAX_TICKETS:  # a page takes up to a megabyte
+            raise ConflictError(f"more than {MAX_TICKETS} tickets: take them order by order")
         if not good:
             raise NotFoundError("no ticket of this event")
         return await self._pdf(good)

@@ -8,6 +8,7 @@ from prometheus_client import Gauge
 
 from services.contracts.messages import OrderConfirmed
 from services.kit.runtime import logs, metrics
+from services.kit.runtime.outages import is_outage
 from services.ticketing.application.statement import StatementUseCases
 from services.ticketing.domain.orders import HOLD
 
@@ -57,10 +58,18 @@ class SaleWatch(StatementUseCases):
 
     async def look(self) -> int:
         """Look once, and return how many problems there are."""
-        now, places, money = self.clock(), 0, 0
+        now, places, money, is_whole = self.clock(), 0, 0, True
         recent = await self.ledger.recent_events(now - RECENT, MAX_EVENTS)
         for event_id in {*recent, *sorted(self._unbalanced)[:MAX_EVENTS]}:
-            found = await self.of(event_id)
+            try:
+                found = await self.of(event_id)
+            except Exception as error:
+                if not is_outage(error):
+                    raise
+                # One that is too large to be counted in time must not hide the others.
+                log.warning("a sale could not be counted", sale_of=event_id, error=str(error))
+                is_whole = False
+                continue
             places += len(found.misplaced)
             money += len(found.miscounted)
             if found.problems:
@@ -75,5 +84,6 @@ class SaleWatch(StatementUseCases):
         OVERDUE.set(await self.orders.overdue(now - LATE))
         # By then each hold of now is over.
         UNPAID.set(await self.orders.overdue(now + HOLD))
-        LOOKED.set_to_current_time()
+        if is_whole:
+            LOOKED.set_to_current_time()
         return places + money

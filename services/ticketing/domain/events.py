@@ -15,7 +15,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     """A copy of an event; what a message does not tell has its default.
 
     ``date`` and ``end_date`` are UTC without saying so, ``time_zone`` is that of the place,
-    ``night_of`` the day there on which the night began.
+    ``night_of`` the day there on which the night began. ``refunded_at`` is no copy: it is when
+    its organization first had all tickets paid back.
     """
 
     creator_id: str = ""
@@ -28,6 +29,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     location_name: str | None = None
     location_address: str | None = None
     night_of: str | None = None
+    refunded_at: datetime | None = None
 
     @property
     def is_on_sale(self) -> bool:
@@ -55,6 +57,11 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             return False
         end = datetime.fromisoformat(self.end_date) if self.end_date else start + LONGEST_NIGHT
         return end <= now.replace(tzinfo=None)
+
+    def honours(self, ordered_at: datetime, now: datetime) -> bool:
+        """Tell whether money that comes now still buys the tickets of an order."""
+        is_called_off = self.refunded_at is not None and ordered_at <= self.refunded_at
+        return self.status != "CANCELLED" and not is_called_off and not self.has_ended(now)
 
     def check_visible(self, visitor_id: str | None) -> None:
         """Check that somebody may see what is sold: anybody, while it is.
@@ -102,11 +109,11 @@ def of(details: EventDetails) -> Event:
         status=details.status,
         title=details.name,
         date=details.date,
-        # Not the default, which would leave an end that was taken back in the copy.
+        # Not the default, which would leave what was taken back in the copy.
         end_date=details.end_date or "",
-        time_zone=details.time_zone,
-        location_name=details.location_name,
-        location_address=details.location_address,
+        time_zone=details.time_zone or "",
+        location_name=details.location_name or "",
+        location_address=details.location_address or "",
         night_of=details.night_of,
     )
 

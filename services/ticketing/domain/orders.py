@@ -191,6 +191,15 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return min(self.owed, max(self.payment.left - self.payment.disputed, 0))
 
     @property
+    def refund_key(self) -> str:
+        """The idempotency key of the next refund: it changes only when one has been booked.
+
+        With the amount in it, a second ticket that is taken back while the refund of the first is
+        on its way would have the first paid back twice.
+        """
+        return f"{self.id}:{self.payment.refunded}"
+
+    @property
     def going_back(self) -> int:
         """What the buyer has back, by a refund or by the bank, or is being paid back."""
         return self.payment.refunded + self.payment.lost + self.payable

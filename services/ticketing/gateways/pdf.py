@@ -15,6 +15,7 @@ import weblate_fonts
 import zxingcpp
 from babel.dates import format_date
 
+from services.kit.runtime.bulkhead import Bulkhead
 from services.ticketing.application.tickets import Printed
 from services.ticketing.gateways.wording import (
     WORDS,
@@ -39,6 +40,8 @@ FONTS = (
 FIRST_SYMBOL: Final = "\u2190"
 # Of the plane that has all living scripts.
 LAST_COMMON: Final = "\uffff"
+# typst keeps what it laid out for ten more compilations, up to a megabyte for each page.
+KEPT_COMPILATIONS, MOST_KEPT_PAGES = 10, 10
 
 
 class PdfPrinter:
@@ -50,22 +53,28 @@ class PdfPrinter:
 
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
+        self._bulkhead = Bulkhead("documents", 1)
+        # A thread goes on when its caller has left.
         self._lock = Lock()
         self._compiler: typst.Compiler | None = None
 
     async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
-        """Return a PDF with a page for each ticket."""
-        return await asyncio.to_thread(self._pdf, tickets, language)
+        """Return a PDF with a page for each ticket.
+
+        Raises:
+            TooManyRequestsError: others are printed for longer than anybody waits.
+        """
+        async with self._bulkhead.turn():
+            return await asyncio.to_thread(self._pdf, tickets, language)
 
     def _pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
         data = json.dumps(self._data(tickets, known(language)), ensure_ascii=False)
         with self._lock:
-            compiler = self._compiler = self._compiler or _compiler()
-            # The standard forbids signs that no font here has: emoji first, then ancient scripts.
-            for text in (data, _without_symbols(data), _without_rare_signs(data)):
-                with suppress(typst.TypstError):
-                    return _bytes(compiler.compile(sys_inputs={"data": text}, pdf_standards="ua-1"))
-            return _bytes(compiler.compile(sys_inputs={"data": data}))
+            self._compiler = self._compiler or _compiler()
+            printed = _compile(self._compiler, data)
+            if len(tickets) > MOST_KEPT_PAGES:
+                _evict()
+            return printed
 
     def _data(self, tickets: Sequence[Printed], language: str) -> dict[str, Any]:
         words, is_simulated = WORDS[language], self._simulated or any(map(was_simulated, tickets))
@@ -83,6 +92,20 @@ def _compiler() -> typst.Compiler:
     """Return a compiler with fonts for most scripts; the machine's own add what they have."""
     fonts = typst.Fonts(font_paths=[str(folder) for folder in FONTS])
     return typst.Compiler(str(TEMPLATE), font_paths=fonts)
+
+
+def _compile(compiler: typst.Compiler, data: str) -> bytes:
+    # The standard forbids signs that no font here has: emoji first, then ancient scripts.
+    for text in (data, _without_symbols(data), _without_rare_signs(data)):
+        with suppress(typst.TypstError):
+            return _bytes(compiler.compile(sys_inputs={"data": text}, pdf_standards="ua-1"))
+    return _bytes(compiler.compile(sys_inputs={"data": data}))
+
+
+def _evict() -> None:
+    """Have typst forget its layouts; it has no call for that, but counts empty documents, too."""
+    for _ in range(KEPT_COMPILATIONS + 1):
+        typst.compile(b"", ignore_system_fonts=True)
 
 
 def _without_symbols(text: str) -> str:

@@ -36,8 +36,9 @@ class CentralBankRates:
         if other != currency:
             least = self._rates.convert(least, currency, other)
             most = None if most is None else self._rates.convert(most, currency, other)
-        highest = MAX_AMOUNT if most is None else min(int(most * unit), MAX_AMOUNT)
-        return PriceRange(other, min(int(least * unit), MAX_AMOUNT), highest)
+        # 19.99 * 100 is a little less than 1999.
+        highest = MAX_AMOUNT if most is None else min(int(round(most * unit, 6)), MAX_AMOUNT)
+        return PriceRange(other, min(int(round(least * unit, 6)), MAX_AMOUNT), highest)
 
     @cached_property
     def _rates(self) -> CurrencyConverter:

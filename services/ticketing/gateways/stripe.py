@@ -14,6 +14,7 @@ import aiohttp
 import msgspec
 import stripe
 from msgspec.structs import replace
+from prometheus_client import Counter as Metric
 
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.kit.runtime import logs
@@ -50,6 +51,10 @@ MIN_CHARGES: Final = {
 }
 # What it answers to calls that come too often or while it has trouble of its own.
 OUTAGES = (stripe.APIConnectionError, stripe.RateLimitError, stripe.APIError)
+FAILED_REFUNDS = Metric(
+    "eventonight_failed_refunds_total",
+    "Times that the payment provider refused a refund, or told that one did not reach the buyer.",
+)
 
 log = logs.get(__name__)
 
@@ -115,6 +120,7 @@ class StripePayments:
 
         Raises:
             ConflictError: it takes no such payment: an amount may be too small for its currency.
+                Or it failed at this order, and will give that answer for a day.
             UnavailableError: it does not answer.
         """
         options: Any = {"idempotency_key": order.id}
@@ -125,7 +131,11 @@ class StripePayments:
             words = f"the payment provider refuses: {error.user_message or 'no such payment'}"
             raise ConflictError(words, code="payment-refused") from error
         except stripe.StripeError as error:
-            raise self._unavailable(error) from error
+            unavailable = self._unavailable(error)
+            if _is_stored_failure(error):
+                words = "the payment provider made no page: begin another purchase, with a new key"
+                raise ConflictError(words) from error
+            raise unavailable from error
         return replace(order.checkout, id=session.id, url=session.url or "")
 
     async def end(self, order: Order, cancel_url: str) -> Payment:
@@ -162,13 +172,18 @@ class StripePayments:
             "amount": order.payable,
             "metadata": {"orderId": order.id},
         }
-        options: Any = {
-            "idempotency_key": f"{order.id}:{paid.refunded}:{order.refund_due}:{order.payable}"
-        }
+        options: Any = {"idempotency_key": order.refund_key}
         try:
+            # The answer to an earlier call may be lost, and its key is forgotten after a day.
+            charges = await self._client.v1.charges.list_async({"payment_intent": paid.id})
+            if (known := sum(one.amount_refunded for one in charges.data)) > paid.refunded:
+                return Payment(id=paid.id, refunded=known)
             await self._client.v1.refunds.create_async(wanted, options)
+        except stripe.IdempotencyError as error:
+            raise UnavailableError("an earlier refund of this order is not booked yet") from error
         except stripe.InvalidRequestError as error:
             if error.code != "charge_already_refunded":
+                _report_failed_refund(order.id, error.code)
                 raise self._unavailable(error) from error
             return Payment(id=paid.id, refunded=paid.received)
         except stripe.StripeError as error:
@@ -202,6 +217,18 @@ class StripePayments:
             log.warning("the payment provider does not answer", error=str(error))
         words = "the payment provider does not take this now: try again in a moment"
         return UnavailableError(words)
+
+
+def _is_stored_failure(error: stripe.StripeError) -> bool:
+    """Tell whether Stripe repeats a 500 that it stored under the idempotency key."""
+    is_replayed = (error.headers or {}).get("Idempotent-Replayed") == "true"
+    return is_replayed and isinstance(error, stripe.APIError)
+
+
+def _report_failed_refund(order_id: str, reason: str | None) -> None:
+    """Raise an alert: only a person can find another way for the money."""
+    FAILED_REFUNDS.inc()
+    log.error("a refund failed", order=order_id, reason=reason)
 
 
 def _session(order: Order, cancel_url: str) -> Any:
@@ -249,6 +276,8 @@ def _news(event: Any) -> News | None:
     if kind in DISPUTES:
         disputed = Payment(id=told["payment_intent"] or "", disputes=(_dispute(told),))
         return News(id=event["id"], payment=disputed)
+    if kind == "refund.failed" and _order_id(told):
+        _report_failed_refund(_order_id(told), told.get("failure_reason"))
     return None
 
 

@@ -146,7 +146,7 @@ class OrderController(Controller):
         """Return it to who bought."""
         return schemas.order(await tickets.order(caller, order_id))
 
-    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 503), summary="As PDF")
+    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 429, 503), summary="As PDF")
     async def pdf(
         self, order_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
@@ -202,7 +202,7 @@ class TicketController(Controller):
         found = await tickets.get(caller, ticket_id)
         return schemas.ticket(found, await tickets.codes([found]))
 
-    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 503), summary="As PDF")
+    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 429, 503), summary="As PDF")
     async def pdf(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
@@ -308,7 +308,7 @@ class UserController(Controller):
     @get(
         "/events/{event_id:str}/pdf",
         media_type=PDF,
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 403, 404, 409, 429, 503),
         summary="Tickets of an event as PDF",
     )
     async def pdf(

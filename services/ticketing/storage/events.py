@@ -6,6 +6,7 @@ import msgspec
 from pymongo import IndexModel, ReturnDocument
 
 from services.contracts.messages import NOBODY
+from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
@@ -33,13 +34,11 @@ class MongoEvents(MongoReplica[Event]):
 
     async def forget_user(self, user_id: str) -> Collection[str]:
         """Take somebody's name off their events and return the cancelled ones that they made."""
-        session = mongo.session()
-        cancelled = {"creatorId": user_id, "status": "CANCELLED"}
-        found = [
-            row["_id"] async for row in self._rows.find(cancelled, {"_id": 1}, session=session)
-        ]
-        nobody = {"$set": {"creatorId": NOBODY}}
-        await self._rows.update_many({"creatorId": user_id}, nobody, session=session)
-        fewer = {"$pull": {"collaboratorIds": user_id}}
-        await self._rows.update_many({"collaboratorIds": user_id}, fewer, session=session)
+        session, nobody = mongo.session(), {"$set": {"creatorId": NOBODY}}
+        made, helped = {"creatorId": user_id}, {"collaboratorIds": user_id}
+        rows = self._rows.find({**made, "status": "CANCELLED"}, {"_id": 1}, session=session)
+        found = write_budget.take([row["_id"] async for row in rows], write_budget.ROUND_TRIPS)
+        await self._rows.update_many({"_id": {"$in": found}}, nobody, session=session)
+        await mongo.update_within_budget(self._rows, made, nobody)
+        await mongo.update_within_budget(self._rows, helped, {"$pull": helped})
         return found

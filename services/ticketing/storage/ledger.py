@@ -41,8 +41,11 @@ class MongoLedger:
 
     async def balances(self, event_id: str) -> Mapping[str, int]:
         """Return an event's accounts."""
-        found: dict[str, int] = {}
-        async for row in self._rows.find({"eventId": event_id}, session=mongo.session()):
-            for account, amount in row["moved"].items():
-                found[account] = found.get(account, 0) + amount
-        return found
+        stages: list[Document] = [
+            {"$match": {"eventId": event_id}},
+            {"$project": {"moved": {"$objectToArray": "$moved"}}},
+            {"$unwind": "$moved"},
+            {"$group": {"_id": "$moved.k", "amount": {"$sum": "$moved.v"}}},
+        ]
+        rows = await self._rows.aggregate(stages, session=mongo.session())
+        return {row["_id"]: row["amount"] async for row in rows}

@@ -28,6 +28,8 @@ AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 # More events than anybody has tickets of.
 MAX_EVENTS = 5_000
 MAX_TOGETHER = 100
+# Requests wait while a batch is read; the driver would take 16 MB.
+BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 INDEXES: mongo.Indexes = {
     COLLECTION: [
@@ -96,6 +98,14 @@ class MongoOrders:
         """Have the hold of an order that is not paid end earlier."""
         change = {"$min": {"heldUntil": until, "dueAt": until}}
         await self._rows.update_one({"_id": order_id, "status": "PENDING"}, change)
+
+    async def extend_hold(self, order_id: str, until: datetime) -> bool:
+        """Have the hold of an unpaid order end later; ``False`` if it is being ended."""
+        # `claim_due` and `end_holds` move only one of the two.
+        untouched = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
+        change = {"$max": {"heldUntil": until, "dueAt": until}}
+        done = await self._rows.update_one({"_id": order_id, **untouched}, change)
+        return done.matched_count == 1
 
     async def end_holds(self, event_id: str) -> None:
         """Make an event's unpaid orders due at once, but for those whose money is on its way."""
@@ -213,7 +223,8 @@ class MongoOrders:
 
     async def of_event(self, event_id: str) -> AsyncIterator[Order]:
         """Return an event's orders."""
-        async for row in self._rows.find({"eventId": event_id}, session=mongo.session()):
+        rows = self._rows.find({"eventId": event_id}, session=mongo.session())
+        async for row in rows.batch_size(BATCH):
             yield from_document(row, Order)
 
     async def forget_user(self, user_id: str) -> int:
@@ -221,8 +232,7 @@ class MongoOrders:
         unpaid, now = {"userId": user_id, "status": "PENDING"}, {"$set": {"dueAt": AT_ONCE}}
         await self._rows.update_many(unpaid, now, session=mongo.session())
         nameless = {"$set": {"userId": NOBODY, "tickets.$[].attendeeName": ""}}
-        done = await self._rows.update_many({"userId": user_id}, nameless, session=mongo.session())
-        return done.modified_count
+        return await mongo.update_within_budget(self._rows, {"userId": user_id}, nameless)
 
 
 def _document(order: Order) -> Document:

@@ -15,6 +15,8 @@ COLLECTION = "payment_news"
 RETENTION = timedelta(days=30)
 # The process that took news in gives it its effect; after that long another one does.
 PATIENCE = timedelta(seconds=10)
+# News of what else the account is paid for never finds an order: it waits a share of its age more.
+BACKOFF_SHARE = 0.1
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -48,9 +50,10 @@ class MongoProviderNews:
     async def claim(self) -> News | None:
         """Return news that waits for its effect; nobody else gets it for a while."""
         now = self._clock()
+        backoff = {"$multiply": [{"$subtract": [now, "$receivedAt"]}, BACKOFF_SHARE]}
         row = await self._rows.find_one_and_update(
             {"dueAt": {"$lte": now}},
-            {"$set": {"dueAt": now + PATIENCE}},
+            [{"$set": {"dueAt": {"$add": [now + PATIENCE, backoff]}}}],
             sort=[("dueAt", ASCENDING)],
             return_document=ReturnDocument.AFTER,
         )

@@ -3,28 +3,42 @@
 from collections.abc import Awaitable, Callable
 from typing import Final, TypeVar
 
+import pymongo
 from pymongo.errors import PyMongoError
 
 from services.contracts.errors import TooManyRequestsError
 from services.kit.storage.group_commit import GroupCommit
+from services.kit.storage.mongo import Mongo
 
 T = TypeVar("T")
 RETRY_SECONDS: Final = 1
+PING_SECONDS: Final = 2.0
 
 
 class RushCommit(GroupCommit):
-    """A group commit that tells a database that is busy from one that is away."""
+    """A group commit that tells a database that is busy from one that is away.
+
+    Checkout has one to itself: a refusal that other use cases raise would undo its groups.
+    """
+
+    def __init__(self, database: Mongo) -> None:
+        super().__init__(database)
+        self._database = database
 
     async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:
         """Return what the work returns, once its writes are durable on a majority.
 
         Raises:
             TooManyRequestsError: others wrote the same all the time.
+            PyMongoError: the database does not answer.
         """
         try:
             return await super().__call__(work)
         except (PyMongoError, TimeoutError) as error:
             if isinstance(error, PyMongoError) and not error.timeout:
                 raise
+            # Both end in a timeout, and an outage that is answered with 429 raises no alert.
+            with pymongo.timeout(PING_SECONDS):
+                await self._database.ping()
             words = "many buy at this moment: try again"
             raise TooManyRequestsError(words, retry_after=RETRY_SECONDS) from error

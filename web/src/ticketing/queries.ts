@@ -9,6 +9,7 @@ export type TicketType = components["schemas"]["TicketTypeView"];
 export type Ticket = components["schemas"]["TicketView"];
 export type Order = components["schemas"]["OrderView"];
 
+const MAX_LISTED = 1_000;
 const NIGHTS = 10;
 
 /** What is sold for an event. */
@@ -98,9 +99,16 @@ export function nightsOf(status: NightStatus, offset = 0) {
   return body(ticketing.GET("/users/{user_id}/events", { params: { path, query } }));
 }
 
+/** Returns the user's tickets of an event, those given up among them; without one, the latest. */
 export async function ticketsOf(eventId?: string): Promise<Ticket[]> {
-  const params = { path: { user_id: userId.value }, query: { eventId } };
-  return (await body(ticketing.GET("/users/{user_id}/tickets", { params }))).items;
+  const found: Ticket[] = [];
+  for (;;) {
+    const query = { eventId, offset: found.length || undefined };
+    const params = { path: { user_id: userId.value }, query };
+    const { items, hasMore } = await body(ticketing.GET("/users/{user_id}/tickets", { params }));
+    found.push(...items);
+    if (!eventId || !hasMore || found.length >= MAX_LISTED) return found;
+  }
 }
 
 export function order(orderId: string): Promise<Order> {

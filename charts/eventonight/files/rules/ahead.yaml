@@ -60,6 +60,12 @@ groups:
     annotations:
       summary: "{{ $value }} holds are over, and their tickets not on sale again"
       runbook_url: docs/alerts/ahead.md#eventonightholdsoverdue
+  - alert: EvenToNightRefundFailed
+    expr: sum by (namespace) (increase(eventonight_failed_refunds_total[1h])) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: "a buyer was told of a refund, and the money does not arrive"
+      runbook_url: docs/alerts/ahead.md#eventonightrefundfailed
   # The object store tells of its own volume: not every Prometheus reads the kubelets, nor do they know every volume.
   - alert: EvenToNightVolumeFilling
     expr: >-

@@ -1,6 +1,7 @@
 /** Nights that have begun and are not over: services count them among the past ones. */
 import { useQuery } from "@pinia/colada";
 import { computed, type ComputedRef } from "vue";
+import { Failure } from "@/api/failure";
 import { eventOf } from "@/events/queries";
 import { useNights } from "@/ticketing/queries";
 
@@ -25,6 +26,11 @@ export function ongoingKey(past: string[]) {
 
 /** Returns which of the past nights, the latest first, still go on. */
 export async function ongoingOf(past: string[]): Promise<string[]> {
-  const found = await Promise.all(past.slice(0, LATEST).map(eventOf));
-  return found.filter(({ ongoing }) => ongoing).map(({ eventId }) => eventId);
+  const found = await Promise.all(past.slice(0, LATEST).map((id) => eventOf(id).catch(gone)));
+  return found.flatMap((night) => (night?.ongoing ? [night.eventId] : []));
+}
+
+/** Tickets outlive a night that is deleted after it began. */
+function gone(error: unknown): undefined {
+  if (!(error instanceof Failure && error.status === 404)) throw error;
 }
