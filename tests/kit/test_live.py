@@ -5,7 +5,7 @@ import json
 import time
 from collections import defaultdict
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from typing import Any, cast
 
 import aiohttp
@@ -682,3 +682,70 @@ async def test_whoever_asks_too_often_or_is_deleted_has_to_go(cache: str) -> Non
         await eventually(lambda: _back(one), every=0.05)
         only.sockets.expel("bruno")
         await eventually(lambda: _back(other), every=0.05)
+
+
+async def test_who_is_ahead_of_a_replica_is_told_nothing_twice(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(live, "SWEEP_SECONDS", 60.0)  # a sweep would catch up by chance
+    journal = Journal()
+    async with replicas(journal, "", 1) as (only,), phone(only.url, token="anna") as stayed:
+        heard_elsewhere = journal.append("anna")
+        async with phone(only.url, token="anna", cursor=heard_elsewhere.number) as moved:
+            await moved.has_heard("resumed")
+            only.sockets.push({"anna": journal.append("anna")})
+            await stayed.has_heard("like", 2)
+            await moved.has_heard("like")
+            assert (numbers(stayed), numbers(moved)) == ([1, 2], [2])
+
+
+async def test_a_page_of_long_messages_is_shorter() -> None:
+    journal = Journal()
+    journal.pushes["anna"] = [Push(n + 1, "like", {"text": "x" * 10_000}) for n in range(30)]
+    async with replicas(journal, "", 1) as (only,), phone(only.url, token="anna", cursor=0) as one:
+        await one.has_heard("resumed")
+        assert one.events("resumed") == [{"number": 20, "hasMore": True}]
+        assert await one.line.call("resume", {"cursor": 20}) == {"number": 30, "hasMore": False}
+        await one.has_heard("like", 30)
+
+
+async def test_who_polls_for_nothing_has_one_page_waiting_and_then_has_to_go() -> None:
+    journal = Journal()
+    for _ in range(PAGE):
+        journal.append("anna")
+    async with replicas(journal, "", 1) as (only,), aiohttp.ClientSession() as http:
+        url = f"{only.url}/socket.io/?EIO=4&transport=polling"
+        engine_id = json.loads((await (await http.get(url)).text())[1:])["sid"]
+        for packet in ['40{"token":"anna","cursor":0}', *['42["resume",{"cursor":0}]'] * 20]:
+            await (await http.post(f"{url}&sid={engine_id}", data=packet)).read()
+        waiting = only.sockets._server.eio.sockets[engine_id].queue
+        for _ in range(live.MAX_BACKLOG):
+            journal.append("anna")
+
+        async def gone() -> bool:
+            return not only.sockets._connections
+
+        await eventually(gone, seconds=4 * live.SWEEP_SECONDS)
+        assert waiting.qsize() < live.MAX_BACKLOG + 2 * PAGE
+
+
+async def test_a_websocket_that_is_not_read_ends_though_it_talks(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("services.kit.live.line.WRITE_SECONDS", 0.2)
+    journal = Journal()
+    async with replicas(journal, "", 1) as (only,), aiohttp.ClientSession() as http:
+        unread = await http.ws_connect(f"{only.url}/socket.io/?EIO=4&transport=websocket")
+        await unread.send_str('40{"token":"anna","cursor":0}')
+        while "resumed" not in await unread.receive_str():
+            pass
+        # More than the buffers of both ends hold.
+        journal.pushes["anna"] = [Push(n + 1, "like", {"text": "x" * 100_000}) for n in range(300)]
+        only.sockets.push({"anna": journal.pushes["anna"][-1]})
+
+        async def gone() -> bool:
+            with suppress(ConnectionError):
+                await unread.send_str("3")
+            return not only.sockets._connections
+
+        await eventually(gone, seconds=8)

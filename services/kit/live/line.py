@@ -19,6 +19,9 @@ PING, PONG = "2", "3"
 MOST_DIGITS = 12
 _PUSH = re.compile(r'^42\[.*"number":(\d+)\}\]$', re.DOTALL)
 ANSWER_SECONDS = 0.5
+# For how long a client may take nothing of what is written to it.
+WRITE_SECONDS = 15.0
+ABNORMAL_CLOSURE = 1006
 KEY = "line"
 # How a browser closes the line of a page that is left: nobody comes back to it.
 LEAVING = frozenset({1000, 1001})
@@ -37,6 +40,7 @@ class Line:
     def __init__(self, receive: Receive, send: Send) -> None:
         self._receive = receive
         self._send = send
+        self._is_stalled = False
         self.counts = False
         self._sent = 0
         # Of each ping without an answer: the last push before it, and whether it is one of ours.
@@ -55,15 +59,26 @@ class Line:
         text = message.get("text") or ""
         if text == PING:
             self._pings.append((self._sent, False))
-        await self._send(message)
+        await self._write(message)
         if self.counts and (pushed := _PUSH.search(text)):
             self._sent = int(pushed[1])
             await self._ask()
+
+    async def _write(self, message: Message) -> None:
+        """Send something, or give the line up: the server would wait for ever, even to close it."""
+        if not self._is_stalled:
+            try:
+                async with asyncio.timeout(WRITE_SECONDS):
+                    await self._send(message)
+            except TimeoutError:
+                self._is_stalled = True
 
     async def receive(self) -> Message:
         """Return what the client says, but for the answers to our own questions."""
         while True:
             message = await self._receive()
+            if self._is_stalled:
+                return {"type": "websocket.disconnect", "code": ABNORMAL_CLOSURE}
             if message["type"] == "websocket.disconnect":
                 self.has_left = message.get("code") in LEAVING
             if message.get("text") != PONG or not self._pings:
@@ -93,7 +108,7 @@ class Line:
         if not self._is_asking:
             self._is_asking = True
             self._pings.append((self._sent, True))
-            await self._send({"type": "websocket.send", "text": PING, "bytes": None})
+            await self._write({"type": "websocket.send", "text": PING, "bytes": None})
 
 
 def guarded(app: App, *, most_bytes: int) -> App:

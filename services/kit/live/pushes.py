@@ -17,6 +17,8 @@ from services.kit.runtime.batching import Batcher
 # Above that, clients count wrongly.
 Number = Annotated[int, msgspec.Meta(ge=0, le=2**53)]
 PAGE = 100
+# A page of long messages ends earlier: it waits in memory for each socket that asks for it.
+PAGE_BYTES = 200_000
 USERS_AT_ONCE = 1_000
 UNKNOWN = -1
 
@@ -109,13 +111,18 @@ class Readers:
         reader = self._readers.get(user_id)
         return frozenset(reader.sockets) if reader else frozenset()
 
-    async def add(self, user_id: str, socket: str) -> int:
-        """Note a new socket, and return the number after which it has to be told everything."""
+    async def add(self, user_id: str, socket: str, cursor: int) -> int:
+        """Note a new socket, and return the number after which it has to be told everything.
+
+        Where its `cursor` is ahead of this replica, the user's other sockets catch up first.
+        """
         reader = self._readers.setdefault(user_id, _Reader())
         reader.sockets.add(socket)
         async with reader.lock:
             if reader.number == UNKNOWN:
                 reader.number = await self._newest(user_id)
+            elif cursor > reader.number:
+                await self._tell_missing(user_id, reader)
             return reader.number
 
     async def _find_newest(self, user_ids: Sequence[str]) -> Sequence[int]:
@@ -139,10 +146,11 @@ class Readers:
             found = await self._journal.after(user_id, number, PAGE + 1) if is_behind else ()
             # What is newer than that comes to all sockets of the user, this one among them.
             missed = [push for push in found if push.number <= reader.number]
-            for push in missed[:PAGE]:
+            page = _first_page(missed)
+            for push in page:
                 await self._push(push, socket)
-            if len(missed) > PAGE:
-                return Position(missed[PAGE - 1].number, has_more=True)
+            if len(page) < len(missed):
+                return Position(page[-1].number, has_more=True)
             await self._admit(user_id, socket)
             return Position(reader.number, has_more=False)
 
@@ -176,3 +184,12 @@ class Readers:
 
     async def _push(self, push: Push, to: str) -> None:
         await self._send(push.event, {**push.data, "number": push.number}, to)
+
+
+def _first_page(pushes: Sequence[Push]) -> Sequence[Push]:
+    size = 0
+    for count, push in enumerate(pushes, start=1):
+        size += len(msgspec.json.encode(push.data))
+        if count == PAGE or size >= PAGE_BYTES:
+            return pushes[:count]
+    return pushes

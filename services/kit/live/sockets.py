@@ -12,7 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
 import socketio
@@ -22,7 +22,6 @@ from socketio.exceptions import ConnectionRefusedError as RefusedConnectionError
 
 from services.contracts.errors import (
     ForbiddenError,
-    InvalidError,
     RefusedError,
     UnauthenticatedError,
 )
@@ -37,10 +36,11 @@ from services.kit.live.broadcasts import (
     Signal,
     Signalled,
 )
-from services.kit.live.line import KEY, App, Line, guarded
+from services.kit.live.client_events import REQUESTS, Arguments, parse_arguments
+from services.kit.live.line import KEY, WRITE_SECONDS, App, Line, guarded
 from services.kit.live.presence import Presence
-from services.kit.live.presence_updates import MAX_SUBSCRIPTIONS, PresenceUpdates
-from services.kit.live.pushes import Journal, Number, Push, Readers
+from services.kit.live.presence_updates import PresenceUpdates
+from services.kit.live.pushes import Journal, Position, Push, Readers
 from services.kit.live.rooms import IndexedRooms
 from services.kit.live.server import SocketServer
 from services.kit.live.session_audit import SessionAudit
@@ -54,6 +54,8 @@ MAX_BYTES = 10_000
 MAX_SOCKETS = 20
 # What a socket may ask for between two sweeps.
 MAX_REQUESTS = 30
+# Packets that may wait for a client; Engine.IO would keep any number.
+MAX_BACKLOG = 1_000
 SWEEP_SECONDS = 3.0
 SWEEPS_PER_NOTE = 3
 # Whoever loads a page anew is not away.
@@ -67,27 +69,7 @@ SERVICE_RESTART = 1012
 # Of clients that cannot renew their token.
 LONGEST_SECONDS = 12 * 3600.0
 
-# What a client may say of itself, in errors.
-GIVEN = {
-    "token": "a text",
-    "cursor": "a whole number or nothing",
-    "recipientId": "a text",
-    "presence": f"a list of at most {MAX_SUBSCRIPTIONS} ids of users",
-}
-REQUESTS = (
-    "resume with a cursor, authenticate with a token, typing with a recipientId, "
-    "or subscribe with presence"
-)
-UserId = Annotated[str, msgspec.Meta(min_length=1)]
-
 log = logs.get(__name__)
-
-
-class _Given(msgspec.Struct, frozen=True):
-    token: str = ""
-    cursor: Number | None = None
-    recipient_id: str = msgspec.field(name="recipientId", default="")
-    presence: Annotated[list[UserId], msgspec.Meta(max_length=MAX_SUBSCRIPTIONS)] | None = None
 
 
 @dataclass
@@ -100,6 +82,7 @@ class _Connection:
     line: Line | None
     requests: int = 0
     correspondents: set[str] = field(default_factory=set)
+    replaying: asyncio.Lock = field(default_factory=asyncio.Lock)
 
     def bookmark(self, replica: str = "") -> Bookmark | None:
         """Return where its page is, if that is an older client's which was not left."""
@@ -242,7 +225,7 @@ class Sockets:
             self._check_room(user_id)  # others came meanwhile; nothing waits from here to `add`
             self._connections[socket] = connection
             self._audit.add(socket, identity, given.token)
-            newest = await self._readers.add(user_id, socket)
+            newest = await self._readers.add(user_id, socket, given.cursor or 0)
             # Last: who is turned away after this has taken a bookmark, and comes back to none.
             cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
         except mongo.FAILURES:
@@ -287,10 +270,12 @@ class Sockets:
 
         return any(await asyncio.gather(*(is_lost(*page) for page in here.items())))
 
-    async def _admitted(self, environ: Mapping[str, Any], auth: object) -> tuple[_Given, Identity]:
+    async def _admitted(
+        self, environ: Mapping[str, Any], auth: object
+    ) -> tuple[Arguments, Identity]:
         """Return what a client says of itself, and who it is."""
         try:
-            given = _given(auth or {})
+            given = parse_arguments(auth or {})
             token = given.token or bearer_token(environ.get("HTTP_AUTHORIZATION", ""))
             identity = await self._verifier.verify(token)
             identity.as_user()
@@ -298,27 +283,42 @@ class Sockets:
             raise RefusedConnectionError(error.message) from error
         return msgspec.structs.replace(given, token=token), identity
 
-    async def _welcome(self, socket: str, cursor: int, given: _Given) -> None:
+    async def _welcome(self, socket: str, cursor: int, given: Arguments) -> None:
         connection = self._connections.get(socket)
         if connection is None:
             return
         await self._updates.subscribe(socket, given.presence)
         try:
-            await self._tell_missed(connection.user_id, socket, cursor, renews=connection.renews)
+            await self._tell_missed(socket, connection, cursor)
         except mongo.FAILURES:
             await self._hang_up(socket)
         else:
             if await self._presence.add(connection.user_id):
                 await self._announce("user-online", connection.user_id)
 
-    async def _tell_missed(self, user_id: str, socket: str, cursor: int, *, renews: bool) -> None:
-        await self._send("registered", {"userId": user_id}, socket)
-        position = await self._readers.resume(user_id, socket, cursor)
-        if renews:
+    async def _tell_missed(self, socket: str, connection: _Connection, cursor: int) -> None:
+        await self._send("registered", {"userId": connection.user_id}, socket)
+        position = await self._readers.resume(connection.user_id, socket, cursor)
+        if connection.renews:
             await self._send("resumed", msgspec.to_builtins(position), socket)
         else:
-            while position.has_more:
-                position = await self._readers.resume(user_id, socket, position.number)
+            while position.has_more and socket in self._connections:
+                position = await self._next_page(socket, connection, position.number)
+
+    async def _next_page(self, socket: str, connection: _Connection, cursor: int) -> Position:
+        """Replay a page once the one before has left: who asks and never reads must fill no memory.
+
+        Raises:
+            TimeoutError: it does not leave.
+        """
+        async with asyncio.timeout(WRITE_SECONDS), connection.replaying:
+            await self._backlog(connection).join()
+            return await self._readers.resume(connection.user_id, socket, cursor)
+
+    def _backlog(self, connection: _Connection) -> asyncio.Queue[object]:
+        """Return the packets that wait to be written to a client."""
+        engine = self._server.eio.sockets.get(connection.engine_id)
+        return asyncio.Queue() if engine is None else engine.queue
 
     async def _disconnect(self, socket: str, _: object) -> None:
         connection = self._connections.pop(socket, None)
@@ -348,16 +348,19 @@ class Sockets:
             self._begin(self._hang_up(socket))
             return None
         try:
-            return await self._ask(event, socket, connection, _given(data or {}))
+            return await self._ask(event, socket, connection, parse_arguments(data or {}))
         except RefusedError as error:
             return {"error": error.message}
+        except TimeoutError:
+            return {"error": "no answer in time: read what was sent, and ask again"}
         except mongo.FAILURES:
             return {"error": "the database does not answer"}
 
-    async def _ask(self, event: str, socket: str, connection: _Connection, given: _Given) -> object:
+    async def _ask(
+        self, event: str, socket: str, connection: _Connection, given: Arguments
+    ) -> object:
         if event == "resume" and given.cursor is not None:
-            position = await self._readers.resume(connection.user_id, socket, given.cursor)
-            return msgspec.to_builtins(position)
+            return msgspec.to_builtins(await self._next_page(socket, connection, given.cursor))
         if event == "authenticate":
             identity = await self._verifier.verify(given.token)
             identity.check_self(connection.user_id)
@@ -391,7 +394,8 @@ class Sockets:
             for socket, connection in self._connections.items():
                 connection.requests = 0
                 connection.correspondents.clear()
-                if connection.ends_at <= now or connection.identity.session in ended:
+                is_over = connection.ends_at <= now or connection.identity.session in ended
+                if is_over or self._backlog(connection).qsize() > MAX_BACKLOG:
                     self._begin(self._hang_up(socket))
             self._end_strangers(now)
             await self._readers.catch_up()
@@ -473,18 +477,3 @@ class Sockets:
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()) is not None:
             log.warning("a socket was not served", error=repr(error))
-
-
-def _given(data: object) -> _Given:
-    """Return what a client says of itself.
-
-    Raises:
-        InvalidError: names what cannot be read.
-    """
-    try:
-        return msgspec.convert(data, _Given, strict=False)
-    except msgspec.ValidationError as error:
-        for name, expected in GIVEN.items():
-            if f"$.{name}" in str(error):
-                raise InvalidError(f"{name}: expected {expected}", field=name) from error
-        raise InvalidError("expected an object") from error

@@ -89,6 +89,7 @@ async function connect(id: string): Promise<void> {
   const opened = io({
     path: PATH,
     transports: ["websocket", "polling"],
+    tryAllTransports: true,
     reconnectionDelay: RETRY_MS,
     reconnectionDelayMax: MAX_RETRY_MS,
     auth: (tell) => {
