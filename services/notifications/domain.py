@@ -145,7 +145,8 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         here = now.astimezone(ZoneInfo(self.time_zone))
         found: dict[Channel, datetime] = {}
         if kind in self.pushed:
-            found["push"] = self.awake(here)
+            # Nobody tells that a chat was read: its delivery looks at once who is connected.
+            found["push"] = now if kind in CHAT else self.awake(here)
         if kind in self.mailed:
             earliest = here + MAIL_DELAY
             if mailed_at is not None:

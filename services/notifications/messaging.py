@@ -118,7 +118,7 @@ async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delive
     if message.hides_likes:
         await use_cases.likes.hide(message.user_id)
     if message.hides_attendance:
-        await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
+        await use_cases.announcements.announcements.remove(message.user_id, kind="friend-goes")
         await withdraw("friend-goes", message.user_id)
 
 
@@ -178,8 +178,9 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     await _holds_tickets(use_cases, message, delivery, active=message.keeps_tickets)
     if not message.keeps_tickets:
-        withdraw = use_cases.notifications.notifications.withdraw
-        await withdraw("friend-goes", message.user_id, message.event_id)
+        going = message.user_id, message.event_id
+        await use_cases.announcements.announcements.remove(*going, kind="friend-goes")
+        await use_cases.notifications.notifications.withdraw("friend-goes", *going)
     tell = use_cases.notifications.tell
     metadata, key = _order(message), delivery.id
     await tell("order-refunded", [message.user_id], metadata, message.order_id, key=key)
@@ -298,8 +299,6 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(status="PUBLISHED", name=message.name)
     await use_cases.announcements.events.put(message.event_id, event, delivery.version)
-    if await use_cases.notifications.interests.is_deleted(message.creator_id):
-        return
     metadata = {
         "creatorId": message.creator_id,
         "creatorName": message.creator_name,

@@ -200,8 +200,8 @@ class Announcements:
         rows = self.rows.values()
         return any(row.subject_id == subject_id and row.id not in self.done for row in rows)
 
-    async def remove(self, about: str, kind: Kind | None = None) -> int:
-        named = [row for row in self.rows.values() if about in row.about]
+    async def remove(self, *about: str, kind: Kind | None = None) -> int:
+        named = [row for row in self.rows.values() if set(about) <= set(row.about)]
         found = [row.id for row in named if kind in {None, row.type}]
         for one in found:
             del self.rows[one]

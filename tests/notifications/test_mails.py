@@ -326,6 +326,14 @@ async def test_a_server_outside_gets_mails_by_a_login_that_nobody_reads(
         assert [mail.rcpt_tos for mail in taken] == [["anna@example.com"]]
 
 
+def test_headers_are_on_the_wire_as_they_are_meant() -> None:
+    title, stop = "=?utf-8?q?x=0D=0AReply-To:_e@example.com?=", f"https://n.localhost/{'t' * 120}"
+    message = mailer(1)._message("anna@example.com", wording.Words(title, "text", "html"), stop)
+    lines = message.as_bytes().decode().splitlines()
+    assert f"List-Unsubscribe: <{stop}>" in lines
+    assert not any(line.startswith("Reply-To") for line in lines)
+
+
 async def test_whoever_has_the_address_from_a_mail_ends_them(post: Post) -> None:
     await post.tell("reminder", "e")
     (mail,) = await post.send(minutes=6)

@@ -138,6 +138,7 @@ async def test_what_names_very_many_is_removed_in_parts(
     await telling.tell("like", ["anna"], {}, "carla", "0")
     if kind is None:
         assert await database.transaction(partial(stored.remove, "bruno")) == 11
+        assert await stored.remove("bruno") == 0, "a later pass counts nothing twice"
     else:
         await database.transaction(partial(stored.withdraw, kind, "bruno"))
     assert await stored.count("anna", "v1") == 8

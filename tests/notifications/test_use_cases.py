@@ -640,3 +640,31 @@ async def test_a_review_and_an_answer_that_are_taken_back_leave_the_lists(contex
         await context.told(gone)
         assert (await context.notifications.newer(ANNA, None, 9)).items == []
     assert await context.listed(CLUB) == []
+
+
+@pytest.mark.parametrize("overtaken_by", ["refund", "deletion"])
+async def test_nobody_is_said_to_go_who_no_longer_does(context: Context, overtaken_by: str) -> None:
+    await context.told(follow("carla", "anna"))
+    names = {"event_name": "Notte", "user_name": "Anna", "user_avatar": ""}
+    goes = AttendanceCreated(event_id="e", user_id="anna", **names)
+    refund = OrderRefunded(order_id="o", user_id="anna", event_id="e", keeps_tickets=False)
+    for message in (
+        (goes, refund) if overtaken_by == "refund" else (EventDeleted(event_id="e"), goes)
+    ):
+        await context.told(message)
+    await context.announce()
+    assert (await context.notifications.newer(as_caller("carla"), None, 9)).items == []
+
+
+@pytest.mark.parametrize("limit", [1, 2, 9])
+async def test_a_grouped_list_goes_on_beyond_what_is_grouped_at_once(
+    context: Context, monkeypatch: pytest.MonkeyPatch, limit: int
+) -> None:
+    monkeypatch.setattr("services.notifications.application.notifications.MOST_GROUPED", 4)
+    for number, event_id in enumerate("abacdeeeeefe"):
+        await context.told(like(f"u{number}", event_id))
+    parts = [await context.notifications.newer(CLUB, None, limit, grouped=True)]
+    while parts[-1].has_more:
+        parts.append(await context.notifications.newer(CLUB, parts[-1].before, limit, grouped=True))
+    assert all(0 < len(part.items) <= limit for part in parts)
+    assert sum(1 + others for part in parts for _, others in part.items) == 12

@@ -1,5 +1,6 @@
 """Web push: encrypted as the RFC's example, only to browsers' services, and to each device once."""
 
+import asyncio
 import base64
 from datetime import timedelta
 from typing import Any
@@ -17,12 +18,15 @@ from refusals import refusal
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.kit.storage.mongo import Mongo
+from services.notifications.application.deliveries import MOST_TRIES
+from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.web_push import WebPushUseCases
-from services.notifications.domain import Subscription, notification
+from services.notifications.domain import Preferences, QuietHours, Subscription, notification
 from services.notifications.gateways.web_push import CURVE, WebPush, encrypted
 from services.notifications.storage.channels import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import INDEXES, stores
+from services.notifications.storage.subscriptions import MOST_DEVICES
 
 SERVICE = "https://fcm.googleapis.com/fcm/send/"
 # RFC 8291, section 5.
@@ -125,6 +129,11 @@ class Pushing:
         news = notification("like", "anna", {"userName": "Ada"}, ["ada", event_id], self.clock())
         await self.database.transaction(lambda: self.stored.append([news]))
 
+    async def write(self, sender: str, message_id: str) -> None:
+        metadata = {"senderId": sender, "senderName": sender, "message": "Ciao"}
+        news = notification("message", "anna", metadata, [sender, message_id], self.clock())
+        await self.database.transaction(lambda: self.stored.append([news]))
+
     async def push(self, **later: float) -> list[str]:
         """Push what is due, and return which devices were called."""
         self.clock.now += timedelta(**later)
@@ -187,3 +196,56 @@ async def test_a_device_is_its_last_users_and_ends_with_the_session(pushing: Pus
     assert await pushing.database["readers"].find_one({"_id": "carla"}) is None
     await pushing.tell("f")
     assert await pushing.push() == []
+
+
+async def test_news_that_comes_during_a_delivery_waits_for_it(pushing: Pushing) -> None:
+    await pushing.subscribe("phone")
+    await pushing.tell("first")
+    recipients = pushing.use_cases.recipients
+    claimed = await recipients.claim()
+    assert claimed is not None
+    await pushing.tell("second")
+    assert await pushing.push() == []
+    assert len(await pushing.use_cases.news(claimed, ["like"])) == 1
+    await recipients.finish(claimed, is_sent=True)
+    assert await pushing.push() == ["phone"]
+
+
+async def test_a_failing_device_changes_nothing_for_the_others(pushing: Pushing) -> None:
+    await pushing.subscribe("well", "busy")
+    pushing.devices.answers = {"busy": 500}
+    for number in range(MOST_TRIES + 2):
+        await pushing.write("club", str(number))
+        assert await pushing.push() == ["busy", "well"]
+    await pushing.write("anna", "her own answer")
+    assert await pushing.push() == ["busy"]
+
+
+@pytest.mark.parametrize("is_connected", [True, False])
+async def test_a_chat_in_quiet_hours_is_pushed_after_them_to_who_was_away(
+    pushing: Pushing, *, is_connected: bool
+) -> None:
+    await pushing.subscribe("phone")
+    hour = pushing.clock().hour
+    await pushing.stored.prefer("anna", Preferences(quiet_hours=QuietHours(hour, (hour + 3) % 24)))
+    if is_connected:
+        pushing.sockets.heard["anna", 1] = None  # type: ignore[assignment]
+    await pushing.write("club", "m")
+    assert await pushing.push() == []
+    pushing.sockets.heard.clear()
+    assert await pushing.push(hours=3) == ([] if is_connected else ["phone"])
+
+
+async def test_a_user_has_only_so_many_devices(pushing: Pushing) -> None:
+    await pushing.subscribe(*map(str, range(MOST_DEVICES + 2)))
+    assert await pushing.use_cases.subscriptions.forget("anna") == MOST_DEVICES
+
+
+async def test_preferences_that_are_changed_at_once_are_all_kept(database: Mongo) -> None:
+    await database.ensure_indexes(INDEXES)
+    told = NotificationUseCases(
+        **stores(database), live=Sockets(), transaction=database.transaction
+    )
+    changes: dict[str, Any] = {"daily": True, "mailed": frozenset(), "time_zone": "Europe/Rome"}
+    await asyncio.gather(*(told.prefer(ANNA, **{name: one}) for name, one in changes.items()))
+    assert await told.preferences(ANNA) == Preferences(**changes)

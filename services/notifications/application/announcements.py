@@ -38,6 +38,8 @@ class AnnouncementUseCases(Ports):
         key: str = "",
     ) -> None:
         """Have everybody told who follows an organization or likes an event; once for each key."""
+        if about and await self.interests.deleted(*about):
+            return
         announcement = Announcement(
             id=":".join([kind, *about, key]),
             type=kind,

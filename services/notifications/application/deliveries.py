@@ -56,20 +56,33 @@ class Deliveries(Ports, ABC):
         if recipient is None:
             return False
         now = self.clock()
-        if (awake := recipient.preferences.awake(now)) > now:  # quiet hours were set meanwhile
+        if await self.has_heard(recipient):
+            outcome = "needless"
+        elif (awake := recipient.preferences.awake(now)) > now:
             await self.recipients.postpone(recipient, awake)
             return True
-        given_up = recipient.tries > MOST_TRIES
-        try:
-            is_sent = not given_up and await self.send(recipient)
-        except UnavailableError as error:
-            log.info("news waits", user_id=recipient.user_id, error=error.message)
-            outcome = "postponed"
         else:
-            await self.recipients.finish(recipient, is_sent=is_sent)
-            outcome = "sent" if is_sent else "given_up" if given_up else "needless"
+            outcome = await self._try(recipient)
+        if outcome == "postponed":
+            await self.recipients.release(recipient)
+        else:
+            await self.recipients.finish(recipient, is_sent=outcome == "sent")
         NEWS.labels(self.channel, outcome).inc()
         return True
+
+    async def _try(self, recipient: Recipient) -> str:
+        """Send, and return one of `OUTCOMES`."""
+        if recipient.tries > MOST_TRIES:  # the last try ended in an error that nobody expected
+            return "given_up"
+        try:
+            return "sent" if await self.send(recipient) else "needless"
+        except UnavailableError as error:
+            log.info("news waits", user_id=recipient.user_id, error=error.message)
+            return "postponed" if recipient.tries < MOST_TRIES else "given_up"
+
+    async def has_heard(self, _: Recipient, /) -> bool:
+        """Tell whether somebody needs nothing by this channel now, read or not."""
+        return False
 
     @abstractmethod
     async def send(self, recipient: Recipient) -> bool:
@@ -81,9 +94,11 @@ class Deliveries(Ports, ABC):
 
     async def news(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
         """Return what somebody has not read and is still true, the newest first."""
-        found = await self.notifications.unread_after(
+        unread = await self.notifications.unread_after(
             recipient.user_id, recipient.told, kinds, MOST_ITEMS
         )
+        # What came after the claim is due by itself, and would go twice.
+        found = [one for one in unread if one.number <= recipient.number]
         ids = sorted({one.metadata["eventId"] for one in found if "eventId" in one.metadata})
         events = await self.events.get_many(ids)
         interests = await self.interests.get_many([*filter(None, map(_interest, found))])

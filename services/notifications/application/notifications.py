@@ -88,20 +88,29 @@ class NotificationUseCases(Ports):
             before: only what has a lower number, ``None`` for the newest.
             limit: how many at most.
             grouped: whether the newest stands for all that say the same of the same, among the
-                last 500.
+                last 500; further back, among those of its part.
         """
         user_id = caller.as_user()
         unread = await self.notifications.count(user_id, "v2", unread_only=True)
         if grouped:
-            everything = await self.notifications.before(user_id, None, MOST_GROUPED)
-            found = [
-                one for one in _grouped(everything) if before is None or one[0].number < before
-            ]
-        else:
-            listed = await self.notifications.before(user_id, before, limit + 1)
-            found = [(one, 0) for one in listed]
-        items = found[:limit]
+            return Newer(*await self._grouped_part(user_id, before, limit), unread)
+        found = await self.notifications.before(user_id, before, limit + 1)
+        items = [(one, 0) for one in found[:limit]]
         return Newer(items, len(found) > limit, items[-1][0].number if items else 0, unread)
+
+    async def _grouped_part(
+        self, user_id: str, before: int | None, limit: int
+    ) -> tuple[Sequence[tuple[Notification, int]], bool, int]:
+        """Return groups, whether more follow, and before which number."""
+        found = await self.notifications.before(user_id, None, MOST_GROUPED + 1)
+        window = found[:MOST_GROUPED]
+        if before is not None and window and before <= window[-1].number:
+            found = await self.notifications.before(user_id, before, MOST_GROUPED + 1)
+            window = _first_groups(found[:MOST_GROUPED], limit)
+        groups = [one for one in _grouped(window) if before is None or one[0].number < before]
+        if len(groups) > limit:
+            return groups[:limit], True, groups[limit - 1][0].number
+        return groups, len(found) > len(window), window[-1].number if window else 0
 
     async def read_up_to(self, caller: Identity, number: int) -> None:
         """Note that the caller read everything up to a number."""
@@ -120,9 +129,13 @@ class NotificationUseCases(Ports):
         user_id = caller.as_user()
         if await self.interests.is_deleted(user_id):
             raise NotFoundError("no such user")
-        preferences = replace(await self.notifications.preferences(user_id), **changes)
-        await self.notifications.prefer(user_id, preferences)
-        return preferences
+
+        async def work() -> Preferences:
+            preferences = replace(await self.notifications.preferences(user_id), **changes)
+            await self.notifications.prefer(user_id, preferences)
+            return preferences
+
+        return await self.transaction(work)
 
     async def read(self, caller: Identity, notification_id: str) -> None:
         """Note that the caller read one.
@@ -146,6 +159,12 @@ class NotificationUseCases(Ports):
         if await self.blocks.between(caller.as_user(), user_id):
             return False
         return await self.live.is_online(user_id)
+
+
+def _first_groups(found: Sequence[Notification], limit: int) -> Sequence[Notification]:
+    """Return the longest beginning that has no more than so many groups."""
+    beyond = _grouped(found)[limit:]
+    return found[: found.index(beyond[0][0])] if beyond else found
 
 
 def _grouped(found: Sequence[Notification]) -> Sequence[tuple[Notification, int]]:

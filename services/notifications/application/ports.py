@@ -171,8 +171,8 @@ class Announcements(Protocol):
         """Tell whether some who have an interest in a subject are still to be told something."""
         ...
 
-    async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name somebody or something; return how many there were."""
+    async def remove(self, *about: str, kind: Kind | None = None) -> int:
+        """Remove those, of a kind, that name all of these; return how many there were."""
         ...
 
 
@@ -198,11 +198,15 @@ class Recipients(Protocol):
     """To whom news is due by one channel, and when."""
 
     async def claim(self) -> Recipient | None:
-        """Return somebody to whom news is due; nobody else gets them for a quarter of an hour."""
+        """Return somebody to whom news is due; nobody else gets them while it is sent."""
         ...
 
     async def postpone(self, recipient: Recipient, until: datetime) -> None:
         """Have what was claimed be due again at a moment; it counts as no try."""
+        ...
+
+    async def release(self, recipient: Recipient) -> None:
+        """End a claim that failed: it is due again with the next news, or after its pause."""
         ...
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:

@@ -1,18 +1,17 @@
 """Pushing news to the devices of users who are not connected (RFC 8030)."""
 
 import asyncio
-from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
 import msgspec
+from msgspec.structs import replace
 
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.notifications.application import wording
 from services.notifications.application.deliveries import Deliveries
 from services.notifications.application.ports import PushService, Recipient
-from services.notifications.application.wording import Item
 from services.notifications.domain import Channel, Subscription
 
 MAX_LINE = 300
@@ -62,25 +61,29 @@ class WebPushUseCases(Deliveries):
         self.push_service.check(endpoint)
         await self.subscriptions.remove(endpoint, caller.as_user())
 
+    async def has_heard(self, recipient: Recipient, /) -> bool:
+        """Tell whether somebody is connected, and so has their news by a socket."""
+        return await self.live.is_online(recipient.user_id)
+
     async def send(self, recipient: Recipient) -> bool:
-        """Push what is still news to each device; who is connected has heard it already."""
+        """Push to each device what is still news to it."""
         devices = await self.subscriptions.of(recipient.user_id)
-        behind = [one for one, number in devices.items() if number < recipient.number]
-        if not behind or await self.live.is_online(recipient.user_id):
-            return False
-        items = await self.news(recipient, recipient.preferences.pushed)
-        if not items:
-            return False
-        told = await asyncio.gather(
-            *(self._push(one, items, recipient.number) for one in behind), return_exceptions=True
-        )
+        pushes = [
+            self._push(one, replace(recipient, told=max(number, recipient.told)))
+            for one, number in devices.items()
+            if number < recipient.number
+        ]
+        told = await asyncio.gather(*pushes, return_exceptions=True)
         failures = [one for one in told if isinstance(one, BaseException)]
         if failures:  # the others have it, and get it no second time
             raise failures[0]
-        return True
+        return any(told)
 
-    async def _push(self, device: Subscription, items: Sequence[Item], number: int) -> None:
-        """Push to one device, or forget it where its subscription has ended."""
+    async def _push(self, device: Subscription, recipient: Recipient) -> bool:
+        """Push to a device, or forget one whose subscription has ended; ``False`` without news."""
+        items = await self.news(recipient, recipient.preferences.pushed)
+        if not items:
+            return False
         newest = items[0]
         line = wording.line(newest, device.language)
         if len(items) > 1:
@@ -93,6 +96,7 @@ class WebPushUseCases(Deliveries):
             newest.metadata.get("conversationId"),
         )
         if await self.push_service.send(device, msgspec.json.encode(news)):
-            await self.subscriptions.note(device, number)
+            await self.subscriptions.note(device, recipient.number)
         else:
             await self.subscriptions.remove(device.endpoint)
+        return True

@@ -3,6 +3,7 @@
 import asyncio
 import smtplib
 import ssl
+from email import policy
 from email.message import EmailMessage
 from email.utils import formataddr, formatdate, make_msgid
 from typing import Literal
@@ -65,14 +66,16 @@ class SmtpMailer:
         return True
 
     def _message(self, address: str, words: Words, stop: str) -> EmailMessage:
-        message = EmailMessage()
+        message = EmailMessage(policy.default.clone(refold_source="none"))
         message["From"] = formataddr((self._sender_name, self._sender))
         message["To"] = address
-        message["Subject"] = words.subject
+        # What looks like an encoded word in a title would be decoded, with line breaks in it.
+        message["Subject"] = words.subject.replace("=?", "= ?")
         message["Date"] = formatdate()
         message["Message-ID"] = make_msgid(domain=self._sender.rpartition("@")[2])
-        # RFC 8058: programs ask the address themselves, with POST.
-        message["List-Unsubscribe"] = f"<{stop}>"
+        # RFC 8058: programs ask the address themselves, with POST. Raw, because folding would turn
+        # an address that is longer than a line into encoded words.
+        message.set_raw("List-Unsubscribe", f"<{stop}>")
         message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
         message["Auto-Submitted"] = "auto-generated"
         message.set_content(words.text)

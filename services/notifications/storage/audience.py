@@ -61,7 +61,7 @@ class MongoInterests(MongoReplica[Interest]):
     async def forget(self, one: str) -> int:
         """Remove all interests of somebody, or in something, and return how many there were."""
         query = {"$or": [{"userId": one}, {"subjectId": one}]}
-        return (await self._rows.delete_many(query, session=mongo.session())).deleted_count
+        return await mongo.delete_within_budget(self._rows, query)
 
 
 class MongoEvents(MongoReplica[Event]):
@@ -114,8 +114,8 @@ class MongoAnnouncements:
         # Few are pending; their index has them in this order.
         return bool(await rows.sort("claimedAt").limit(1).to_list())
 
-    async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name somebody or something; return how many there were."""
-        query: Document = {"about": about} if kind is None else {"about": about, "type": kind}
+    async def remove(self, *about: str, kind: Kind | None = None) -> int:
+        """Remove those, of a kind, that name all of these; return how many there were."""
+        query: Document = {"about": {"$all": about}, **({"type": kind} if kind else {})}
         done = await self._rows.delete_many(query, session=mongo.session())
         return done.deleted_count

@@ -1,10 +1,10 @@
 """To whom news is due by mail and by push: parts of each reader's document, beside their number.
 
 Of each channel, ``at`` is when what a reader was told goes out, and ``retryAt`` when what was begun
-is begun again: what is told meanwhile has its own time.
+is begun again: what is told meanwhile has its own time. Until ``claimedUntil`` one worker sends.
 """
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
 import msgspec
 from pymongo import IndexModel, ReturnDocument
@@ -15,6 +15,8 @@ from services.notifications.application.ports import Recipient
 from services.notifications.domain import MAIL_PAUSE, Channel, Notification, Preferences
 
 READERS = "readers"
+# Longer than all timeouts of one delivery.
+LEASE = timedelta(minutes=3)
 INDEXES: Indexes = {
     READERS: [
         IndexModel(f"{channel}.{field}", sparse=True)
@@ -33,14 +35,20 @@ class MongoRecipients:
         self._clock = clock
 
     async def claim(self) -> Recipient | None:
-        """Return somebody to whom news is due; nobody else gets them for a quarter of an hour."""
+        """Return somebody to whom news is due; nobody else gets them while it is sent."""
         now, channel = self._clock(), self._channel
         due = {"$lte": now}
         row = await self._readers.find_one_and_update(
-            {"$or": [{f"{channel}.at": due}, {f"{channel}.retryAt": due}]},
+            {
+                "$or": [{f"{channel}.at": due}, {f"{channel}.retryAt": due}],
+                f"{channel}.claimedUntil": {"$not": {"$gt": now}},
+            },
             {
                 "$unset": {f"{channel}.at": ""},
-                "$set": {f"{channel}.retryAt": now + MAIL_PAUSE},
+                "$set": {
+                    f"{channel}.retryAt": now + MAIL_PAUSE,
+                    f"{channel}.claimedUntil": now + LEASE,
+                },
                 "$inc": {f"{channel}.tries": 1},
             },
             return_document=ReturnDocument.AFTER,
@@ -60,13 +68,19 @@ class MongoRecipients:
         channel = self._channel
         change = {"$set": {f"{channel}.retryAt": until}, "$inc": {f"{channel}.tries": -1}}
         await self._readers.update_one({"_id": recipient.user_id}, change)
+        await self.release(recipient)
+
+    async def release(self, recipient: Recipient) -> None:
+        """End a claim that failed: it is due again with the next news, or after its pause."""
+        change = {"$unset": {f"{self._channel}.claimedUntil": ""}}
+        await self._readers.update_one({"_id": recipient.user_id}, change)
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
         """Note that news was sent, or that there was none."""
         told: Document = {f"{self._channel}.told": recipient.number}
         if is_sent:
             told[f"{self._channel}.sentAt"] = self._clock()
-        over = {f"{self._channel}.{field}": "" for field in ("retryAt", "tries")}
+        over = {f"{self._channel}.{field}": "" for field in ("retryAt", "tries", "claimedUntil")}
         await self._readers.update_one({"_id": recipient.user_id}, {"$set": told, "$unset": over})
 
 

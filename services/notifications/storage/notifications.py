@@ -219,9 +219,11 @@ class MongoNotifications:
     async def prefer(self, user_id: str, preferences: Preferences) -> None:
         """Note what a user wants to be told from now on, and how."""
         change = {"$set": {"preferences": msgspec.to_builtins(preferences)}}
-        before = await self._readers.find_one_and_update({"_id": user_id}, change, upsert=True)
+        before = await self._readers.find_one_and_update(
+            {"_id": user_id}, change, upsert=True, session=mongo.session()
+        )
         if before and (woken := channels.woken(before, preferences, self._clock())):
-            await self._readers.update_one({"_id": user_id}, woken)
+            await self._readers.update_one({"_id": user_id}, woken, session=mongo.session())
 
     async def stop_mails(self, user_id: str) -> None:
         """Note that a user wants nothing by e-mail any more."""
@@ -247,11 +249,13 @@ class MongoNotifications:
         goes on after it.
         """
         session = mongo.session()
+        await self._readers.delete_one({"_id": about}, session=session)
+        if await self._removals.find_one({"_id": about}, session=session):  # counted already
+            return 0
         count = await self._rows.count_documents(_of(about), session=session)
         if await self._remove_some(about) < count:
             rest = {"_id": about}
             await self._removals.update_one(rest, {"$set": rest}, upsert=True, session=session)
-        await self._readers.delete_one({"_id": about}, session=session)
         return count
 
     async def lock(self, kind: Kind) -> None:

@@ -31,12 +31,13 @@ class MongoSubscriptions:
         self._clock = clock
 
     async def put(self, user_id: str, session: str, subscription: Subscription) -> None:
-        """Store a device's subscription, in place of whoever's it was."""
+        """Store a device's subscription, in place of whoever's it was; a user keeps the last 20."""
         change = {"$set": {"hasDevices": True}}
         reader = await self._readers.find_one_and_update({"_id": user_id}, change, upsert=True)
         row = {"userId": user_id, "session": session, "createdAt": self._clock()}
         row |= {"told": (reader or {}).get("number", 0), **msgspec.to_builtins(subscription)}
         await self._rows.replace_one({"_id": _id(subscription.endpoint)}, row, upsert=True)
+        await mongo.keep_newest(self._rows, {"userId": user_id}, "createdAt", MOST_DEVICES)
 
     async def of(self, user_id: str) -> Mapping[Subscription, int]:
         """Return a user's, each with the number up to which it was told."""

@@ -1,6 +1,7 @@
 /** What the signed-in user was told, and how they want to be. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, notifications } from "@/api/client";
+import { queued } from "@/api/queue";
 import type { components } from "@/api/types/notifications";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
@@ -60,7 +61,9 @@ export function usePreferencesChange() {
     mutation: (changes: Partial<Preferences>) => {
       const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
       const given = { ...changes, timeZone };
-      return body(notifications.PUT("/v2/notifications/preferences", { body: given }));
+      return queued("preferences", () =>
+        body(notifications.PUT("/v2/notifications/preferences", { body: given })),
+      );
     },
     onMutate: (changes) => {
       const before = cache.getQueryData<Preferences>(preferencesKey());

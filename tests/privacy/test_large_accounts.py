@@ -1,0 +1,147 @@
+"""An account with more than one transaction can erase goes in passes, and is reported once."""
+
+from collections import Counter
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from msgspec.structs import replace
+
+from events.test_feed_storage import NOW, night
+from services import catalogue
+from services.chat.domain import Message
+from services.contracts.messages import UserErased, decode
+from services.events.application.ports import Tie, TieKind
+from services.events.domain.event import Status, first_popularity
+from services.interactions import domain as interactions
+from services.kit import erasure as kit
+from services.kit.database_context import DatabaseContext
+from services.kit.erasure import ERASURE, Erased, Erasure
+from services.kit.runtime.settings import load
+from services.kit.storage.intents import Sweeper
+from services.kit.storage.mongo import Mongo
+from services.notifications.domain import Interest, notification
+from services.ticketing.domain.events import Event
+from ticketing.test_orders import order_of
+
+GONE, ROWS_PER_PASS = "who-leaves", 40
+MANY, SOME = [f"m{n}" for n in range(50)], [f"s{n}" for n in range(5)]
+
+# Stores things of the user by a context's ports; returns the counts that the report has to have.
+Fill = Callable[[Any], Awaitable[Mapping[str, int]]]
+
+
+async def of_interactions(data: Any) -> Mapping[str, int]:
+    async def review(event_id: str, user_id: str, *makers: str) -> None:
+        ids: dict[str, Any] = {"creator_id": makers[0], "collaborator_ids": makers[1:]}
+        await data.events.put(event_id, interactions.Event(**ids), 1)
+        ids |= {"id": f"{event_id}:{user_id}", "event_id": event_id, "user_id": user_id}
+        words: dict[str, Any] = {"rating": 5, "title": "t", "comment": None}
+        await data.reviews.insert(
+            interactions.Review(**ids, **words, created_at=NOW, updated_at=NOW)
+        )
+
+    for one in MANY:
+        await review(one, "anna", GONE)
+        await data.likes.add(one, GONE, NOW)
+        await data.follows.add(GONE, one, NOW, early=True)
+    for one in SOME:
+        await review(one, GONE, "club")
+        await review(f"helped {one}", "anna", "club", GONE)
+    return {"likes": 50, "follows": 50, "reviews": 5, "kept reviews": 55}
+
+
+async def of_events(data: Any) -> Mapping[str, int]:
+    for one in SOME:
+        for status in (Status.DRAFT, Status.PUBLISHED):
+            await data.feed.events.insert(
+                night(f"{one} {status}", creator_id=GONE, status=status), 0
+            )
+    for one in MANY:
+        await data.feed.events.insert(night(one, collaborator_ids=(GONE,)), first_popularity(NOW))
+        await data.feed.tastes.put(Tie(TieKind.LIKE, GONE, one, since=NOW), 1)
+    return {"drafts": 5, "collaborations": 50, "feed preferences": 50, "kept events": 5}
+
+
+async def of_chat(data: Any) -> Mapping[str, int]:
+    for one in (*MANY, *SOME):
+        opened = await data.conversations.open((GONE, one), NOW)
+        said: dict[str, Any] = {"conversation_id": opened.id, "content": "c", "created_at": NOW}
+        own = Message(id=one, number=1, sender_id=GONE, has_picture=one in SOME, **said)
+        await data.messages.insert(own)
+        if one in MANY:
+            await data.messages.insert(Message(id=f"to {one}", number=2, sender_id=one, **said))
+    return {"messages": 55, "conversations": 5, "kept conversations": 50, "chat.message.deleted": 5}
+
+
+async def of_notifications(data: Any) -> Mapping[str, int]:
+    for one in MANY:
+        await data.interests.put(one, Interest(user_id=one, subject_id=GONE, active=True), 1)
+    await data.notifications.append([notification("like", one, {}, [GONE], NOW) for one in MANY])
+    return {"interests": 50, "notifications": 50}
+
+
+async def of_ticketing(data: Any) -> Mapping[str, int]:
+    for one in (*MANY, *SOME):
+        event = Event(creator_id=GONE, status="CANCELLED" if one in SOME else "COMPLETED")
+        await data.events.put(one, event, 1)
+        await data.orders.insert(replace(order_of(100), id=one, user_id=GONE), at_once=True)
+    return {"kept orders": 55}
+
+
+FILLS: dict[str, Fill] = {
+    one.__name__.removeprefix("of_"): one
+    for one in (of_interactions, of_events, of_chat, of_notifications, of_ticketing)
+}
+
+
+@pytest.fixture(params=FILLS)
+async def erasure(
+    request: pytest.FixtureRequest, mongo_url: str, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[Erasure]:
+    """That of a context as it is wired, on a real database."""
+    made, make = list[Erasure](), DatabaseContext.erasure
+
+    def noted(context: DatabaseContext, data: kit.PersonalData) -> Erasure:
+        made.append(make(context, data))
+        return made[0]
+
+    monkeypatch.setattr(DatabaseContext, "erasure", noted)
+    monkeypatch.setattr(kit, "ROWS_PER_PASS", ROWS_PER_PASS)
+    app = catalogue.app_module(request.param)
+    service = app.build(
+        load(app.Settings, catalogue.EXAMPLE_ENVIRONMENT | {"MONGO_URL": mongo_url})
+    )
+    yield made[0]
+    for close in service.close:
+        await close()
+
+
+async def test_it_is_erased_whole_though_every_third_pass_fails(
+    erasure: Erasure, database: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    expected, erase, passes = await FILLS[erasure.service](erasure.data), erasure.data.erase, 0
+
+    async def failing(_: object, user_id: str) -> Erased:
+        nonlocal passes
+        erased, passes = await erase(user_id), passes + 1
+        if passes % 3 == 2:
+            raise RuntimeError("before the commit")
+        return erased
+
+    monkeypatch.setattr(type(erasure.data), "erase", failing)
+    await erasure.transaction(lambda: erasure.user_deleted(GONE))
+    reports = {"routingKey": UserErased.routing_key}
+    assert await database["outbox"].count_documents(reports) == 0
+    sweeper = Sweeper(database, {ERASURE: erasure.recover}, grace=timedelta())
+    while await erasure.intents.exists(ERASURE, GONE):
+        await sweeper.sweep()
+        assert passes < 60
+    (report,) = [decode(row["body"]).payload async for row in database["outbox"].find(reports)]
+    assert isinstance(report, UserErased)
+    told = Counter([row["routingKey"] async for row in database["outbox"].find()])
+    found = {**told, **report.removed, **{f"kept {one.kind}": one.count for one in report.kept}}
+    assert {name: found[name] for name in expected} == expected
+    for name in set(await database.database.list_collection_names()) - {"outbox"}:
+        assert GONE not in repr(await database[name].find().to_list()), name
