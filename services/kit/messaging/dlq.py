@@ -12,7 +12,12 @@ from aio_pika.abc import (
     AbstractIncomingMessage,
     AbstractQueue,
 )
-from aio_pika.exceptions import AMQPConnectionError, ChannelNotFoundEntity
+from aio_pika.exceptions import (
+    AMQPConnectionError,
+    ChannelNotFoundEntity,
+    DeliveryError,
+    PublishError,
+)
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.messaging.broker import Broker
@@ -62,17 +67,34 @@ async def replay(broker: Broker, queue: str, *, limit: int) -> int:
 
     Of a queue with partitions each goes back to its own, where its key's order is kept. A letter is
     removed only after the broker has confirmed its copy.
+
+    Raises:
+        UnavailableError: no queue takes a letter; it stays, and those after it.
     """
     async with _channel(broker) as channel:
         messages = await _take(channel, queue, limit)
         for message in messages:
             message.headers.pop("x-delivery-count", None)
-            origin = str(message.headers.get(ORIGIN, queue))
-            await channel.default_exchange.publish(
-                message, routing_key=origin, mandatory=True, timeout=CALL_SECONDS
-            )
+            await _send_back(channel, message, queue)
             await message.ack()
         return len(messages)
+
+
+async def _send_back(
+    channel: AbstractChannel, message: AbstractIncomingMessage, queue: str
+) -> None:
+    """Publish a letter to where it died; after a change of partitions, to the first there is."""
+    for name in dict.fromkeys((str(message.headers.get(ORIGIN, queue)), queue, f"{queue}.0")):
+        try:
+            await channel.default_exchange.publish(
+                message, routing_key=name, mandatory=True, timeout=CALL_SECONDS
+            )
+        except PublishError:  # returned: there is no such queue
+            continue
+        except DeliveryError:  # full: in another partition it would lose its key's order
+            break
+        return
+    raise UnavailableError(f"{queue} is missing or full: its dead letters stay where they are")
 
 
 @asynccontextmanager
@@ -80,7 +102,7 @@ async def _channel(broker: Broker) -> AsyncIterator[AbstractChannel]:
     """Open a channel for a minute at most; raises `UnavailableError` if the broker is silent."""
     try:
         async with await broker.connect() as connection, asyncio.timeout(60):
-            yield await connection.channel(publisher_confirms=True)
+            yield await connection.channel(publisher_confirms=True, on_return_raises=True)
     except (AMQPConnectionError, TimeoutError) as error:
         raise UnavailableError(f"the broker does not answer: {error!r}") from error
 

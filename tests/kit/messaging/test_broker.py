@@ -173,6 +173,24 @@ async def test_a_failing_handler_ends_in_the_dead_letters_and_can_be_replayed(
     assert await dlq.depth(broker, QUEUE) == 0
 
 
+async def test_a_dead_letter_stays_until_a_queue_takes_it(
+    broker: Broker, servers: Servers, vhost: str
+) -> None:
+    await send(broker, "x")
+    async with consuming(Consumer(broker, QUEUE, {}, service="t")):
+        await eventually(lambda: dlq.depth(broker, QUEUE))
+    queue, seen = f"queues/{vhost.rpartition('/')[2]}/{QUEUE}", Seen()
+    async with await servers.rabbitmq() as admin:
+        (await admin.delete(queue)).raise_for_status()
+        with pytest.raises(UnavailableError, match="stay where they are"):
+            await dlq.replay(broker, QUEUE, limit=10)
+        await eventually(lambda: dlq.depth(broker, QUEUE))
+        (await admin.put(f"{queue}.0", json={"durable": True})).raise_for_status()
+    assert await dlq.replay(broker, QUEUE, limit=10) == 1
+    async with consuming(Consumer(broker, f"{QUEUE}.0", {UserDeleted: seen}, service="t")):
+        await seen.count(1)
+
+
 async def test_an_effect_that_calls_the_network_is_noted_afterwards_and_not_repeated(
     broker: Broker, database: Mongo
 ) -> None:
