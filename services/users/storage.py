@@ -97,8 +97,9 @@ class MongoUsers:
         await self._resets.update_one({"_id": subject}, change, upsert=True)
 
     async def expected_resets(self) -> Mapping[str, int]:
-        """Return the accounts that may be reset, each with since when."""
-        rows = self._resets.find({"expiresAt": {"$gt": utc_now()}}).limit(MOST_RESETS)
+        """Return the accounts that may be reset, and since when; of many, a sample."""
+        waiting: Document = {"$match": {"expiresAt": {"$gt": utc_now()}}}
+        rows = await self._resets.aggregate([waiting, {"$sample": {"size": MOST_RESETS}}])
         return {row["_id"]: row["since"] async for row in rows}
 
     async def forget_reset(self, subject: str) -> None:
@@ -229,14 +230,13 @@ def _failed(limit: Limit) -> list[Document]:
     blocked: dict[str, Any] = {
         "$add": ["$$NOW", {"$cond": [{"$lt": ["$failures", limit.free]}, 0, wait]}]
     }
+    is_open = {"$gt": ["$expiresAt", "$$NOW"]}
+    end: Document = {"$add": ["$$NOW", _milliseconds(limit.window)]}
+    if limit.is_fixed:
+        end = {"$cond": [is_open, "$expiresAt", end]}
     return [
-        {"$set": {"failures": {"$cond": [{"$gt": ["$expiresAt", "$$NOW"]}, more, 1]}}},
-        {
-            "$set": {
-                "blockedUntil": blocked,
-                "expiresAt": {"$add": ["$$NOW", _milliseconds(limit.window)]},
-            }
-        },
+        {"$set": {"failures": {"$cond": [is_open, more, 1]}}},
+        {"$set": {"blockedUntil": blocked, "expiresAt": end}},
     ]
 
 

@@ -340,3 +340,20 @@ async def test_a_picture_that_is_gone_is_noted() -> None:
     found = opened(b"".join([chunk async for chunk in made_here.content()]))
     assert json.loads(found.read("manifest.json"))["pictures"][0]["missing"] is True
     assert "no longer there" in found.read("README.txt").decode()
+
+
+async def test_archives_that_nobody_reads_fill_no_disk(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(export_archive, "MAX_BYTES", 3_000_000)
+
+    async def content() -> AsyncIterator[bytes]:
+        yield bytes(2_000_000)
+
+    poster = personal_data.File("events/e/poster.jpg", "")
+    unread, second, later = ZipArchive(), ZipArchive(), ZipArchive()
+    await unread.picture(poster, content())
+    with pytest.raises(UnavailableError, match="being downloaded"):
+        await second.picture(poster, content())
+    second.close()
+    unread.close()
+    await later.picture(poster, content())
+    later.close()

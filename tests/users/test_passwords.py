@@ -20,6 +20,7 @@ from hostile import forgeries
 from hostile.keycloak_admin import Keycloak
 from services.users import domain
 from services.users.application.throttle import MAILS_FROM_ADDRESS, MAILS_TO_TARGET
+from services.users.gateways.keycloak import MAX_ENDED
 
 REALM = "eventonight"
 NEW_PASSWORD = "another-horse-8!"
@@ -323,3 +324,13 @@ async def test_a_link_that_sets_a_new_password_is_open_for_an_hour(product: Clie
 
     token = await eventually(mailed)
     assert token["exp"] - token["iat"] == 3600
+
+
+async def test_a_thief_keeps_no_session_by_beginning_very_many(product: Client) -> None:
+    thief = await product.register()
+    *_, owner = [await sign_in(product, thief.username) for _ in range(MAX_ENDED + 1)]
+    person = dataclasses.replace(thief, access=owner["accessToken"])
+    assert await change(product, person, PASSWORD, NEW_PASSWORD) == 204
+    assert (await product.users("DELETE", f"/{thief.id}", headers=thief.auth)).status_code == 401
+    later = await sign_in(product, person.username, NEW_PASSWORD)
+    assert await refresh(product, later["refreshToken"]) == 200

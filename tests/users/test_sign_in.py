@@ -10,6 +10,7 @@ from typing import Final
 
 import httpx
 import pytest
+from msgspec.structs import replace
 
 from client import PASSWORD, Client, Person
 from servers import Servers
@@ -21,7 +22,7 @@ from services.kit.storage.mongo import Mongo
 from services.kit.web.client_address import TrustedProxies
 from services.users import domain
 from services.users.application.ports import REGISTRATION, Device
-from services.users.application.throttle import ACCOUNT, PAIR, Limit, Throttle
+from services.users.application.throttle import ACCOUNT, ADDRESS, PAIR, Limit, Throttle
 from services.users.gateways.keycloak import Keycloak
 from services.users.storage import MongoCounters
 
@@ -247,3 +248,23 @@ async def test_waits_double_up_to_the_longest_and_end_with_a_success(database: M
 )
 def test_the_address_is_the_one_that_the_gateway_saw(hops: int, chain: str, expected: str) -> None:
     assert TrustedProxies(hops).client(chain, "127.0.0.1") == expected
+
+
+async def test_the_typos_of_a_shared_address_keep_out_only_strangers_and_only_that_hour(
+    database: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.users.application.throttle.ADDRESS", replace(ADDRESS, free=3))
+    throttle, ends = Throttle(MongoCounters(database)), set()
+    await throttle.signed_in("anna", OWNER)
+    for number in range(3):
+        with pytest.raises(UnauthenticatedError):
+            async with throttle.attempt(f"guest {number}", OWNER):
+                raise UnauthenticatedError("wrong")
+        ends |= {
+            row["expiresAt"] async for row in database["counters"].find({"failures": {"$gt": 1}})
+        }
+    assert len(ends) == 1
+    async with throttle.attempt("anna", OWNER):
+        pass
+    with pytest.raises(TooManyRequestsError):
+        await throttle.attempt("stranger", OWNER).__aenter__()

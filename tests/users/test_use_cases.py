@@ -920,3 +920,20 @@ async def test_erased_handler_adds_to_the_receipt_once(context: Context) -> None
     for _ in range(2):
         await handle(context, UserErased(user_id="u", service="media", removed={}))
     assert len((await context.receipts.get(receipt_id)).reports) == 1
+
+
+async def test_who_got_no_first_mail_can_ask_for_one_at_once(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def away(_: str) -> None:
+        raise UnavailableError("the mail server is away")
+
+    caller = await context.register()
+    with monkeypatch.context() as patched:
+        patched.setattr(context.keycloak, "send_verification", away)
+        for _ in range(2):
+            with pytest.raises(UnavailableError):
+                await context.passwords.verify_new(id_of(caller))
+        await context.passwords.verify_new(id_of(caller))
+    await context.passwords.ask_verification(caller, id_of(caller), ADDRESS)
+    assert context.keycloak.mails == [("verification", "anna@example.com")]

@@ -130,8 +130,16 @@ class PasswordUseCases:
         known = await self._accounts.by_user_id(user_id)
         if known is None:
             return
-        if await self._throttle.may_mail(VERIFICATION, domain.sign_in_name(known.email)):
+        target = domain.sign_in_name(known.email)
+        if not await self._throttle.may_mail(VERIFICATION, target):
+            return
+        try:
             await self._accounts.send_verification(known.subject)
+        except UnavailableError as error:
+            # An address that takes no mail must not hold up the queue: its owner can ask again.
+            if await self._throttle.mail_failed(VERIFICATION, target):
+                raise
+            log.warning("a mail could not be sent", error=str(error))
 
     async def use_language(self, user_id: str) -> None:
         """Have Keycloak write to a user, and show its pages, in the language of the profile."""

@@ -24,12 +24,16 @@ MAILS_FROM_ADDRESS = 30
 
 
 class Limit(msgspec.Struct, frozen=True):
-    """How many failures are free, and how long the next one then waits; each doubles the wait."""
+    """How many failures are free, and how long the next one then waits; each doubles the wait.
+
+    Failures are forgotten a `window` after the last one, or after the first if it `is_fixed`.
+    """
 
     free: int
     first: timedelta
     longest: timedelta
     window: timedelta
+    is_fixed: bool = False
 
 
 HOUR = timedelta(hours=1)
@@ -37,7 +41,7 @@ PAIR: Final = Limit(5, timedelta(seconds=10), timedelta(minutes=15), HOUR)
 ACCOUNT: Final = Limit(50, timedelta(seconds=30), timedelta(minutes=5), HOUR)
 # A club's guests share an address, so it is free to be wrong often; one who tries a password on
 # many accounts is stopped nevertheless.
-ADDRESS: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR)
+ADDRESS: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR, is_fixed=True)
 
 
 class Counters(Protocol):
@@ -93,9 +97,9 @@ class Throttle:
         """
         pair = _key("pair", account, address)
         async with self.turn(address):
-            limits = {pair: PAIR, _key("address", address): ADDRESS}
+            limits = {pair: PAIR}
             if not await self._counters.knows(pair):
-                limits[_key("account", account)] = ACCOUNT
+                limits |= {_key("account", account): ACCOUNT, _key("address", address): ADDRESS}
             await self._check(list(limits))
             try:
                 yield
@@ -128,6 +132,13 @@ class Throttle:
                 raise too_many_mails(left)
         count, _ = await self._counters.count(_key("mails-to", kind, target), HOUR)
         return count <= MAILS_TO_TARGET
+
+    async def mail_failed(self, kind: str, target: str) -> bool:
+        """Leave a target its mails after one that did not go; tell whether to try once more."""
+        count, _ = await self._counters.count(_key("failed-mails-to", kind, target), HOUR)
+        if count <= MAILS_TO_TARGET:  # it may have gone all the same
+            await self._counters.forget(_key("mails-to", kind, target))
+        return count < MAILS_TO_TARGET
 
     async def registered(self, target: str, address: str) -> None:
         """Count the mail that verifies a new account, apart from those that people ask for.

@@ -1,11 +1,12 @@
 """A zip file of everything about one person, on disk once it is large."""
 
+import asyncio
 import json
 import re
 import tempfile
 import zipfile
 from collections.abc import AsyncIterator
-from typing import IO, Any
+from typing import IO, Any, ClassVar
 
 import msgspec
 
@@ -14,7 +15,9 @@ from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.runtime.clock import instant_text, utc_now
 
 MAX_BYTES_IN_MEMORY = 1_000_000
-MAX_BYTES = 300_000_000
+# Of all archives of a process together, also those being read: a pod has 256 MiB for files.
+MAX_BYTES = 250_000_000
+DOWNLOAD_SECONDS = 1_800
 CHUNK_BYTES = 256 * 1024
 
 _KEY = re.compile(r"[a-z]+/[A-Za-z0-9_-]+/[A-Za-z0-9_-][A-Za-z0-9._-]*")
@@ -42,13 +45,18 @@ accounts by their id at most; and backups, which hold the same things and are ov
 class ZipArchive:
     """An archive under construction, then to be read once."""
 
+    _open: ClassVar[set["ZipArchive"]] = set()
+
     def __init__(self) -> None:
         self._file: IO[bytes] = tempfile.SpooledTemporaryFile(MAX_BYTES_IN_MEMORY)  # noqa: SIM115 - closed by its reader
         self._zip = zipfile.ZipFile(self._file, "w", zipfile.ZIP_DEFLATED)
         self._documents: list[dict[str, Any]] = []
         self._pictures: list[dict[str, Any]] = []
-        self._left = MAX_BYTES
+        self.written = 0
         self.size = 0
+        self._open.add(self)
+        # A reader that stalls would keep the file for as long as it likes.
+        self._deadline = asyncio.get_running_loop().call_later(DOWNLOAD_SECONDS, self.close)
 
     async def document(self, service: str, lines: AsyncIterator[ExportLine]) -> list[File]:
         """Add what a service tells as ``<service>.json`` and return the files it names.
@@ -96,12 +104,15 @@ class ZipArchive:
         )
 
     def _put(self, out: IO[bytes], data: bytes) -> None:
-        self._left -= len(data)
-        if self._left < 0:
+        self.written += len(data)
+        if self.written > MAX_BYTES:
             raise UnavailableError(
                 f"more than {MAX_BYTES} bytes; ask those who run this service",
                 code="export-too-large",
             )
+        is_on_disk = self.written > MAX_BYTES_IN_MEMORY
+        if is_on_disk and sum(one.written for one in self._open) > MAX_BYTES:
+            raise UnavailableError("other exports are being downloaded; try again later")
         out.write(data)
 
     def finish(self, user_id: str) -> None:
@@ -149,6 +160,8 @@ class ZipArchive:
 
     def close(self) -> None:
         """Forget the archive."""
+        self._deadline.cancel()
+        self._open.discard(self)
         self._zip.close()
         self._file.close()
 

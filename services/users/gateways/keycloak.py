@@ -43,9 +43,10 @@ from services.users.gateways import keycloak_export
 T = TypeVar("T")
 CALL_SECONDS = 10
 VERIFICATION_SECONDS = 86_400
-# Of one account's sessions at a time; each further one is ended when it is next refreshed.
-MAX_ENDED = 100
+# Of one account's sessions, one by one.
+MAX_ENDED = 30
 AT_ONCE = 10
+PROFILE = ("username", "email", "firstName", "lastName")
 ACCOUNT_PAGE = "account-console"
 # What Keycloak has only an inner code for, by field.
 REFUSED = {"email": "expected an address like name@example.com"}
@@ -167,8 +168,12 @@ class Keycloak:
         for row in await self._accounts(user_id):
             attributes = row.get("attributes", {})
             if attributes.get("locale") != [language]:
-                # Whole, as Keycloak empties what is left out once there are attributes.
-                body = {**row, "attributes": {**attributes, "locale": [language]}}
+                # Keycloak empties what is left out of the profile once there are attributes.
+                # No more than that: `enabled`, as it was read, would undo a ban of this moment.
+                body = {
+                    **{name: row[name] for name in PROFILE if name in row},
+                    "attributes": {**attributes, "locale": [language]},
+                }
                 await _answer(self._admin.a_update_user(row["id"], body))
 
     async def kept(self, subject: str) -> dict[str, list[dict[str, Any]]]:
@@ -302,7 +307,9 @@ class Keycloak:
         return session in {row["id"] for row in rows or ()}
 
     async def end_sessions(self, subject: str, *, but: str = "", until: int | None = None) -> None:
-        """End an account's sessions, newest first, but for one and those that began later.
+        """End an account's sessions, but for one and those that began later.
+
+        Of very many, all end: a thief must not keep one by beginning more than are ended.
 
         Args:
             subject: whose.
@@ -310,9 +317,11 @@ class Keycloak:
             until: the last epoch second in which sessions began that end.
         """
         rows = await _answer(self._admin.a_get_sessions(subject))
-        rows.sort(key=lambda row: -row["start"])
         old = [row for row in rows if until is None or row["start"] // 1000 <= until]
-        await self._end([row["id"] for row in old if row["id"] != but])
+        if len(old) > MAX_ENDED:
+            await _answer(self._admin.a_user_logout(subject))
+        else:
+            await self._end([row["id"] for row in old if row["id"] != but])
 
     async def _end(self, sessions: list[str]) -> None:
         for start in range(0, min(len(sessions), MAX_ENDED), AT_ONCE):
