@@ -59,6 +59,15 @@ class Subjects(Protocol):
         ...
 
 
+@dataclass
+class _Coming:
+    """The ids in the sitemap, kept: they cost up to fifty searches, and anybody may ask."""
+
+    ids: Sequence[str] = ()
+    until: float = 0.0
+    lock: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+
 @dataclass(frozen=True, kw_only=True)
 class Pages:
     """The app's pages.
@@ -77,6 +86,7 @@ class Pages:
     origin: str
     subjects: Subjects
     _heads: OrderedDict[str, tuple[float, Head | None]] = field(default_factory=OrderedDict)
+    _coming: _Coming = field(default_factory=_Coming)
 
     async def page(self, where: Address, theme: str) -> tuple[str, bool]:
         """Return a page, and whether there is something at its address.
@@ -90,8 +100,13 @@ class Pages:
 
     async def sitemap(self) -> Sequence[str]:
         """Return the addresses that search engines are to know."""
-        ids = await self.subjects.coming()
-        paths = ["", "/explore", "/about", "/help", *(f"/events/{one}" for one in ids)]
+        coming = self._coming
+        async with coming.lock:
+            if coming.until <= time.monotonic():
+                # First, so that who waits behind a failure has those of before.
+                coming.until = time.monotonic() + KEPT_SECONDS
+                coming.ids = await self.subjects.coming()
+        paths = ["", "/explore", "/about", "/help", *(f"/events/{one}" for one in coming.ids)]
         return [f"{self.origin}/{language}{path}" for path in paths for language in self.summaries]
 
     async def _head(self, where: Address, site: Head) -> Head | None:

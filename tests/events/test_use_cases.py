@@ -552,7 +552,7 @@ async def test_a_like_counts_as_its_newest_message_says_in_any_order(
 async def test_the_likes_of_who_has_left_count_no_longer(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.events.application.user_data.LIKES_PER_BATCH", 2)
+    monkeypatch.setattr("services.kit.erasure.ROWS_PER_PASS", 10)  # two likes
     event_ids = [await context.create() for _ in range(3)]
     before = [await context.popularity(event_id) for event_id in event_ids]
     who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
@@ -741,3 +741,15 @@ async def test_search_for_tonight_means_the_night_of_the_place(context: Context)
     assert not (
         await context.search.search(None, Criteria(when="tonight"), Window(9, 0))
     ).page.items
+
+
+async def test_an_event_that_is_postponed_at_its_start_is_not_completed(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    event_id = await context.create()
+
+    async def found_before(*_: object) -> list[str]:
+        return [event_id]
+
+    monkeypatch.setattr(context.background.events, "past", found_before)
+    assert await context.background.complete_past() == 0

@@ -62,6 +62,7 @@ class Subjects:
         return Head(poster=POSTER, answers={f"/api/events/search?{searches[0]}": "[]"})
 
     async def coming(self) -> Sequence[str]:
+        self.asked += 1
         return ["e1"]
 
 
@@ -304,3 +305,10 @@ def test_every_page_of_the_app_is_known_here() -> None:
 def test_a_path_without_a_language_is_in_the_readers() -> None:
     assert domain.address("/verify/t1", "it") == Address("it", "verify/t1")
     assert domain.address("/de/explore/", "it") == Address("de", "explore")
+
+
+async def test_the_sitemap_is_not_searched_for_each_who_asks(
+    site: httpx.AsyncClient, subjects: Subjects
+) -> None:
+    await asyncio.gather(*(site.get("/sitemap.xml") for _ in range(5)))
+    assert subjects.asked == 1

@@ -44,6 +44,9 @@ class BackgroundChanges:
 
     async def _complete(self, event_id: str) -> bool:
         async def work() -> bool:
+            event = await self.events.get(event_id)
+            if event is None or event.status_at(self.clock()) is not Status.COMPLETED:
+                return False  # postponed since it was found
             event = await self.events.move(event_id, Status.PUBLISHED, Status.COMPLETED)
             if event is None:
                 return False

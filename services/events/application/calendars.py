@@ -2,7 +2,7 @@
 
 import secrets
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import timedelta
 
 import msgspec
@@ -13,6 +13,7 @@ from services.events.application.ports import Calendars, EventRepository, Profil
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.search.criteria import Criteria
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica
 from services.kit.web.paging import Window
@@ -48,6 +49,8 @@ class CalendarUseCases:
     profiles: Replica[Profile]
     calendars: Calendars
     clock: Clock = utc_now
+    # Anybody may ask, and a long one takes a second to write and megabytes meanwhile.
+    bulkhead: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
 
     async def of_organization(self, organization_id: str) -> CalendarContent:
         """Return what an organization makes or helps with, cancelled nights among it.

@@ -1,5 +1,6 @@
 """Calendars on the wire: iCalendar (RFC 5545), for programs that read an address now and then."""
 
+import asyncio
 from collections.abc import Mapping
 from datetime import UTC, timedelta
 
@@ -20,6 +21,7 @@ from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
 PRODUCT = "EvenToNight"
 MEDIA_TYPE = "text/calendar"
 REFRESH = timedelta(hours=1)
+END = b"END:VCALENDAR\r\n"
 
 
 class CalendarController(Controller):
@@ -41,33 +43,34 @@ class CalendarController(Controller):
         event = await events.get(visitor, event_id)
         if event.date is None:
             raise NotFoundError("this event has no date yet")
-        return _calendar(CalendarContent(event.title or "", [Night(event)]))
+        return await _calendar(CalendarContent(event.title or "", [Night(event)]))
 
     @get(
         "/organizations/{organization_id:str}/calendar",
         media_type=MEDIA_TYPE,
-        responses=documented(404, 503),
+        responses=documented(404, 429, 503),
         summary="An organization's calendar",
     )
     async def organization(
         self, organization_id: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
         """Return its nights of the last month and to come as iCalendar, cancelled ones as such."""
-        return _calendar(await calendars.of_organization(organization_id))
+        async with calendars.bulkhead.turn():
+            return await _calendar(await calendars.of_organization(organization_id))
 
     @get(
         "/calendar/{secret:str}",
         media_type=MEDIA_TYPE,
-        responses=documented(404, 503),
+        responses=documented(404, 429, 503),
         summary="Somebody's nights",
     )
     async def nights(
         self, secret: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
         """Return the nights that the owner of an address goes to and likes, as iCalendar."""
-        content = await calendars.of_owner(secret)
-        # Programs send no token, by which an answer is known as somebody's own elsewhere.
-        return _calendar(content, {"Cache-Control": "no-store"})
+        async with calendars.bulkhead.turn():
+            # Programs send no token, by which an answer is known as somebody's own elsewhere.
+            return await _calendar(await calendars.of_owner(secret), {"Cache-Control": "no-store"})
 
     @get(
         "/calendar",
@@ -105,7 +108,7 @@ class CalendarController(Controller):
         await calendars.revoke(caller)
 
 
-def _calendar(
+async def _calendar(
     content: CalendarContent, headers: Mapping[str, str] | None = None
 ) -> Response[bytes]:
     calendar = icalendar.Calendar()
@@ -114,9 +117,11 @@ def _calendar(
     for name in ("name", "x-wr-calname"):  # the second one is what programs knew before RFC 7986
         calendar[name] = icalendar.vText(content.name or PRODUCT)
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
+    parts = [calendar.to_ical().removesuffix(END)]
     for night in content.nights:
-        calendar.add_component(_component(night))
-    return Response(calendar.to_ical(), headers=headers, media_type=MEDIA_TYPE)
+        parts.append(_component(night).to_ical())
+        await asyncio.sleep(0)  # each takes a millisecond: other requests come between them
+    return Response(b"".join([*parts, END]), headers=headers, media_type=MEDIA_TYPE)
 
 
 def _component(night: Night) -> icalendar.Event:

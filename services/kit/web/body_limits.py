@@ -14,6 +14,8 @@ GRACE_SECONDS = 10.0
 MIN_BYTES_PER_SECOND = 16_384
 MAX_SECONDS = 45.0
 BUDGET_BYTES = 64_000_000
+# Of each body, outside of the budget: who fills that with stalled uploads must not stop a sign-in.
+FREE_BYTES = 16_384
 DRAIN_BYTES = 32_000_000
 DRAIN_BYTES_PER_SECOND = 256_000
 DRAIN_GRACE = 0.7
@@ -47,6 +49,10 @@ class BodyBudget:
     def release(self, size: int) -> None:
         """Hold fewer bytes."""
         self._held -= size
+
+
+def _charged(size: int) -> int:
+    return max(size - FREE_BYTES, 0)
 
 
 def _length(headers: RawHeaders) -> int | None:
@@ -87,7 +93,7 @@ class LimitedBody:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        self._budget.release(self._size)
+        self._budget.release(_charged(self._size))
 
     async def receive(self) -> Any:
         """Return the next part of the body.
@@ -109,7 +115,7 @@ class LimitedBody:
             self.pending = False
             raise InvalidError("body: ends before it is whole", code="incomplete")
         size = len(message["body"])
-        self._budget.take(size)
+        self._budget.take(_charged(self._size + size) - _charged(self._size))
         self._size += size
         # The server would tell of the end by one more, empty part: a trip to its thread and back.
         self.pending = message.get("more_body", False) and self._size != self._length

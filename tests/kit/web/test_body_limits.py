@@ -97,12 +97,14 @@ async def test_a_client_that_leaves_is_no_failure_of_ours() -> None:
 
 
 async def test_all_bodies_share_a_room_and_give_it_back() -> None:
-    room = BodyBudget(100)
-    with Client(chunk(60)).body(room) as first:
+    room, large = BodyBudget(60), body_limits.FREE_BYTES + 60
+    with Client(chunk(large)).body(room) as first:
         await first.receive()
-        with Client(chunk(60)).body(room) as second, pytest.raises(UnavailableError):
+        with Client(chunk(large)).body(room) as second, pytest.raises(UnavailableError):
             await second.receive()
-    with Client(chunk(60)).body(room) as third:
+        with Client(chunk(200)).body(room) as sign_in:
+            await sign_in.receive()
+    with Client(chunk(large)).body(room) as third:
         await third.receive()
 
 
