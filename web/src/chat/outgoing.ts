@@ -6,6 +6,8 @@ import { Failure } from "@/api/failure";
 import { queued } from "@/api/queue";
 import type { Message } from "@/chat/queries";
 import type { Outgoing } from "@/chat/thread";
+import { t } from "@/kit/language";
+import { tell } from "@/kit/messages";
 import { onSignOut, userId } from "@/users/session";
 
 /** What a message with nothing but a picture says: services want words. */
@@ -69,7 +71,12 @@ async function deliver(one: Outgoing): Promise<void> {
         body: { picture: "" },
         bodySerializer: () => form,
       }),
-    );
+    ).catch((error: unknown) => {
+      if (!(error instanceof Failure && REFUSALS.includes(error.status))) throw error;
+      // The other has the words already: shown as not sent, they would be written twice.
+      note(one.key, { picture: undefined });
+      tell(t("chat.noPicture"), "bad");
+    });
   }
   note(one.key, { id });
 }

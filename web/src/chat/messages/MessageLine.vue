@@ -52,9 +52,7 @@ function finish(): void {
       />
     </footer>
     <footer v-else-if="line.outgoing.problem" class="small">
-      <span class="bad">{{
-        t(hasPicture && line.outgoing.problem === "refused" ? "chat.noPicture" : "chat.unsent")
-      }}</span>
+      <span class="bad">{{ t("chat.unsent") }}</span>
       <button
         v-if="line.outgoing.problem === 'lost'"
         type="button"
