@@ -88,7 +88,13 @@ lint: venv web/node_modules/.stamp ## check style, types, import contracts, gene
 	@$(BIN)/ruff check --quiet .
 	@mkdir -p .cache
 	@$(BIN)/lint-imports --no-cache --config pyproject.toml > .cache/imports.log 2>&1 || { cat .cache/imports.log; exit 1; }
+	@$(MAKE) --no-print-directory --jobs=2 --output-sync lint-types lint-rules
+
+.PHONY: lint-types lint-rules
+lint-types:
 	@$(BIN)/mypy --no-error-summary
+
+lint-rules:
 	@$(MAKE) --no-print-directory generated GENERATED=.cache/generated
 	@scripts/compare-generated .cache/generated
 	@cd web && npm run --silent lint
