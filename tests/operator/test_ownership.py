@@ -428,6 +428,7 @@ async def test_what_is_all_marked_asks_for_nobody() -> None:
         ("http://keycloak.b:8080", "http://keycloak:8080", False),
         ("http://127.0.0.1:1", "http://127.0.0.1:1/", True),
         ("http://127.0.0.1:1", "http://127.0.0.1:2", False),
+        ("http://[10.0.0.5]:1", "http://keycloak:99999", False),
     ],
 )
 def test_one_server_has_many_addresses(one: str, other: str, expected: object) -> None:

@@ -1889,6 +1889,14 @@ spec:
                   maxLength: 512
                 maxItems: 1024
                 x-kubernetes-list-type: set
+              servers:
+                description: The servers that the inventory speaks of, as system/server/host:port.
+                type: array
+                items:
+                  type: string
+                  maxLength: 4096
+                maxItems: 1024
+                x-kubernetes-list-type: atomic
               adopted:
                 description: 'What of the inventory was there before: it is never deleted.'
                 type: array

@@ -39,6 +39,7 @@ class Installation:
         spec = resource.spec
         self.references = frozenset(references(spec))
         self._declared = declared.of_resource(resource)
+        self.servers = declared.servers(self._declared)
         self._neighbours = KubeNeighbours(kube)
         pods = PodCredentials(resource, kube, self.secrets)
         self.credentials = Credentials(spec, self.secrets, pods)

@@ -1,15 +1,17 @@
 """What a resource declares outside itself, and on which servers: what two resources may dispute."""
 
+from collections.abc import Collection, Mapping
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 
-from eventonight_operator.engine.inventory import entry
+from eventonight_operator.engine.inventory import entry, of_system
 from eventonight_operator.engine.ownership import Servers
 from eventonight_operator.engine.secretstore import accounts
 from eventonight_operator.spec import EvenToNight
 
 CHILDREN = ("Service", "HorizontalPodAutoscaler", "PodDisruptionBudget", "Deployment")
 IN_CLUSTER = (".svc.cluster.local", ".svc")
+OUTSIDE = ("keycloak", "mongodb", "rabbitmq")
 USER_STEPS = 3
 
 
@@ -37,6 +39,22 @@ def of_resource(resource: EvenToNight) -> dict[str, Servers]:
     return found
 
 
+def servers(declared: Mapping[str, Servers]) -> frozenset[str]:
+    """Return the outside servers of what `of_resource` found, as ``system/server/host:port``."""
+    return frozenset(
+        entry(system, "server", address)
+        for system in OUTSIDE
+        for one in of_system(declared, system)
+        for address in declared[one]
+    )
+
+
+def moved(before: Collection[str], now: Collection[str]) -> list[str]:
+    """Return the systems that are on none of their `servers` of before."""
+    known = {system: of_system(before, system) for system in OUTSIDE}
+    return [system for system, its in known.items() if its and its.isdisjoint(now)]
+
+
 def held(inventory: list[str]) -> frozenset[str]:
     """Return what a status says is held; a user of a database once stood for the database, too."""
     users = [one.split("/") for one in inventory if one.startswith("mongodb/user/")]
@@ -50,8 +68,11 @@ def held(inventory: list[str]) -> frozenset[str]:
 
 def server(url: str, namespace: str) -> Servers:
     """Return host and port of an address, the same however a cluster's Service is called."""
-    place = urlsplit(url)
-    host, port = place.hostname or "", f":{place.port}" if place.port else ""
+    try:
+        place = urlsplit(url)
+        host, port = place.hostname or "", f":{place.port}" if place.port else ""
+    except ValueError:  # its own system tells of it; operators of other namespaces read it, too
+        return frozenset({url})
     for suffix in IN_CLUSTER:
         host = host.removesuffix(suffix)
     if "." not in host and host != "localhost" and not _is_address(host):

@@ -116,6 +116,10 @@ class Marked(Protocol):
         """Return the inventory's entries of what the resource declares."""
         ...
 
+    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+        """Return the entries of declared objects that are there and not in the inventory."""
+        ...
+
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
         """Return the mark of each declared unit that can be marked now; pure."""
         ...
@@ -326,7 +330,8 @@ def _own_before(
         if mark is not None and unit not in held and unit not in disowned
     }
     claims = system.claims()
-    inside = {one for one in claims if system.unit(one) in units and key_of(one) in observed}
+    there = system.foreign(observed, ()).union(one for one in claims if key_of(one) in observed)
+    inside = {one for one in there if system.unit(one) in units}
     return frozenset(inside | (units & claims))
 
 

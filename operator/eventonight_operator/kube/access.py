@@ -1,8 +1,10 @@
 """Where the API server is and who we are to it: a kubeconfig, or the pod's own account."""
 
+import asyncio
 import os
 import time
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -11,6 +13,8 @@ from kubernetes.aio.config import ConfigException, load_incluster_config, load_k
 
 NAMESPACE = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
 RENEW_SECONDS = 60.0
+# A login program may wait for a person.
+LOGIN_SECONDS = 120.0
 
 
 class AccessError(Exception):
@@ -60,21 +64,39 @@ async def of_kubeconfig(paths: str) -> Access:
     """
     configuration = Configuration()
     try:
-        loader = await load_kube_config(paths, client_configuration=configuration)
+        async with asyncio.timeout(LOGIN_SECONDS):
+            loader = await load_kube_config(paths, client_configuration=configuration)
     except ConfigException as error:
         raise AccessError(f"{paths}: {error}") from error
+    except TimeoutError as error:
+        raise AccessError(f"{paths}: the login of the current context does not end") from error
     # The package logs why a login program fails, and goes on without credentials.
     if configuration.host.startswith("https:") and not (
         configuration.api_key or configuration.cert_file
     ):
         raise AccessError(f"{paths}: the login of the current context gives no credentials")
-    due = time.monotonic() + RENEW_SECONDS
-
-    async def renew(configuration: Configuration) -> None:
-        nonlocal due
-        if time.monotonic() >= due:
-            due = time.monotonic() + RENEW_SECONDS
-            await loader.load_and_set(configuration)
-
-    configuration.refresh_api_key_hook = renew  # type: ignore[assignment]  # typed as None
+    configuration.refresh_api_key_hook = _Renewal(loader.load_and_set).run  # type: ignore[assignment]  # typed as None
     return Access(configuration, loader.current_context["context"].get("namespace") or "default")
+
+
+class _Renewal:
+    """Logs in again, at most once a minute, in a task of its own.
+
+    Mostly the election asks, which gives a call five seconds: a slower login would never end.
+    """
+
+    def __init__(self, log_in: Callable[[Configuration], Awaitable[object]]) -> None:
+        self._log_in = log_in
+        self._due = time.monotonic() + RENEW_SECONDS
+        self._task: asyncio.Task[None] | None = None
+
+    async def run(self, configuration: Configuration) -> None:
+        if time.monotonic() >= self._due and (self._task is None or self._task.done()):
+            self._due = time.monotonic() + RENEW_SECONDS
+            self._task = asyncio.create_task(self._renew(configuration))
+            await asyncio.shield(self._task)
+
+    async def _renew(self, configuration: Configuration) -> None:
+        with suppress(TimeoutError):  # the API server tells if the old token has ended
+            async with asyncio.timeout(LOGIN_SECONDS):
+                await self._log_in(configuration)

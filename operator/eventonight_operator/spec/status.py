@@ -142,6 +142,13 @@ class Status(Part, frozen=True, kw_only=True, rename="camel"):
             description="What was adopted, or made outside the cluster, as system/kind/name.",
         ),
     ] = field(default_factory=list)
+    servers: Annotated[
+        list[Annotated[str, Meta(max_length=4_096)]],
+        Meta(
+            max_length=MAX_INVENTORY,
+            description="The servers that the inventory speaks of, as system/server/host:port.",
+        ),
+    ] = field(default_factory=list)
     adopted: Annotated[
         list[ObjectName],
         Meta(

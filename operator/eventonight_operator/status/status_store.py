@@ -5,6 +5,7 @@ from typing import Any
 
 import msgspec
 
+from eventonight_operator.engine import declared
 from eventonight_operator.engine.inventory import replaced
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec.status import Status, read
@@ -48,16 +49,32 @@ class StatusStore:
                 "inventory": sorted(replaced(await self.entries(), system, own)),
                 "adopted": sorted(replaced(await self.adopted(), system, adopted)),
             }
-            change = {"status": remembered}
-            found = await self._kube.merge("EvenToNight", self._name, change, part="status")
-            self._stored = found.get("status") or {}
-            self.status = msgspec.structs.replace(self.status, **remembered)
+            await self._remember(remembered)
+
+    async def point_at(self, servers: frozenset[str]) -> None:
+        """Remember which servers the inventory speaks of, and forget what it says of others.
+
+        On another server, a realm or database of the same name is somebody else's. On the same one
+        by another address, marks tell what is ours, as after the loss of the status.
+        """
+        for system in declared.moved(self.status.servers, servers):
+            await self.replace(system, frozenset(), frozenset())
+        async with self._lock:
+            await self._remember({"servers": sorted(servers)})
+
+    async def _remember(self, fields: dict[str, list[str]]) -> None:
+        found = await self._kube.merge("EvenToNight", self._name, {"status": fields}, part="status")
+        self._stored = found.get("status") or {}
+        self.status = msgspec.structs.replace(self.status, **fields)
 
     async def save(self, wanted: Status) -> bool:
         """Write the status if it is not what is stored; return whether it was written."""
         async with self._lock:
             wanted = msgspec.structs.replace(
-                wanted, inventory=self.status.inventory, adopted=self.status.adopted
+                wanted,
+                inventory=self.status.inventory,
+                adopted=self.status.adopted,
+                servers=self.status.servers,
             )
             change = status_fields.change(self._stored, status_fields.written(wanted))
             self.status = wanted

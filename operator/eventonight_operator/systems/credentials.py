@@ -230,13 +230,17 @@ class Credentials:
         users = [one for one in self._accounts.values() if len(one.names) > 1]
         return any(set(one.entries) <= set(held) for one in users)
 
-    async def rotate(self, group: str, adopted: Collection[str] = ()) -> Rotation:
+    async def rotate(
+        self, group: str, adopted: Collection[str] = (), held: Collection[str] = ()
+    ) -> Rotation:
         """Give every account of a group, or of ``all``, a new password; each stands for itself.
 
         Args:
             group: which accounts.
             adopted: entries of accounts that were there before us: as these are never deleted, they
                 keep their name, and their password changes at once.
+            held: the inventory's entries. A Secret that names the other account than it has was
+                rotated by an attempt that broke off: once more would take the account of the pods.
 
         Raises:
             ValueError: there is no such group.
@@ -251,6 +255,9 @@ class Credentials:
                 continue
             account = self._accounts[name]
             data = await self._secrets.get(name) or {}
+            if account.entry_of(data) not in held and not set(account.entries).isdisjoint(held):
+                done.new.append(name)
+                continue
             stays = account.entry_of(data) in adopted
             try:
                 await self._secrets.put(name, account.fresh() if stays else account.rotated(data))

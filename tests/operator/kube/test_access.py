@@ -1,5 +1,6 @@
 """Ways to a real API server: the logins that kubeconfigs have."""
 
+import asyncio
 import base64
 import json
 import os
@@ -9,6 +10,7 @@ from typing import Any
 
 import pytest
 import yaml
+from kubernetes.aio.client import Configuration
 from kubernetes.aio.config import incluster_config
 
 from cluster.apiserver import TOKEN, ApiServer
@@ -130,3 +132,18 @@ async def test_server_that_is_away_or_refuses_is_told_of_in_words(
 async def test_missing_kubeconfig_is_told_of(tmp_path: Path) -> None:
     with pytest.raises(AccessError, match="none: "):
         await find({"KUBECONFIG": str(tmp_path / "none")})
+
+
+async def test_a_login_goes_on_when_its_caller_gives_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
+    answered, done = asyncio.Event(), asyncio.Event()
+
+    async def log_in(_: object) -> None:
+        await answered.wait()
+        done.set()
+
+    renewal = access._Renewal(log_in)
+    with pytest.raises(TimeoutError):
+        await asyncio.wait_for(renewal.run(Configuration()), 0.05)
+    answered.set()
+    await asyncio.wait_for(done.wait(), 5)

@@ -8,6 +8,7 @@ import pytest
 
 from client import eventually
 from cluster.installation import GIVEN, NAME, Door, Installation
+from eventonight_operator.systems.rabbitmq import marks
 
 pytestmark = pytest.mark.apiserver
 
@@ -215,3 +216,27 @@ async def test_a_deployment_of_somebody_else_is_left_alone(installation: Install
     found = await installation.get("deployments", "users")
     assert found is not None
     assert found["spec"]["template"]["spec"]["containers"][0]["image"] == "theirs"
+
+
+@pytest.mark.parametrize("is_ours", [True, False])
+async def test_at_another_address_only_what_is_marked_as_ours_goes(
+    installation: Installation, *, is_ours: bool
+) -> None:
+    await ready(installation)
+    installation.operators[0].stop(signal.SIGTERM)
+    vhost = installation.mark
+    if not is_ours:  # as on another broker, which has a vhost of this name
+        async with await installation.servers.rabbitmq() as broker:
+            (await broker.delete(marks.path(f"vhost/{vhost}"))).raise_for_status()
+    url = installation.document["spec"]["messaging"]["connection"]["managementURL"]
+    other = {"managementURL": url.replace("127.0.0.1", "localhost")}
+    await installation.edit({"messaging": {"connection": other}})
+    installation.operator()
+
+    async def adopted() -> bool:
+        return "Adopted" in await installation.reasons()
+
+    await eventually(adopted, seconds=60)
+    await installation.delete("eventonights", NAME)
+    await gone(installation, 60)
+    assert (vhost not in await vhosts(installation)) is is_ours

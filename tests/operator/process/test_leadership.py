@@ -1,13 +1,16 @@
 """At most one operator writes: leases that are held here, no API server needed."""
 
 import copy
+import inspect
 from typing import Any, cast
 
 import pytest
+from kopf._core.reactor import orchestration
 
 from eventonight_operator.engine.fencing import LeadershipLostError, WriteFence
 from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.process.leader_election import LEASE_SECONDS, RENEW_SECONDS, Election
+from eventonight_operator.process.watches import WATCHER
 
 
 class FakeLeases:
@@ -75,3 +78,7 @@ async def test_a_restart_in_place_need_not_wait_and_a_release_is_taken_at_once()
     assert not await other._try()
     await again.release()
     assert await other._try()
+
+
+def test_kopf_names_its_watches_as_they_are_counted() -> None:
+    assert f'name=f"{WATCHER}' in inspect.getsource(orchestration)

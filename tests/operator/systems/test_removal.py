@@ -348,3 +348,14 @@ def test_a_realm_that_holds_something_adopted_stays(adopted: Key) -> None:
     steps = system.removal(observed, system.claims() - {entry("keycloak", *adopted)})
     kept = set(observed) - {(one.kind, one.name) for one in steps}
     assert kept == {adopted, ("realm", RESOURCE.spec.identity.realm.name)}
+
+
+async def test_a_rotation_that_is_begun_again_leaves_the_pods_their_account() -> None:
+    cluster = Cluster()
+    for name in ACCOUNTS:
+        cluster.add(name)
+    user = next(one for one in ACCOUNTS.values() if one.group == "messaging")
+    for _ in range(2):
+        await credentials(cluster).rotate("messaging", held={user.entry})
+    secret = await KubeSecrets(cast("Kube", cluster), LABELS).get(user.secret) or {}
+    assert secret["username"] == f"{user.identity[1]}~2"

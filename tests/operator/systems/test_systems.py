@@ -311,3 +311,29 @@ async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) ->
     assert found["rabbitmq"].reason == "BrokerUnreachable"
     assert found["keycloak"].ready
     assert found["mongodb"].ready
+
+
+async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
+    ready: Servers, vhost: str
+) -> None:
+    name, store = vhost.rpartition("/")[2], InMemoryInventory()
+    secrets = ready.setup.site.secrets
+
+    def broker(**fields: object) -> RabbitMQ:
+        queues: Any = [{"name": "used", "owner": "users", **fields}]
+        return RabbitMQ(messaging_of(ready, vhost, queues), SINGLE, secrets)
+
+    assert (await attempt(broker(singleActiveConsumer=True), Terms(store, OWNER))).ready
+    async with await ready.rabbitmq() as admin:
+        assert await publish(admin, f"{name}/eventonight")
+        await admin.delete(f"queues/{name}/used/contents")
+
+        async def counted() -> bool:
+            found = (await admin.get(f"queues/{name}/used")).json()
+            return found.get("messages") == 0 and "message_stats" in found
+
+        await eventually(counted)
+    outcome = await attempt(broker(singleActiveConsumer=False), Terms(store, OWNER))
+    assert (outcome.reason, outcome.done) == ("QueueNotEmpty", ())
+    partitions: Any = {("queue", "used.0"): {}}
+    assert broker(partitions=2).foreign(partitions, ()) == {"rabbitmq/queue/used"}

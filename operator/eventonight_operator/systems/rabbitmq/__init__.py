@@ -142,7 +142,11 @@ class RabbitMQ:
 
     def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not in the inventory."""
-        return adoption.unowned(self.claims(), observed, owned)
+        # Of a queue with partitions the broker has only these.
+        queues = [one.name for one in self._wanted.queues]
+        there = {topology.logical(name, queues) for kind, name in observed if kind == "queue"}
+        whole: Objects = {("queue", name): {} for name in queues if name in there}
+        return adoption.unowned(self.claims(), {**whole, **observed}, owned)
 
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
         """Return the marks of vhost and users; they are there before these are, or none."""

@@ -224,14 +224,20 @@ def _careful(action: Action, unsafe: Unsafe, sizes: dict[str, int], observed: Ob
         return Action(NAME, "waiting", "queue", action.name, (missing,)) if missing else action
     if action.verb == "waiting" or _is_half_created(observed, ("queue", action.name)):
         return action
-    messages = observed["queue", action.name].get("messages")
-    if messages != 0 and not unsafe.allow_non_empty_queue_deletion:
-        held = "an unknown number of" if messages is None else messages
-        return _blocked(
-            ("queue", action.name),
-            f"{'; '.join(action.changes)}; must be made anew but holds {held} messages",
-        )
+    risk = _at_risk(observed["queue", action.name])
+    if risk and not unsafe.allow_non_empty_queue_deletion:
+        words = f"{'; '.join(action.changes)}; must be made anew but {risk}"
+        return _blocked(("queue", action.name), words)
     return action
+
+
+def _at_risk(queue: Fields) -> str:
+    """Return why messages could be lost with a queue, empty if none can."""
+    messages = queue.get("messages")
+    if messages != 0:
+        return f"holds {'an unknown number of' if messages is None else messages} messages"
+    # The count is seconds old, and more come until the new queue is bound.
+    return "is being sent messages" if "unbound" not in queue and queue.get("message_stats") else ""
 
 
 def _nodes_to_come(size: int, unsafe: Unsafe, observed: Objects) -> str:
