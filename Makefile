@@ -90,11 +90,10 @@ lint: venv web/node_modules/.stamp ## check style, types, import contracts, gene
 	@$(BIN)/lint-imports --no-cache --config pyproject.toml > .cache/imports.log 2>&1 || { cat .cache/imports.log; exit 1; }
 	@$(MAKE) --no-print-directory --jobs=2 --output-sync lint-types lint-rules
 
-.PHONY: lint-types lint-rules
-lint-types:
+lint-types: venv ## only the types
 	@$(BIN)/mypy --no-error-summary
 
-lint-rules:
+lint-rules: venv web/node_modules/.stamp ## only generated files, the web app and the rules of the house
 	@$(MAKE) --no-print-directory generated GENERATED=.cache/generated
 	@scripts/compare-generated .cache/generated
 	@cd web && npm run --silent lint
@@ -178,4 +177,4 @@ mutants: .cache/mutmut/.stamp ## tell how many small changes of the domain modul
 plumbing: ## count the lines per context that only connect it, and that a new one would repeat
 	@$(PYTHON) scripts/plumbing
 
-.PHONY: web e2e-web web-screens web-speed statement plumbing plugin test-charts images kind-up kind-down e2e mutants up down reset status logs diff reconcile help venv lock lint format generated test test-apiserver test-hostile test-faults bench
+.PHONY: lint-types lint-rules web e2e-web web-screens web-speed statement plumbing plugin test-charts images kind-up kind-down e2e mutants up down reset status logs diff reconcile help venv lock lint format generated test test-apiserver test-hostile test-faults bench

@@ -118,7 +118,7 @@ async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delive
     if message.hides_likes:
         await use_cases.likes.hide(message.user_id)
     if message.hides_attendance:
-        await use_cases.announcements.announcements.remove(message.user_id, kind="friend-goes")
+        await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
         await withdraw("friend-goes", message.user_id)
 
 
@@ -179,7 +179,7 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
     await _holds_tickets(use_cases, message, delivery, active=message.keeps_tickets)
     if not message.keeps_tickets:
         going = message.user_id, message.event_id
-        await use_cases.announcements.announcements.remove(*going, kind="friend-goes")
+        await use_cases.announcements.announcements.stop("friend-goes", *going)
         await use_cases.notifications.notifications.withdraw("friend-goes", *going)
     tell = use_cases.notifications.tell
     metadata, key = _order(message), delivery.id

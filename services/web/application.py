@@ -63,7 +63,7 @@ class Subjects(Protocol):
 class _Coming:
     """The ids in the sitemap, kept: they cost up to fifty searches, and anybody may ask."""
 
-    ids: Sequence[str] = ()
+    ids: Sequence[str] | None = None
     until: float = 0.0
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
 
@@ -106,6 +106,8 @@ class Pages:
                 # First, so that who waits behind a failure has those of before.
                 coming.until = time.monotonic() + KEPT_SECONDS
                 coming.ids = await self.subjects.coming()
+        if coming.ids is None:
+            raise UnavailableError("the events to come are not known yet")
         paths = ["", "/explore", "/about", "/help", *(f"/events/{one}" for one in coming.ids)]
         return [f"{self.origin}/{language}{path}" for path in paths for language in self.summaries]
 

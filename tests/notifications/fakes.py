@@ -196,12 +196,17 @@ class Announcements:
         else:
             self.rows[announcement.id] = replace(announcement, position=position)
 
+    async def stop(self, kind: Kind, *about: str) -> None:
+        for row in self.rows.values():
+            if (row.type, tuple(row.about)) == (kind, about):
+                self.done[row.id] = True
+
     async def is_pending(self, subject_id: str) -> bool:
         rows = self.rows.values()
         return any(row.subject_id == subject_id and row.id not in self.done for row in rows)
 
-    async def remove(self, *about: str, kind: Kind | None = None) -> int:
-        named = [row for row in self.rows.values() if set(about) <= set(row.about)]
+    async def remove(self, about: str, kind: Kind | None = None) -> int:
+        named = [row for row in self.rows.values() if about in row.about]
         found = [row.id for row in named if kind in {None, row.type}]
         for one in found:
             del self.rows[one]

@@ -159,9 +159,11 @@ async def test_an_answer_that_breaks_off_is_asked_for_again_and_then_an_outage(
 
 @asynccontextmanager
 async def answering(status: int, error: str, header: str = "") -> AsyncIterator[StripePayments]:
-    """Yield the client of a provider that has one error for every call."""
+    """Yield the client of a provider that has one error for every write."""
 
-    async def answer(_: web.BaseRequest) -> web.Response:
+    async def answer(request: web.BaseRequest) -> web.Response:
+        if request.method == "GET":
+            return web.json_response({"object": "list", "data": []})
         headers = {header: "true"} if header else {}
         return web.json_response({"error": {"type": error}}, status=status, headers=headers)
 

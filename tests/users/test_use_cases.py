@@ -937,3 +937,10 @@ async def test_who_got_no_first_mail_can_ask_for_one_at_once(
         await context.passwords.verify_new(id_of(caller))
     await context.passwords.ask_verification(caller, id_of(caller), ADDRESS)
     assert context.keycloak.mails == [("verification", "anna@example.com")]
+
+
+async def test_export_ends_the_one_before_that_was_not_read(context: Context) -> None:
+    caller = await context.register()
+    for _ in range(2):
+        await context.exports.make(caller, id_of(caller))
+    assert [one.closed for one in context.archives] == [True, False]

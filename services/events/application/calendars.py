@@ -50,7 +50,8 @@ class CalendarUseCases:
     calendars: Calendars
     clock: Clock = utc_now
     # Anybody may ask, and a long one takes a second to write and megabytes meanwhile.
-    bulkhead: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
+    public: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
+    personal: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
 
     async def of_organization(self, organization_id: str) -> CalendarContent:
         """Return what an organization makes or helps with, cancelled nights among it.

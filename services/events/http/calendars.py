@@ -21,6 +21,8 @@ from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
 PRODUCT = "EvenToNight"
 MEDIA_TYPE = "text/calendar"
 REFRESH = timedelta(hours=1)
+# Each takes a millisecond to write; other requests come between slices.
+NIGHTS_PER_SLICE = 20
 END = b"END:VCALENDAR\r\n"
 
 
@@ -55,7 +57,7 @@ class CalendarController(Controller):
         self, organization_id: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
         """Return its nights of the last month and to come as iCalendar, cancelled ones as such."""
-        async with calendars.bulkhead.turn():
+        async with calendars.public.turn():
             return await _calendar(await calendars.of_organization(organization_id))
 
     @get(
@@ -68,7 +70,7 @@ class CalendarController(Controller):
         self, secret: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
         """Return the nights that the owner of an address goes to and likes, as iCalendar."""
-        async with calendars.bulkhead.turn():
+        async with calendars.personal.turn():
             # Programs send no token, by which an answer is known as somebody's own elsewhere.
             return await _calendar(await calendars.of_owner(secret), {"Cache-Control": "no-store"})
 
@@ -118,9 +120,10 @@ async def _calendar(
         calendar[name] = icalendar.vText(content.name or PRODUCT)
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
     parts = [calendar.to_ical().removesuffix(END)]
-    for night in content.nights:
+    for count, night in enumerate(content.nights, start=1):
         parts.append(_component(night).to_ical())
-        await asyncio.sleep(0)  # each takes a millisecond: other requests come between them
+        if count % NIGHTS_PER_SLICE == 0:
+            await asyncio.sleep(0)
     return Response(b"".join([*parts, END]), headers=headers, media_type=MEDIA_TYPE)
 
 

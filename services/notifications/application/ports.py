@@ -167,12 +167,16 @@ class Announcements(Protocol):
         """Note who was told last; ``None``: everybody was."""
         ...
 
+    async def stop(self, kind: Kind, *about: str) -> None:
+        """Tell nobody else what is of a kind and about these; it is not made again either."""
+        ...
+
     async def is_pending(self, subject_id: str) -> bool:
         """Tell whether some who have an interest in a subject are still to be told something."""
         ...
 
-    async def remove(self, *about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name all of these; return how many there were."""
+    async def remove(self, about: str, kind: Kind | None = None) -> int:
+        """Remove those, of a kind, that name somebody or something; return how many there were."""
         ...
 
 

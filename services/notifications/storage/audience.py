@@ -107,6 +107,11 @@ class MongoAnnouncements:
         change = {"$unset": {"pending": ""}} if position is None else more
         await self._rows.update_one({"_id": announcement.id}, change, session=mongo.session())
 
+    async def stop(self, kind: Kind, *about: str) -> None:
+        """Tell nobody else what is of a kind and about these; it is not made again either."""
+        query, change = {"about": about, "type": kind}, {"$unset": {"pending": ""}}
+        await self._rows.update_many(query, change, session=mongo.session())
+
     async def is_pending(self, subject_id: str) -> bool:
         """Tell whether some who have an interest in a subject are still to be told something."""
         query = {"pending": True, "subjectId": subject_id}
@@ -114,8 +119,8 @@ class MongoAnnouncements:
         # Few are pending; their index has them in this order.
         return bool(await rows.sort("claimedAt").limit(1).to_list())
 
-    async def remove(self, *about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name all of these; return how many there were."""
-        query: Document = {"about": {"$all": about}, **({"type": kind} if kind else {})}
+    async def remove(self, about: str, kind: Kind | None = None) -> int:
+        """Remove those, of a kind, that name somebody or something; return how many there were."""
+        query: Document = {"about": about} if kind is None else {"about": about, "type": kind}
         done = await self._rows.delete_many(query, session=mongo.session())
         return done.deleted_count

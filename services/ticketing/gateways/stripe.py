@@ -181,12 +181,11 @@ class StripePayments:
             await self._client.v1.refunds.create_async(wanted, options)
         except stripe.IdempotencyError as error:
             raise UnavailableError("an earlier refund of this order is not booked yet") from error
-        except stripe.InvalidRequestError as error:
-            if error.code != "charge_already_refunded":
-                _report_failed_refund(order.id, error.code)
-                raise self._unavailable(error) from error
-            return Payment(id=paid.id, refunded=paid.received)
         except stripe.StripeError as error:
+            if error.code == "charge_already_refunded":
+                return Payment(id=paid.id, refunded=paid.received)
+            if not isinstance(error, OUTAGES):
+                _report_failed_refund(order.id, error.code)
             raise self._unavailable(error) from error
         return Payment(id=paid.id, refunded=paid.refunded + order.payable)
 

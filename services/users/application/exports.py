@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from typing import Protocol
+from weakref import WeakValueDictionary
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.personal_data import ExportLine, File, Item, Section
@@ -80,6 +81,7 @@ class Exports:
         self._peers = peers
         self._archive = archive
         self._under_way: set[str] = set()
+        self._unread: WeakValueDictionary[str, Archive] = WeakValueDictionary()
         self._turns = asyncio.Semaphore(MAX_CONCURRENT)
 
     async def make(self, caller: Identity, user_id: str) -> Archive:
@@ -97,7 +99,10 @@ class Exports:
             raise NotFoundError("no such user")
         await check_session(self._accounts, caller)
         async with self._turn(user_id):
-            archive = self._archive()
+            # Downloads that stall or broke off must not add up to all the room that there is.
+            if earlier := self._unread.get(user_id):
+                earlier.close()
+            archive = self._unread[user_id] = self._archive()
             try:
                 async with asyncio.timeout(MAKE_SECONDS):
                     await self._fill(archive, user_id)

@@ -293,7 +293,9 @@ class Keycloak:
             # Keycloak has just found the token genuine.
             subject = _payload(token, Claims).subject
             rows = await _answer_if_any(self._admin.a_get_sessions(subject)) or ()
-            await self._end([row["id"] for row in rows if ACCOUNT_PAGE in row["clients"].values()])
+            await self._end(
+                subject, [row["id"] for row in rows if ACCOUNT_PAGE in row["clients"].values()]
+            )
 
     async def password_changed_at(self, subject: str) -> int:
         """Return when an account's password was set, in epoch seconds; 0 where it has none."""
@@ -318,13 +320,13 @@ class Keycloak:
         """
         rows = await _answer(self._admin.a_get_sessions(subject))
         old = [row for row in rows if until is None or row["start"] // 1000 <= until]
-        if len(old) > MAX_ENDED:
-            await _answer(self._admin.a_user_logout(subject))
-        else:
-            await self._end([row["id"] for row in old if row["id"] != but])
+        await self._end(subject, [row["id"] for row in old if row["id"] != but])
 
-    async def _end(self, sessions: list[str]) -> None:
-        for start in range(0, min(len(sessions), MAX_ENDED), AT_ONCE):
+    async def _end(self, subject: str, sessions: list[str]) -> None:
+        if len(sessions) > MAX_ENDED:
+            await _answer(self._admin.a_user_logout(subject))
+            return
+        for start in range(0, len(sessions), AT_ONCE):
             ends = (self._end_session(one) for one in sessions[start : start + AT_ONCE])
             await asyncio.gather(*ends)
 

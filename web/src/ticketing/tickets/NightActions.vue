@@ -4,13 +4,19 @@ import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { save } from "@/ticketing/files";
-import { printed } from "@/ticketing/tickets/printed";
+import { printed, printedOrder } from "@/ticketing/tickets/printed";
 import type { Ticket } from "@/ticketing/queries";
 
 const { event, tickets } = defineProps<{ event: Event; tickets: Ticket[] }>();
 
-function print(): Promise<void> {
-  return save(printed(event.eventId), `${event.title ?? "EvenToNight"}.pdf`);
+/** As many tickets as one document has. */
+const MAX_PAGES = 100;
+
+async function print(): Promise<void> {
+  const name = `${event.title ?? "EvenToNight"}.pdf`;
+  const good = tickets.filter(({ code }) => code);
+  if (good.length <= MAX_PAGES) return save(printed(event.eventId), name);
+  for (const id of new Set(good.map(({ orderId }) => orderId))) await save(printedOrder(id), name);
 }
 </script>
 

@@ -32,9 +32,15 @@ export async function printed(eventId: string): Promise<Blob> {
     return document;
   } catch (error) {
     const known = kept.find((one) => one.eventId === eventId);
-    if (!known || !(error instanceof Failure) || error.status !== 0) throw error;
+    if (!known || !(error instanceof Failure) || ![0, 429].includes(error.status)) throw error;
     return decoded(known.content);
   }
+}
+
+/** Returns the tickets of one order as a document; it is not kept. */
+export function printedOrder(orderId: string): Promise<Blob> {
+  const params = { path: { order_id: orderId } };
+  return body(ticketing.GET("/orders/{order_id}/pdf", { params, parseAs: "blob" }));
 }
 
 async function encoded(document: Blob): Promise<string> {
