@@ -16,6 +16,7 @@ from services.events.domain.feed import Entry, Muted, Taste
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.times import Stretch
+from services.kit.runtime import write_budget
 from services.kit.storage.ports import Change
 from services.kit.web.paging import Page, Window, cut
 
@@ -195,7 +196,8 @@ class Tastes:
         self._muted[user_id] = muted
 
     async def forget(self, key: str) -> int:
-        gone = [one for one, (tie, _) in self._ties.items() if key in {tie.user_id, tie.target}]
+        found = [one for one, (tie, _) in self._ties.items() if key in {tie.user_id, tie.target}]
+        gone = write_budget.take(found, 1)
         for one in gone:
             del self._ties[one]
         self._muted.pop(key, None)

@@ -22,6 +22,7 @@ from eventonight_operator.systems import keycloak
 from eventonight_operator.systems.rabbitmq import RabbitMQ
 from eventonight_operator.systems.rabbitmq.api import is_responsive
 from eventonight_operator.systems.rabbitmq.planning import SILENT_SECONDS
+from eventonight_operator.systems.rabbitmq.topology import QUEUE_ARGUMENTS
 from servers import Servers
 from topology import OWNER, SINGLE, messaging_of
 
@@ -314,7 +315,7 @@ async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) ->
 
 
 async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
-    ready: Servers, vhost: str
+    ready: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     name, store = vhost.rpartition("/")[2], InMemoryInventory()
     secrets = ready.setup.site.secrets
@@ -323,7 +324,7 @@ async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
         queues: Any = [{"name": "used", "owner": "users", **fields}]
         return RabbitMQ(messaging_of(ready, vhost, queues), SINGLE, secrets)
 
-    assert (await attempt(broker(singleActiveConsumer=True), Terms(store, OWNER))).ready
+    assert (await attempt(broker(), Terms(store, OWNER))).ready
     async with await ready.rabbitmq() as admin:
         assert await publish(admin, f"{name}/eventonight")
         await admin.delete(f"queues/{name}/used/contents")
@@ -333,7 +334,8 @@ async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
             return found.get("messages") == 0 and "message_stats" in found
 
         await eventually(counted)
-    outcome = await attempt(broker(singleActiveConsumer=False), Terms(store, OWNER))
+    monkeypatch.setitem(QUEUE_ARGUMENTS, "x-single-active-consumer", value=False)
+    outcome = await attempt(broker(), Terms(store, OWNER))
     assert (outcome.reason, outcome.done) == ("QueueNotEmpty", ())
     partitions: Any = {("queue", "used.0"): {}}
     assert broker(partitions=2).foreign(partitions, ()) == {"rabbitmq/queue/used"}
