@@ -1,6 +1,8 @@
 """What is cut out of an upload, and what is judged before a single pixel is decoded."""
 
 import io
+import struct
+import time
 import zlib
 
 import pytest
@@ -12,7 +14,7 @@ from media.image_samples import KINDS, SECRET, marked, moving, opened, profile, 
 from services.contracts.errors import InvalidError
 from services.media import domain
 from services.media.gateways import image_worker as worker
-from services.media.gateways.formats import icc
+from services.media.gateways.formats import icc, webp
 from services.media.gateways.formats.container import MalformedImageError, orientation
 from services.media.gateways.worker_protocol import (
     Animated,
@@ -293,3 +295,27 @@ def test_every_kind_of_pixel_is_sized(
     assert isinstance(found, tuple)
     assert all(abs(a - b) <= 6 for a, b in zip(found, colour, strict=False)), found
     assert (found[3] < 255) == picture.has_transparency_data
+
+
+def test_a_profile_whose_tags_overlap_is_left_out() -> None:
+    tags = b"".join(b"A2B0" + struct.pack(">II", 1_332 + at, 1_000) for at in range(100))
+    overlapping = profile()[: icc.HEADER] + struct.pack(">I", 100) + tags + bytes(1_100)
+    assert icc.stripped(overlapping) is None
+
+
+def test_a_webp_of_many_chunks_takes_time_in_proportion() -> None:
+    def seconds(chunks: int) -> float:
+        body = moving("WEBP")[8:] + (b"ANIM" + struct.pack("<I", 100) + bytes(100)) * chunks
+        began = time.process_time()
+        webp.parse(b"RIFF" + struct.pack("<I", len(body)) + body)
+        return time.process_time() - began
+
+    assert seconds(40_000) < 40 * 8 * seconds(1_000)
+
+
+def test_transparent_black_of_a_grey_picture_stays_so_when_it_is_sized() -> None:
+    content = io.BytesIO()
+    Image.new("L", (8, 8)).save(content, "PNG", transparency=0)
+    sized = worker.outcome(ResizeTask(content.getvalue(), 320, domain.ImageEncoding.PLAIN))
+    assert isinstance(sized, Encoded)
+    assert opened(sized.content).getpixel((0, 0)) == (0, 0, 0, 0)

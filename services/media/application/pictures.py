@@ -105,6 +105,8 @@ class PictureUseCases:
         key = domain.key(belongs_to, file_name)
         if await self.store.head(key) is None:
             raise NotFoundError("no such picture")
+        # Before, as no retry comes this far without the picture; after, for one made meanwhile.
+        await self._forget_variants(key)
         await self.store.delete(key)
         await self._forget_variants(key)
 

@@ -29,7 +29,7 @@ TASK_SECONDS = 20.0
 IDLE_SECONDS = 15.0
 LEAVE_SECONDS = 5.0
 MAX_OUTCOME_BYTES = 200_000_000
-# A worker knows nothing of use to a picture that takes it over: it has only these variables.
+# A worker has only these variables, so no secret is in the memory that a decoder may leak.
 ENVIRONMENT = ("PATH", "LANG", "LC_", "LD_", "PYTHON", "COVERAGE", "COV_")
 
 log = logs.get(__name__)

@@ -65,7 +65,7 @@ def kind_of(content: bytes) -> tuple[str, Callable[[bytes], ParsedImage]]:
     """Return a file's format by its first bytes, and what parses it.
 
     Raises:
-        BrokenError: no format that is taken.
+        MalformedImageError: no format that is taken.
     """
     if content.startswith(jpeg.SIGNATURE):
         return "JPEG", jpeg.parse
@@ -84,7 +84,7 @@ def sanitize(task: SanitizeTask) -> Outcome:
     """Return an upload as it is to be stored: upright, and with nothing to tell but its pixels.
 
     Raises:
-        BrokenError, InvalidError: it is not taken; nothing of it was decoded if it is too large.
+        MalformedImageError, InvalidError: it is not taken; what is too large is not decoded.
     """
     kind, parse = kind_of(task.content)
     found = parse(task.content)
@@ -103,7 +103,7 @@ def resize(task: ResizeTask) -> Outcome:
     """Return a sized form of a stored picture.
 
     Raises:
-        BrokenError, InvalidError: it cannot be read.
+        MalformedImageError, InvalidError: it cannot be read.
     """
     kind, parse = kind_of(task.content)
     found = parse(task.content)
@@ -138,7 +138,7 @@ def _turned(picture: Image.Image, orientation: int) -> Image.Image:
 
 def _resizable(picture: Image.Image) -> Image.Image:
     """Return a picture in a mode that can be averaged, see-through only where it was."""
-    if picture.mode in {"L", "RGB", "RGBA", "CMYK"} and not picture.info.get("transparency"):
+    if picture.mode in {"L", "RGB", "RGBA", "CMYK"} and "transparency" not in picture.info:
         return picture
     if picture.mode.startswith("I"):
         return picture.point(lambda level: level / 256).convert("L")

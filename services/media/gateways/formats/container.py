@@ -18,9 +18,9 @@ class ParsedImage:
         width: pixels, as the header tells.
         height: pixels.
         frames: 1 for a still picture.
-        bare: the same pixels without anything that is not needed to show them.
+        stripped: the same pixels without anything that is not needed to show them.
         orientation: EXIF's 1 to 8; 1 is upright.
-        opaque: `bare` still holds what must go, so the pixels have to be encoded anew.
+        needs_reencoding: `stripped` still holds what must go.
     """
 
     width: int
@@ -47,7 +47,7 @@ class Reader:
         """Return the next bytes.
 
         Raises:
-            BrokenError: there are fewer.
+            MalformedImageError: there are fewer.
         """
         if count < 0 or count > self.left:
             raise MalformedImageError("cut off")

@@ -14,7 +14,7 @@ def parse(data: bytes) -> ParsedImage:
     """Take a GIF apart; comments, texts and what applications add go, but how often it plays.
 
     Raises:
-        BrokenError: not a whole GIF.
+        MalformedImageError: not a whole GIF.
     """
     reader = Reader(data, 6)
     width, height, packed = reader.little(2), reader.little(2), reader.number(1)

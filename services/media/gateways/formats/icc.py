@@ -45,4 +45,7 @@ def _tags(profile: bytes) -> list[tuple[bytes, int, int]]:
     tags = [row for row in rows if row[0] in COLOUR]
     if not tags or any(offset + size > len(profile) for _, offset, size in tags):
         raise MalformedImageError("no colour in it")
+    # Tags may share their data, but each of those that only overlap would get a copy.
+    if sum(size for _, size in {row[1:] for row in tags}) > len(profile):
+        raise MalformedImageError("its tags overlap")
     return tags

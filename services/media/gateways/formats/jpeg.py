@@ -29,7 +29,7 @@ def parse(data: bytes) -> ParsedImage:
     """Take a JPEG apart; pictures that follow the first one are cut away.
 
     Raises:
-        BrokenError: not a whole JPEG.
+        MalformedImageError: not a whole JPEG.
     """
     reader = Reader(data, 2)
     kept: list[bytes] = []

@@ -21,7 +21,7 @@ def parse(data: bytes) -> ParsedImage:
     """Take a PNG apart; what follows its end is cut away.
 
     Raises:
-        BrokenError: not a whole PNG.
+        MalformedImageError: not a whole PNG.
     """
     reader = Reader(data, len(SIGNATURE))
     kept: list[bytes] = [SIGNATURE]

@@ -21,7 +21,7 @@ def parse(data: bytes) -> ParsedImage:
     """Take a WebP apart.
 
     Raises:
-        BrokenError: not a whole WebP.
+        MalformedImageError: not a whole WebP.
     """
     end = 8 + int.from_bytes(data[4:8], "little")
     if end > len(data):
@@ -89,7 +89,7 @@ def _frame(payload: bytes) -> bytes:
 
 def _file(kept: list[tuple[bytes, bytes]]) -> bytes:
     profiled = any(name == b"ICCP" for name, _ in kept)
-    body = b""
+    body = bytearray()
     for name, payload in kept:
         if name == b"VP8X":
             flags = payload[0] & ~(HAS_EXIF | HAS_XMP | (0 if profiled else HAS_PROFILE))
