@@ -7,6 +7,10 @@ import json
 from pathlib import Path
 from typing import Any
 
+import msgspec
+
+from eventonight_operator.spec import MapSource
+
 
 def _file(state: Path) -> Path:
     return state / "map.json"
@@ -19,8 +23,14 @@ def chosen(state: Path) -> dict[str, Any]:
 
 
 def choose(state: Path, tiles: str, attribution: str) -> None:
-    """Keep a choice; the resource says what is wrong with it."""
+    """Keep a choice.
+
+    Raises:
+        ValueError: the resource would not take it, and no command could read that any more.
+    """
     if tiles:
-        _file(state).write_text(json.dumps({"tiles": tiles, "attribution": attribution}))
+        choice = {"tiles": tiles, "attribution": attribution}
+        msgspec.convert(choice, MapSource)
+        _file(state).write_text(json.dumps(choice))
     else:
         _file(state).unlink(missing_ok=True)

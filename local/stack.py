@@ -5,6 +5,7 @@ import json
 import sys
 import time
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from local.gateway import traefik
 from local.monitoring import prometheus
 from local.parts import broker, databases, keycloak, object_store, probes
 from local.parts.part import LOOPBACK, Part
+from local.parts.site import PRIVATE
 from local.supervisor import PartFailedError, Supervisor
 
 BUCKET_SECONDS = 30
@@ -37,7 +39,7 @@ class Stack:
     def __init__(self, setup: Setup) -> None:
         self.setup = setup
         site = setup.site
-        site.folder().chmod(0o755)
+        site.folder().chmod(PRIVATE)  # configurations have passwords, caught mails their links
         site.bootstrap_secrets()
         self.supervisor = Supervisor(
             infrastructure(setup),
@@ -88,9 +90,10 @@ class Stack:
                 raise PartFailedError(f"{outcome.system}: {outcome.reason} {outcome.message}")
         await make_bucket(self.setup)
         self._enter("starting services")
-        names = []
+        servers, names = tuple(self.supervisor.parts), []
         for part in services(self.setup):
-            self.supervisor.add(part)
+            # So they stop first, too: their last requests still find the servers.
+            self.supervisor.add(replace(part, after=(*servers, *part.after)))
             names.append(part.name)
         await self.supervisor.start(names)
 

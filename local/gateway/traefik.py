@@ -174,7 +174,8 @@ def _routers(
             routers |= _identity_routers(rule, sub, identity)
         else:
             prefixed = [f"prefix-{sub}"] if host.prefix else []
-            routers[sub] = _router(rule, sub, ["cors", "limit", *prefixed])
+            # Without CORS: any page could read the caught link that sets a new password.
+            routers[sub] = _router(rule, sub, ["limit", *prefixed])
     for site, what in services.items():
         if what.on_host:
             routers |= _site_routers(site, on_main, extra_hosts)
@@ -226,7 +227,11 @@ def _site_routers(site: str, on_main: str, extra_hosts: Mapping[str, ExtraHost])
         if host.path
     }
     # A page is many files at once.
-    return {site: _router(rule, site, ["limit-uploads", f"breaker-{site}", "retry"]), **beside}
+    guarded, chain = ["limit-uploads", f"breaker-{site}", "retry"], ["limit-uploads", "retry"]
+    return beside | {
+        site: _router(f"{rule} && !{WITH_BODY}", site, guarded),
+        f"{site}-bodies": _router(f"{rule} && {WITH_BODY}", site, chain),
+    }
 
 
 def _identity_routers(rule: str, sub: str, identity: Identity) -> Document:

@@ -56,6 +56,8 @@ def _s3_options(site: Site, config: Path) -> dict[str, str | int]:
         "volume.port.grpc": ports["s3_volume_grpc"],
         "volume.max": 40,
         "volume.preStopSeconds": 0,
+        # It asks for no keys, and lets pages of any origin read. S3 talks to it by gRPC.
+        "filer.disableHttp": "true",
         "filer.port": ports["s3_filer"],
         "filer.port.grpc": ports["s3_filer_grpc"],
         "s3.port": ports["s3"],

@@ -38,6 +38,9 @@ class Upstream(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         self.do_GET()
 
+    def do_PUT(self) -> None:
+        self.rfile.read()  # until the gateway gives up
+
     def log_message(self, *_: object) -> None:
         return
 
@@ -301,3 +304,26 @@ def test_keycloaks_forms_stay_closed_to_a_guesser_who_pauses(closed: Gateway) ->
     assert guesses() == [200] * traefik.FORMS_BURST + [429] * 5
     time.sleep(5)
     assert set(guesses()) == {429}
+
+
+@pytest.mark.parametrize("path", ["/", "/api/users/x"])
+@pytest.mark.parametrize(
+    "body",
+    [
+        "Content-Length: 100\r\n\r\n{",
+        "Transfer-Encoding: chunked\r\n\r\n5\r\n{",
+        "Transfer-Encoding: chunked\r\n\r\nzz\r\n",
+    ],
+)
+def test_a_broken_body_opens_no_breaker(closed: Gateway, path: str, body: str) -> None:
+    for _ in range(12):
+        with socket.create_connection(("127.0.0.1", closed.port), timeout=30) as connection:
+            connection.sendall(f"PUT {path} HTTP/1.1\r\nHost: {HOST}\r\n{body}".encode())
+            time.sleep(0.05)  # the attack: to leave while the gateway passes the body on
+            connection.shutdown(socket.SHUT_WR)
+            assert connection.recv(12) != b"HTTP/1.1 503"
+    assert closed.get(path)[0] == 200
+
+
+def test_caught_mail_is_not_for_pages_of_other_origins(closed: Gateway) -> None:
+    assert closed.header("/api", f"mail.{HOST}", "Access-Control-Allow-Origin") is None

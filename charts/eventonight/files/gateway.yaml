@@ -414,7 +414,6 @@ dynamic:
         - web
         middlewares:
         - typed
-        - cors
         - limit
         - prefix-mail
       payments:
@@ -424,11 +423,10 @@ dynamic:
         - web
         middlewares:
         - typed
-        - cors
         - limit
         - prefix-payments
       web:
-        rule: Host(`@HOST@`) && !PathPrefix(`/api/`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics|health)((/|%2F)|$)`)
+        rule: Host(`@HOST@`) && !PathPrefix(`/api/`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics|health)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
         service: web
         entryPoints:
         - web
@@ -436,6 +434,15 @@ dynamic:
         - typed
         - limit-uploads
         - breaker-web
+        - retry
+      web-bodies:
+        rule: Host(`@HOST@`) && !PathPrefix(`/api/`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics|health)((/|%2F)|$)`) && HeaderRegexp(`Content-Length`, `[1-9]`)
+        service: web
+        entryPoints:
+        - web
+        middlewares:
+        - typed
+        - limit-uploads
         - retry
       icon:
         rule: Path(`/favicon.ico`) && (Host(`users.@HOST@`) || Host(`events.@HOST@`) || Host(`media.@HOST@`) || Host(`interactions.@HOST@`) || Host(`chat.@HOST@`) || Host(`ticketing.@HOST@`) || Host(`notifications.@HOST@`)
