@@ -131,6 +131,7 @@ def _fits(one: TicketType, wanted: PriceRange) -> bool:
 class Orders:
     def __init__(self, database: Database) -> None:
         self.rows: Table[Order] = Table(database)
+        self.extended: set[str] = set()
         self.put_off: dict[str, datetime] = {}
 
     async def get(self, order_id: str) -> Order | None:
@@ -154,12 +155,18 @@ class Orders:
         self.put_off.pop(order.id, None)
         self.rows[order.id] = order
 
-    async def shorten_hold(self, order_id: str, until: datetime) -> None:
+    async def shorten_hold(
+        self, order_id: str, until: datetime, *, unless_extended: bool = False
+    ) -> bool:
+        if unless_extended and order_id in self.extended:
+            return False
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
+        return True
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
         if order_id in self.put_off:
             return False
+        self.extended.add(order_id)
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
         return True
 

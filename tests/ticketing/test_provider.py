@@ -206,17 +206,13 @@ def failed_refunds() -> float:
     return REGISTRY.get_sample_value("eventonight_failed_refunds_total") or 0.0
 
 
-@pytest.mark.parametrize(
-    ("error", "counted"), [("invalid_request_error", 1), ("idempotency_error", 0)]
-)
-async def test_a_refused_refund_counts_as_failed_unless_it_only_waits(
-    error: str, counted: int
-) -> None:
+@pytest.mark.parametrize("error", ["invalid_request_error", "idempotency_error"])
+async def test_a_refused_refund_counts_as_failed(error: str) -> None:
     before = failed_refunds()
     async with answering(400, error) as provider:
         with pytest.raises(UnavailableError):
             await provider.refund(paid_order())
-    assert failed_refunds() - before == counted
+    assert failed_refunds() - before == 1
 
 
 def test_a_refund_that_the_bank_sends_back_counts_as_failed() -> None:

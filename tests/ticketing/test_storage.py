@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import AsyncIterator
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from msgspec.structs import replace
@@ -280,6 +281,8 @@ async def test_what_does_not_add_up_is_told_until_it_does(replicas: list[Replica
     assert await watch.look() == 1
     await first.database["ledger"].update_many({}, {"$set": {"at": order.created_at - 2 * RECENT}})
     assert await watch.look() == 1
+    with patch.object(SaleWatch, "of", side_effect=TimeoutError):
+        assert await watch.look() == 1
     await types.update_one({}, {"$inc": {"free": -1}})
     assert await watch.look() == 0
 
@@ -342,6 +345,7 @@ async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replic
     order = await replicas[0].buy(sold.id, "anna")
     await orders.shorten_hold(order.id, utc_now())
     assert await orders.extend_hold(order.id, order.held_until)
+    assert not await orders.shorten_hold(order.id, utc_now(), unless_extended=True)
     assert await orders.claim_due(utc_now()) is None
     await orders.end_holds(EVENT)
     assert not await orders.extend_hold(order.id, order.held_until)

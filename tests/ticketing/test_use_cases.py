@@ -1095,3 +1095,21 @@ async def test_a_night_that_moves_keeps_nothing_of_its_old_place(context: Contex
 
 def test_a_range_of_prices_has_its_own_bounds() -> None:
     assert PriceRange("EUR", 1_999, 1_999) in CentralBankRates().ranges(19.99, 19.99, "EUR")
+
+
+@pytest.mark.parametrize("key", ["k", None])
+async def test_a_request_that_fails_after_its_twin_got_the_page_leaves_the_hold(
+    context: Context, monkeypatch: pytest.MonkeyPatch, key: str | None
+) -> None:
+    sold, twins = await context.sell(), list[Order]()
+
+    async def overtaken(*_: object) -> None:
+        monkeypatch.undo()
+        twins.append(await context.buy(sold.id, 10, key=key))
+        raise UnavailableError("no response")
+
+    monkeypatch.setattr(context.provider, "open", overtaken)
+    with pytest.raises(UnavailableError):
+        await context.buy(sold.id, 10, key=key)
+    stored = context.orders.rows[twins[0].id]
+    assert (stored.status, stored.held_until) == ("PENDING", twins[0].held_until)

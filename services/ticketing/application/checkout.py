@@ -142,7 +142,8 @@ class CheckoutUseCases(PaymentUseCases):
             async with self._turns:
                 await self._check_unpaid_again(order)
             paged = await self._with_page(order, has_key=attempt.has_key, is_new=is_new)
-            await self._restore_hold(order)
+            if not is_new:
+                await self._restore_hold(order)
             return paged
         if order.status == "CANCELLED":
             raise _ended()
@@ -281,24 +282,28 @@ class CheckoutUseCases(PaymentUseCases):
             raise _ended()
         try:
             checkout = await self.provider.open(order, self.links.make(order))
-        except (ConflictError, UnavailableError) as error:
-            # An earlier order outlasts an outage: its buyer may be paying in another tab.
-            if isinstance(error, ConflictError) or (is_new and not has_key):
+        except ConflictError:
+            await self.settle(order.id, Payment(has_ended=True))
+            raise
+        except UnavailableError:
+            # An order that another request got a page for stays: its buyer may be paying there.
+            until = self.clock() + RETRY
+            is_cut = is_new and await self.orders.shorten_hold(
+                order.id, until, unless_extended=True
+            )
+            if is_cut and not has_key:  # who tries again with the same key has a minute for it
                 await self.settle(order.id, Payment(has_ended=True))
-            elif is_new:
-                # Who tries again with the same key has a minute for it.
-                await self.orders.shorten_hold(order.id, self.clock() + RETRY)
             raise
         return replace(order, checkout=checkout)
 
     async def _restore_hold(self, order: Order) -> None:
-        """Have a hold that was shortened last as long as the page that it has after all.
+        """Have a hold last as long as its page, though the first request for it fails, or failed.
 
         Raises:
             ConflictError: it is being ended already, and the page would end under the buyer.
         """
-        is_shortened = order.held_until < order.checkout.ends_at
-        if is_shortened and not await self.orders.extend_hold(order.id, order.created_at + HOLD):
+        is_extended = await self.orders.extend_hold(order.id, order.created_at + HOLD)
+        if not is_extended and order.held_until < order.checkout.ends_at:
             await self.give_up(order)
             raise _ended()
 

@@ -144,8 +144,10 @@ class Orders(Protocol):
         ...
 
     async def save(self, order: Order) -> None: ...
-    async def shorten_hold(self, order_id: str, until: datetime) -> None:
-        """Have the hold of an order that is not paid end earlier."""
+    async def shorten_hold(
+        self, order_id: str, until: datetime, *, unless_extended: bool = False
+    ) -> bool:
+        """Have the hold of an unpaid order end earlier; return whether it does."""
         ...
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:

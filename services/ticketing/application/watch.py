@@ -9,7 +9,7 @@ from prometheus_client import Gauge
 from services.contracts.messages import OrderConfirmed
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.outages import is_outage
-from services.ticketing.application.statement import StatementUseCases
+from services.ticketing.application.statement import Statement, StatementUseCases
 from services.ticketing.domain.orders import HOLD
 
 PAUSE_SECONDS = 30.0
@@ -48,7 +48,7 @@ class SaleWatch(StatementUseCases):
     """Sets metrics; each replica does."""
 
     # Counted again until they add up: their alert must not end because their sale is quiet.
-    _unbalanced: set[str] = field(default_factory=set, init=False)
+    _unbalanced: dict[str, Statement] = field(default_factory=dict, init=False)
 
     async def run(self) -> None:
         """Watch until cancelled."""
@@ -58,7 +58,7 @@ class SaleWatch(StatementUseCases):
 
     async def look(self) -> int:
         """Look once, and return how many problems there are."""
-        now, places, money, is_whole = self.clock(), 0, 0, True
+        now, is_whole = self.clock(), True
         recent = await self.ledger.recent_events(now - RECENT, MAX_EVENTS)
         for event_id in {*recent, *sorted(self._unbalanced)[:MAX_EVENTS]}:
             try:
@@ -70,13 +70,13 @@ class SaleWatch(StatementUseCases):
                 log.warning("a sale could not be counted", sale_of=event_id, error=str(error))
                 is_whole = False
                 continue
-            places += len(found.misplaced)
-            money += len(found.miscounted)
             if found.problems:
                 log.error("a sale does not add up", sale_of=event_id, problems=found.problems)
-                self._unbalanced.add(event_id)
+                self._unbalanced[event_id] = found
             else:
-                self._unbalanced.discard(event_id)
+                self._unbalanced.pop(event_id, None)
+        places = sum(len(one.misplaced) for one in self._unbalanced.values())
+        money = sum(len(one.miscounted) for one in self._unbalanced.values())
         PROBLEMS.labels("places").set(places)
         PROBLEMS.labels("money").set(money)
         for state, count in (await self.types.places()).items():

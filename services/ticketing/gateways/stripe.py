@@ -180,11 +180,13 @@ class StripePayments:
                 return Payment(id=paid.id, refunded=known)
             await self._client.v1.refunds.create_async(wanted, options)
         except stripe.IdempotencyError as error:
+            # The key was used for another amount, and the charge shows nothing of that.
+            _report_failed_refund(order.id, "an earlier refund had no effect")
             raise UnavailableError("an earlier refund of this order is not booked yet") from error
         except stripe.StripeError as error:
             if error.code == "charge_already_refunded":
                 return Payment(id=paid.id, refunded=paid.received)
-            if not isinstance(error, OUTAGES):
+            if not isinstance(error, OUTAGES) or _is_stored_failure(error):
                 _report_failed_refund(order.id, error.code)
             raise self._unavailable(error) from error
         return Payment(id=paid.id, refunded=paid.refunded + order.payable)

@@ -94,16 +94,21 @@ class MongoOrders:
         """Store an order that was read in the same transaction."""
         await self._rows.replace_one({"_id": order.id}, _document(order), session=mongo.session())
 
-    async def shorten_hold(self, order_id: str, until: datetime) -> None:
-        """Have the hold of an order that is not paid end earlier."""
-        change = {"$min": {"heldUntil": until, "dueAt": until}}
-        await self._rows.update_one({"_id": order_id, "status": "PENDING"}, change)
+    async def shorten_hold(
+        self, order_id: str, until: datetime, *, unless_extended: bool = False
+    ) -> bool:
+        """Have the hold of an unpaid order end earlier; return whether it does."""
+        query: Document = {"_id": order_id, "status": "PENDING"}
+        if unless_extended:
+            query["holdExtended"] = None
+        done = await self._rows.update_one(query, {"$min": {"heldUntil": until, "dueAt": until}})
+        return done.matched_count == 1
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
         """Have the hold of an unpaid order end later; ``False`` if it is being ended."""
         # `claim_due` and `end_holds` move only one of the two.
         untouched = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
-        change = {"$max": {"heldUntil": until, "dueAt": until}}
+        change = {"$max": {"heldUntil": until, "dueAt": until}, "$set": {"holdExtended": True}}
         done = await self._rows.update_one({"_id": order_id, **untouched}, change)
         return done.matched_count == 1
 
