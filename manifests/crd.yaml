@@ -227,6 +227,53 @@ spec:
                     - rule: (!has(self.limits.memory) || quantity(self.limits.memory).compareTo(quantity('32Mi'))
                         >= 0)
                       message: limits.memory below 32Mi, no service starts with that
+                  nodeSelector:
+                    description: Labels of the nodes that pods may run on.
+                    type: object
+                    maxProperties: 16
+                    default: {}
+                    additionalProperties:
+                      type: string
+                      maxLength: 63
+                  tolerations:
+                    description: Taints of nodes that pods bear.
+                    type: array
+                    items:
+                      description: A taint of nodes that pods bear, as in a pod's own spec.
+                      type: object
+                      properties:
+                        key:
+                          description: Of the taint; empty for any.
+                          type: string
+                          maxLength: 317
+                          default: ''
+                        operator:
+                          description: Whether the value has to be the same.
+                          enum:
+                          - Equal
+                          - Exists
+                          default: Equal
+                          type: string
+                        value:
+                          description: Of the taint.
+                          type: string
+                          maxLength: 63
+                          default: ''
+                        effect:
+                          description: Of the taint; by default any.
+                          enum:
+                          - NoExecute
+                          - NoSchedule
+                          - PreferNoSchedule
+                          type: string
+                        tolerationSeconds:
+                          description: For how long NoExecute is borne.
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                    maxItems: 16
+                    default: []
+                    x-kubernetes-list-type: atomic
                 default:
                   replicas: 2
                   imagePullPolicy: IfNotPresent
@@ -237,6 +284,8 @@ spec:
                       memory: 160Mi
                     limits:
                       memory: 384Mi
+                  nodeSelector: {}
+                  tolerations: []
               gateway:
                 description: The public side.
                 type: object

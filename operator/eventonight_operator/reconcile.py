@@ -20,7 +20,7 @@ from eventonight_operator.engine.inventory import (
     key_of,
     of_system,
 )
-from eventonight_operator.engine.ownership import Ownership, Rights
+from eventonight_operator.engine.ownership import Ownership, Rights, sees_all_marks
 from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import SecretStore, ensure_secrets
 from eventonight_operator.engine.system import System
@@ -41,8 +41,8 @@ Tell = Callable[[Action], None]
 Forget = Callable[[frozenset[str]], Awaitable[None]]
 
 
-async def nothing(_: frozenset[str]) -> None:
-    """Do nothing about what is gone."""
+async def nothing(_: object) -> None:
+    """Do nothing: the default of a hook."""
 
 
 class Outcome(msgspec.Struct, frozen=True):
@@ -89,6 +89,8 @@ class Terms(msgspec.Struct, frozen=True):
         others: the resource's other systems: nothing is adopted while one of them is in conflict.
         tell: is told each step when it is done, or refused.
         forget: is told what was made and is gone, before that is forgotten.
+        has_moved: tells whether a system's entries were written at another address.
+        arrived: is told the system whose entries have been checked at this one.
     """
 
     inventory: Inventory
@@ -97,6 +99,8 @@ class Terms(msgspec.Struct, frozen=True):
     others: Collection[System] = ()
     tell: Tell = lambda _: None
     forget: Forget = nothing
+    has_moved: Callable[[str], bool] = lambda _: False
+    arrived: Callable[[str], Awaitable[None]] = nothing
 
 
 def systems(resource: EvenToNight, secrets: SecretStore) -> list[System]:
@@ -168,14 +172,14 @@ async def attempt(
         skip: names steps that are left.
         seconds: after which it is given up.
     """
-    work = _Attempt(system, terms)
-    run = work.run(apply=apply, skip=skip)
+    work = _Attempt(system, terms, writes=apply)
+    run = work.run(skip)
     return await _told(work, run, verdict=apply, seconds=seconds)
 
 
 async def removal(system: System, terms: Terms, seconds: float) -> Outcome:
     """Remove what we made of a system, as far as that may be done now; never raises."""
-    work = _Attempt(system, terms)
+    work = _Attempt(system, terms, writes=True)
     return await _told(work, work.remove(), verdict=True, seconds=seconds)
 
 
@@ -216,8 +220,9 @@ async def _told(
 class _Attempt:
     """What an attempt has come to so far, kept where an error does not lose it."""
 
-    def __init__(self, system: System, terms: Terms) -> None:
+    def __init__(self, system: System, terms: Terms, *, writes: bool) -> None:
         self.system = system
+        self._writes = writes
         self._terms = terms
         self._inventory = terms.inventory
         self._ownership = terms.ownership
@@ -228,20 +233,23 @@ class _Attempt:
         self.health: SystemHealth | None = None
         self._kept: frozenset[str] = frozenset()
 
-    async def run(self, *, apply: bool, skip: Callable[[Action], bool]) -> None:
+    async def run(self, skip: Callable[[Action], bool]) -> None:
+        """Look and apply in rounds: a step may show further ones, as a new realm its clients."""
         for number in range(ROUNDS):
             todo = [one for one in await self._look() if one.doable and not skip(one)]
-            if not apply:
+            if not self._writes:
                 await self._foresee(todo)
                 break
             if not todo and not self.adopted:
                 break
+            # Before anything is made: after a crash it would look like somebody else's.
             await self._claim()
             if not todo:
                 break
+            # The last round only looks, so that the outcome tells what is there.
             if number + 1 < ROUNDS:
                 await self._apply(todo)
-        if apply and all(one.verb == "advice" for one in self.left):
+        if self._writes and all(one.verb == "advice" for one in self.left):
             await self._settle()
 
     async def remove(self) -> None:
@@ -271,7 +279,7 @@ class _Attempt:
 
     async def _made(self, observed: Objects) -> frozenset[str]:
         """Return what we made and, as its marks say, still own."""
-        held, adopted = await self._own(), await self._adopted()
+        held, adopted = await self._held(observed)
         rights = await self._ownership.rights(self.system, observed, held, adopted)
         return frozenset(one for one in rights.made if self.system.unit(one) not in rights.disowned)
 
@@ -287,7 +295,7 @@ class _Attempt:
         """Plan; return what would be adopted, and what may be done with what is there."""
         system = self.system
         desired, observed = await system.desired(), await system.observe()
-        held, adopted = await self._own(), await self._adopted()
+        held, adopted = await self._held(observed)
         rights = await self._ownership.rights(system, observed, held, adopted)
         if rights.contested:
             raise SystemFaultError("AdoptionConflict", rights.refusal)
@@ -300,6 +308,7 @@ class _Attempt:
             steps, foreign = self._without_conflicts(steps, foreign)
         kept = adopted | self._kept | foreign | (rights.found - rights.made)
         marks = await self._ownership.marking(system, observed, held, kept)
+        # A unit is marked as soon as it is there: a neighbour could adopt an unmarked one.
         units = system.marks(observed)
         makes = [one for one in steps if entry(system.name, one.kind, one.name) in units]
         rest = [one for one in steps if one not in makes]
@@ -333,7 +342,7 @@ class _Attempt:
     async def _wait_for_others(self, claim: str) -> None:
         """Adopt nothing before every system can be seen, and none is in conflict."""
         for other in self._terms.others:
-            look = _Attempt(other, self._terms)
+            look = _Attempt(other, self._terms, writes=False)
             try:
                 await look.check()
             except SystemFaultError as error:
@@ -342,6 +351,18 @@ class _Attempt:
                     "AdoptionConflict" if error.reason == "AdoptionConflict" else "Progressing"
                 )
                 raise SystemFaultError(reason, f"{words}: {error.message}") from error
+
+    async def _held(self, observed: Objects) -> tuple[frozenset[str], frozenset[str]]:
+        """Return our entries, and the adopted ones; at a new address, as far as marks agree."""
+        system, held, adopted = self.system, await self._own(), await self._adopted()
+        if not self._terms.has_moved(system.name):
+            return held, adopted
+        held, adopted = self._ownership.confirmed(system, observed, held, adopted)
+        if self._writes:
+            await self._write(held, adopted)
+            if sees_all_marks(system, observed):
+                await self._terms.arrived(system.name)
+        return held, adopted
 
     async def _own(self) -> frozenset[str]:
         return of_system(await self._inventory.entries(), self.system.name)

@@ -41,6 +41,7 @@ class ApiServer:
         client, peer, secure, *_ = free_ports().values()
         self.url = f"https://127.0.0.1:{secure}"
         self.kubectl = f"{assets}/kubectl"
+        self.clients = Authority(self.folder / "clients")
         self._processes = [
             self._etcd(assets, client, peer),
             self._server(assets, client, secure),
@@ -87,6 +88,7 @@ class ApiServer:
                 "--service-account-issuer=https://kubernetes.default.svc",
                 "--authorization-mode=RBAC",
                 # How it shows other servers of its API who it is.
+                f"--client-ca-file={self.clients.file}",
                 f"--requestheader-client-ca-file={proxy.file}",
                 f"--requestheader-allowed-names={FRONT_PROXY}",
                 "--requestheader-username-headers=X-Remote-User",

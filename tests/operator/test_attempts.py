@@ -16,6 +16,7 @@ from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.reconcile import Outcome, Terms, attempt, nothing
 from eventonight_operator.spec.status import Status
 from eventonight_operator.status import conditions
+from eventonight_operator.status.status_store import StatusStore
 
 
 class Idle:
@@ -63,9 +64,10 @@ async def test_credentials_that_change_amid_an_attempt_are_no_drift_either() -> 
         credentials_mark=mark,
         ownership=Ownership("default/test"),
         others=lambda _: [],
+        servers=frozenset(),
     )
     system: Any = Idle()
-    store: Any = InMemoryInventory()
+    store = StatusStore(AsyncMock(), "test", {})
     runs = SystemRuns(lambda: 0.0, AsyncMock())
     fresh = [(await runs._run_once(system, now, store, reporting=False))[1] for _ in range(4)]
     assert fresh == [False, True, True, False]

@@ -467,3 +467,61 @@ async def test_without_the_right_to_look_elsewhere_the_namespace_is_seen() -> No
     assert census.neighbours[0].declared is None
     assert "mongodb/database/rs0/users_db" in census.neighbours[0].held
     assert await neighbours.cluster() == ""
+
+
+def after_a_move(store: InMemoryInventory) -> Terms:
+    arrived: list[str] = []
+
+    async def note(system: str) -> None:
+        arrived.append(system)
+
+    return Terms(store, owner(), has_moved=lambda system: system not in arrived, arrived=note)
+
+
+async def test_on_another_server_what_has_our_name_is_not_removed() -> None:
+    _, store = await tried(World(), owner())
+    theirs = boxed()
+    await removal(cast("System", theirs), after_a_move(store), 5)
+    assert theirs.objects == boxed().objects
+
+
+async def test_at_another_address_of_the_same_server_what_is_no_longer_declared_goes() -> None:
+    world = World()
+    _, store = await tried(world, owner())
+    del world.declared["thing", "t"]
+    assert (await attempt(cast("System", world), after_a_move(store))).ready
+    assert ("thing", "t") not in world.objects
+
+
+async def test_back_from_an_empty_server_what_was_adopted_is_so_again() -> None:
+    world = boxed()
+    _, store = await tried(world, owner())
+    for server, adopted in ((World(), ()), (world, CLAIMS)):
+        assert (await attempt(cast("System", server), after_a_move(store))).ready
+        assert await store.adopted() == frozenset(adopted)
+
+
+class Stopped(World):
+    """Shows nothing before it is started, as a replica set without pods."""
+
+    is_started = False
+
+    async def observe(self) -> Objects:
+        return await super().observe() if self.is_started else {}
+
+    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
+        return super().marks(observed) if self.is_started else {}
+
+    def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
+        start = Action(self.name, "update", "pods", "a")
+        return super().plan(desired, observed, owned) if self.is_started else [start]
+
+    async def apply(self, action: Action) -> None:
+        self.is_started = True
+        await super().apply(action)
+
+
+async def test_what_a_stopped_server_hid_is_not_taken_for_made() -> None:
+    store = InMemoryInventory()
+    assert (await attempt(cast("System", Stopped(boxed().objects)), after_a_move(store))).ready
+    assert await store.adopted() == frozenset(CLAIMS)

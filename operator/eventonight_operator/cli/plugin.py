@@ -182,7 +182,10 @@ def report(cluster: Cluster, given: argparse.Namespace) -> int:
 
 def annotate(cluster: Cluster, given: argparse.Namespace) -> int:
     """Pause, resume or rotate by an annotation."""
-    name = cluster.resource(given.name)["metadata"]["name"]
+    metadata = cluster.resource(given.name)["metadata"]
+    name, pending = metadata["name"], metadata.get("annotations", {}).get(ROTATE)
+    if given.command == "rotate" and pending not in {None, given.group}:
+        raise PluginError(f"rotate: the order for {pending} still waits; try again when it is done")
     value = {"pause": f"{PAUSED}=true", "resume": f"{PAUSED}-"}.get(given.command)
     change = value or f"{ROTATE}={given.group}"
     words = ("annotate", "eventonights.eventonight.io", name, "--overwrite", change)

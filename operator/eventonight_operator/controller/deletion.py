@@ -7,11 +7,12 @@ import msgspec
 
 from eventonight_operator import reconcile
 from eventonight_operator.controller.installation import Installation
-from eventonight_operator.controller.system_runs import log_step
+from eventonight_operator.controller.system_runs import terms_of
 from eventonight_operator.engine.inventory import Inventory, of_system
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
-from eventonight_operator.reconcile import Outcome, Terms
+from eventonight_operator.reconcile import Outcome
+from eventonight_operator.status.status_store import StatusStore
 
 # Backends that do not answer for so long are given up; with one last try that is under 150 s.
 GIVE_UP_SECONDS = 100.0
@@ -42,7 +43,7 @@ class Progress(msgspec.Struct, frozen=True):
 
 
 async def advance(
-    installation: Installation, inventory: Inventory, elapsed: float, *, hurry: bool = False
+    installation: Installation, inventory: StatusStore, elapsed: float, *, hurry: bool = False
 ) -> Progress:
     """Take the next steps of a deletion; doing so again goes on from wherever it is.
 
@@ -69,14 +70,8 @@ async def advance(
     return msgspec.structs.replace(progress, parts=parts, retained=retained)
 
 
-async def _remove(installation: Installation, system: System, inventory: Inventory) -> Outcome:
-    terms = Terms(
-        inventory,
-        installation.ownership,
-        tell=log_step,
-        forget=installation.credentials.forget,
-    )
-    return await reconcile.removal(system, terms, TRY_SECONDS)
+async def _remove(installation: Installation, system: System, store: StatusStore) -> Outcome:
+    return await reconcile.removal(system, terms_of(installation, system, store), TRY_SECONDS)
 
 
 def _parts(installation: Installation, outcomes: Sequence[Outcome]) -> dict[str, str]:

@@ -83,7 +83,6 @@ class Reconciler:
         document = await self._kube.get(KIND, self.name)
         if document is not None and _is_held(document):
             now, store = self._read(document)
-            await self._follow_servers(now, store)
             progress = await deletion.advance(now, store, 0.0, hurry=True)
             await self._release(store, progress)
 
@@ -118,7 +117,6 @@ class Reconciler:
             await self._reports.paused(now, store)
             return LONGEST_REST_SECONDS
         await self._sync_finalizer(now, document)
-        await self._follow_servers(now, store)
         await self._rotate(now, store)
         await self._runs.run_due(now, store)
         await self._reports.working(now, store, self._runs)
@@ -140,12 +138,6 @@ class Reconciler:
         store.refreshed(document)
         self._now, self._store = now, store
         return now, store
-
-    async def _follow_servers(self, now: Installation, store: StatusStore) -> None:
-        """Have the inventory speak of the servers that the resource names, before it is used."""
-        if now.servers != frozenset(store.status.servers):
-            await self._runs.stop()  # they would write what is ours on the servers of before
-            await store.point_at(now.servers)
 
     async def _unreadable(self, document: Document, words: str) -> None:
         """Report a resource that breaks a rule; even then, its deletion comes to an end."""
@@ -196,7 +188,6 @@ class Reconciler:
     async def _delete(self, now: Installation, store: StatusStore, document: Document) -> None:
         if not _is_held(document):
             return
-        await self._follow_servers(now, store)
         elapsed = age(str(now.resource.metadata.deletion_timestamp))
         hurry = await namespace_ends(self._kube)
         progress = await deletion.advance(now, store, elapsed, hurry=hurry)

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from functools import partial
 
 import msgspec
 
@@ -134,17 +135,9 @@ class SystemRuns:
     ) -> tuple[Outcome, bool]:
         mark = await _mark(system, now)
         fresh = self._marks.get(system.name, mark) != mark
-        terms = Terms(
-            store,
-            now.ownership,
-            now.resource.spec.reconciliation.adoption_policy,
-            now.others(system),
-            log_step,
-            now.credentials.forget,
-        )
         outcome = await attempt(
             system,
-            terms,
+            terms_of(now, system, store),
             skip=lambda one: reporting and status_fields.is_repair(one, secret_changed=fresh),
         )
         if not outcome.fault:
@@ -226,6 +219,20 @@ def _measure(outcome: Outcome) -> None:
     result = "failed" if outcome.fault else "changed" if outcome.done else "unchanged"
     metrics.PASSES.labels(outcome.system, result).inc()
     metrics.DEPENDENCY_UP.labels(outcome.system).set(not outcome.fault)
+
+
+def terms_of(now: Installation, system: System, store: StatusStore) -> Terms:
+    """Return the terms on which a system of an installation is reconciled, or removed."""
+    return Terms(
+        store,
+        now.ownership,
+        now.resource.spec.reconciliation.adoption_policy,
+        now.others(system),
+        tell=log_step,
+        forget=now.credentials.forget,
+        has_moved=partial(store.is_elsewhere, now.servers),
+        arrived=partial(store.point_at, now.servers),
+    )
 
 
 def log_step(action: Action) -> None:

@@ -1,6 +1,6 @@
 """What a resource declares outside itself, and on which servers: what two resources may dispute."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 
@@ -49,12 +49,6 @@ def servers(declared: Mapping[str, Servers]) -> frozenset[str]:
     )
 
 
-def moved(before: Collection[str], now: Collection[str]) -> list[str]:
-    """Return the systems that are on none of their `servers` of before."""
-    known = {system: of_system(before, system) for system in OUTSIDE}
-    return [system for system, its in known.items() if its and its.isdisjoint(now)]
-
-
 def held(inventory: list[str]) -> frozenset[str]:
     """Return what a status says is held; a user of a database once stood for the database, too."""
     users = [one.split("/") for one in inventory if one.startswith("mongodb/user/")]
@@ -67,7 +61,7 @@ def held(inventory: list[str]) -> frozenset[str]:
 
 
 def server(url: str, namespace: str) -> Servers:
-    """Return host and port of an address, the same however a cluster's Service is called."""
+    """Return an address as host:port/path, the same however a cluster's Service is called."""
     try:
         place = urlsplit(url)
         host, port = place.hostname or "", f":{place.port}" if place.port else ""
@@ -77,7 +71,7 @@ def server(url: str, namespace: str) -> Servers:
         host = host.removesuffix(suffix)
     if "." not in host and host != "localhost" and not _is_address(host):
         host = f"{host}.{namespace}"
-    return frozenset({f"{host}{port}"})
+    return frozenset({f"{host}{port}{place.path.rstrip('/')}"})
 
 
 def _is_address(host: str) -> bool:

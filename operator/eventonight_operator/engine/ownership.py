@@ -244,6 +244,23 @@ class Ownership:
                 steps.append(Action(system.name, verb, KIND, name, (change,), fields))
         return steps
 
+    def confirmed(
+        self, system: Marked, observed: Objects, held: frozenset[str], adopted: frozenset[str]
+    ) -> tuple[frozenset[str], frozenset[str]]:
+        """Return what of another address's inventory holds at this one, and what of it is adopted.
+
+        On another server, a realm or database of the same name is somebody else's: only our marks
+        tell that it is the same one. Entries whose marks cannot be read yet stay as they are.
+        """
+        marks = system.marks(observed)
+        ours = {unit for unit, mark in marks.items() if mark and self._is_mine(mark)}
+        if not ours and sees_all_marks(system, observed):
+            return frozenset(), frozenset()
+        unread = frozenset(one for one in held if system.unit(one) not in marks)
+        marked = frozenset(one for one in held if system.unit(one) in ours)
+        found = {one for one in marked if not _was_made(one, system.unit(one), marks)}
+        return unread | marked, (adopted & unread) | found
+
     def release(self, system: Marked, observed: Objects) -> list[Action]:
         """Return the steps that take our marks off what stays."""
         return [
@@ -314,6 +331,11 @@ class Ownership:
             if (unit in one.held and (older or not held)) or (older and not held):
                 return Verdict("held", f"EvenToNight {one.name}")
         return Verdict()
+
+
+def sees_all_marks(system: Marked, observed: Objects) -> bool:
+    """Tell whether each declared unit was looked at; a replica set that is down hides its own."""
+    return set(map(system.unit, system.claims())) <= set(system.marks(observed))
 
 
 def _own_before(

@@ -1,14 +1,18 @@
 """Where the API server is and who we are to it: a kubeconfig, or the pod's own account."""
 
 import asyncio
+import functools
 import os
+import ssl
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from aiohttp import ClientHandlerType, ClientMiddlewareType, ClientRequest, ClientResponse
 from kubernetes.aio.client import Configuration
+from kubernetes.aio.client.rest import RESTClientObject
 from kubernetes.aio.config import ConfigException, load_incluster_config, load_kube_config
 
 NAMESPACE = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
@@ -75,7 +79,10 @@ async def of_kubeconfig(paths: str) -> Access:
         configuration.api_key or configuration.cert_file
     ):
         raise AccessError(f"{paths}: the login of the current context gives no credentials")
-    configuration.refresh_api_key_hook = _Renewal(loader.load_and_set).run  # type: ignore[assignment]  # typed as None
+    renewal = _Renewal(loader.load_and_set)
+    configuration.refresh_api_key_hook = renewal.run  # type: ignore[assignment]  # typed as None
+    if configuration.cert_file:
+        configuration.client_session_kwargs = {"middlewares": [_certified(configuration, renewal)]}
     return Access(configuration, loader.current_context["context"].get("namespace") or "default")
 
 
@@ -100,3 +107,19 @@ class _Renewal:
         with suppress(TimeoutError):  # the API server tells if the old token has ended
             async with asyncio.timeout(LOGIN_SECONDS):
                 await self._log_in(configuration)
+
+
+def _certified(configuration: Configuration, renewal: _Renewal) -> ClientMiddlewareType:
+    """Return what makes each call with the newest certificate; the package keeps its first."""
+
+    # Each certificate of a login program has a file of its own; each context, its connections.
+    @functools.lru_cache(maxsize=1)
+    def context_of(_file: str | None) -> ssl.SSLContext:
+        return RESTClientObject(configuration).ssl_context
+
+    async def call(request: ClientRequest, send: ClientHandlerType) -> ClientResponse:
+        await renewal.run(configuration)
+        request._ssl = context_of(configuration.cert_file)  # noqa: SLF001 - it has no setter
+        return await send(request)
+
+    return call

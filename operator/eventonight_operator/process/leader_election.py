@@ -102,7 +102,9 @@ class Election:
             async with asyncio.timeout(RENEW_SECONDS / 2):
                 held = await self._take(started)
         except (KubeError, TimeoutError):
+            # No response is no loss: the last renewal holds until its end.
             return self.leading
+        # Counted from before the call: others may have seen the renewal before we hear of it.
         self._until = started + RENEW_SECONDS if held else float("-inf")
         return held
 
@@ -117,6 +119,7 @@ class Election:
         if holder not in {"", self._identity} and now < self._seen.since + LEASE_SECONDS:
             return False
         try:
+            # With the resourceVersion that was read, so that only one of two candidates wins.
             await self._kube.update(self._document(found))
         except KubeError as error:
             if error.status == CONFLICT:

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from typing import Any, Protocol
 
+import aiohttp
 import kopf
 
 from eventonight_operator.kube.access import Access
@@ -105,22 +106,9 @@ def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
     found = kopf.OperatorRegistry()
 
     @kopf.on.login(registry=found)
-    async def login(**_: Any) -> kopf.ConnectionInfo:
-        configuration = access.configuration
-        credentials = await configuration.get_api_key_with_prefix("BearerToken") or " "
-        scheme, token = credentials.split(" ", 1)
-        return kopf.ConnectionInfo(
-            server=configuration.host,
-            ca_path=configuration.ssl_ca_cert,
-            insecure=not configuration.verify_ssl,
-            scheme=scheme or None,
-            token=token or None,
-            certificate_path=configuration.cert_file,
-            private_key_path=configuration.key_file,
-            proxy_url=configuration.proxy,
-            trust_env=True,
-            expiration=datetime.now(UTC) + timedelta(minutes=LOGIN_MINUTES),
-        )
+    async def login(**_: Any) -> kopf.ConnectionInfo | kopf.AiohttpSession:
+        way, name = await _connection_info(access), access.configuration.tls_server_name
+        return _with_server_name(way, name) if name else way
 
     @kopf.on.event(GROUP, VERSION, PLURAL, registry=found)
     async def resource(*, event: kopf.RawEvent, **_: Any) -> None:
@@ -129,6 +117,45 @@ def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
     for kind in CHILDREN:
         _watch_children(found, kind, listener)
     return found
+
+
+async def _connection_info(access: Access) -> kopf.ConnectionInfo:
+    configuration = access.configuration
+    credentials = await configuration.get_api_key_with_prefix("BearerToken") or " "
+    scheme, token = credentials.split(" ", 1)
+    return kopf.ConnectionInfo(
+        server=configuration.host,
+        ca_path=configuration.ssl_ca_cert,
+        insecure=not configuration.verify_ssl,
+        scheme=scheme or None,
+        token=token or None,
+        certificate_path=configuration.cert_file,
+        private_key_path=configuration.key_file,
+        proxy_url=configuration.proxy,
+        trust_env=True,
+        expiration=datetime.now(UTC) + timedelta(minutes=LOGIN_MINUTES),
+    )
+
+
+def _with_server_name(way: kopf.ConnectionInfo, name: str) -> kopf.AiohttpSession:
+    """Return a session with a kubeconfig's ``tls-server-name``, which kopf's own does not know."""
+
+    async def call(
+        request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType
+    ) -> aiohttp.ClientResponse:
+        request.server_hostname = name
+        return await send(request)
+
+    session = aiohttp.ClientSession(
+        connector=aiohttp.TCPConnector(ssl=way.as_ssl_context()),
+        headers=way.as_http_headers(),
+        proxy=way.proxy_url,
+        trust_env=way.trust_env,
+        middlewares=[call],
+    )
+    return kopf.AiohttpSession(
+        server=way.server, aiohttp_session=session, expiration=way.expiration
+    )
 
 
 def _watch_children(found: kopf.OperatorRegistry, kind: str, listener: Listener) -> None:

@@ -112,6 +112,8 @@ def _structural(schema: Schema, parts: Schema, name: str) -> Schema:
     if "$ref" in schema:
         schema = {**parts[schema["$ref"].rpartition("/")[2]], **_without(schema, "$ref")}
     out = _without(schema, "title", "additionalProperties", "anyOf")
+    if schema.get("additionalProperties"):  # of a map; a struct only says that it has none
+        out["additionalProperties"] = schema["additionalProperties"]
     if "default" in out:
         out["default"] = _without_nulls(out["default"])
     if out.get("default") is None:

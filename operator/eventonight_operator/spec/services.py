@@ -33,6 +33,27 @@ class Resources(Camel, frozen=True, kw_only=True, rename="camel"):
     limits: Annotated[Amounts, Meta(description="Never exceeded.")] = Amounts(memory="384Mi")
 
 
+class Toleration(Camel, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """A taint of nodes that pods bear, as in a pod's own spec."""
+
+    key: Annotated[str, Meta(max_length=317, description="Of the taint; empty for any.")] = ""
+    operator: Annotated[
+        Literal["Equal", "Exists"], Meta(description="Whether the value has to be the same.")
+    ] = "Equal"
+    value: Annotated[str, Meta(max_length=63, description="Of the taint.")] = ""
+    effect: (
+        Annotated[
+            Literal["NoSchedule", "PreferNoSchedule", "NoExecute"],
+            Meta(description="Of the taint; by default any."),
+        ]
+        | None
+    ) = None
+    toleration_seconds: (
+        Annotated[int, Meta(ge=0, le=2**31 - 1, description="For how long NoExecute is borne.")]
+        | None
+    ) = None
+
+
 class Defaults(Camel, frozen=True, kw_only=True, rename="camel"):
     """What services take when they say nothing."""
 
@@ -45,6 +66,13 @@ class Defaults(Camel, frozen=True, kw_only=True, rename="camel"):
         list[SecretRef], Meta(max_length=4, description="Secrets for the image registry.")
     ] = field(default_factory=list)
     resources: Annotated[Resources, Meta(description="Processor and memory.")] = Resources()
+    node_selector: Annotated[
+        dict[str, Annotated[str, Meta(max_length=63)]],
+        Meta(max_length=16, description="Labels of the nodes that pods may run on."),
+    ] = field(default_factory=dict)
+    tolerations: Annotated[
+        list[Toleration], Meta(max_length=16, description="Taints of nodes that pods bear.")
+    ] = field(default_factory=list)
 
 
 class Gateway(Camel, frozen=True, kw_only=True, rename="camel"):

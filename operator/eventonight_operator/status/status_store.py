@@ -5,8 +5,7 @@ from typing import Any
 
 import msgspec
 
-from eventonight_operator.engine import declared
-from eventonight_operator.engine.inventory import replaced
+from eventonight_operator.engine.inventory import of_system, replaced
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec.status import Status, read
 from eventonight_operator.status import status_fields
@@ -51,16 +50,15 @@ class StatusStore:
             }
             await self._remember(remembered)
 
-    async def point_at(self, servers: frozenset[str]) -> None:
-        """Remember which servers the inventory speaks of, and forget what it says of others.
+    def is_elsewhere(self, servers: frozenset[str], system: str) -> bool:
+        """Tell whether a system's entries speak of other servers than these, or of none yet."""
+        return of_system(self.status.servers, system) != of_system(servers, system)
 
-        On another server, a realm or database of the same name is somebody else's. On the same one
-        by another address, marks tell what is ours, as after the loss of the status.
-        """
-        for system in declared.moved(self.status.servers, servers):
-            await self.replace(system, frozenset(), frozenset())
+    async def point_at(self, servers: frozenset[str], system: str) -> None:
+        """Remember that a system's entries speak of its part of these servers."""
         async with self._lock:
-            await self._remember({"servers": sorted(servers)})
+            known = replaced(frozenset(self.status.servers), system, of_system(servers, system))
+            await self._remember({"servers": sorted(known)})
 
     async def _remember(self, fields: dict[str, list[str]]) -> None:
         found = await self._kube.merge("EvenToNight", self._name, {"status": fields}, part="status")

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import aiohttp
 import pytest
 import yaml
 from kubernetes.aio.client import Configuration
@@ -17,6 +18,7 @@ from cluster.apiserver import TOKEN, ApiServer
 from eventonight_operator.kube import access
 from eventonight_operator.kube.access import AccessError, find
 from eventonight_operator.kube.client import Kube, KubeError
+from eventonight_operator.process import watches
 
 pytestmark = pytest.mark.apiserver
 # Counts how often it was run, as the clouds' login programs would ask somebody each time.
@@ -147,3 +149,34 @@ async def test_a_login_goes_on_when_its_caller_gives_up(monkeypatch: pytest.Monk
         await asyncio.wait_for(renewal.run(Configuration()), 0.05)
     answered.set()
     await asyncio.wait_for(done.wait(), 5)
+
+
+async def test_login_program_that_gives_a_new_certificate_has_it_used(
+    api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
+    status = tmp_path / "status"
+
+    def issue(user: str) -> None:
+        pem = api.clients.certificate(user).read_text()
+        status.write_text(json.dumps({"clientCertificateData": pem, "clientKeyData": pem}))
+
+    issue("ada")
+    login = program(tmp_path, {}, LOGIN.replace("sys.argv[1]", f"open('{status}').read()"))
+    async with Kube(await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})) as kube:
+        for user in ("ada", "bea"):
+            issue(user)
+            with pytest.raises(KubeError, match=f'User "{user}" cannot'):
+                await kube.get("Lease", "x")
+
+
+async def test_watches_expect_the_server_name_of_the_kubeconfig(
+    api: ApiServer, tmp_path: Path
+) -> None:
+    path = kubeconfig(api, tmp_path, {"token": TOKEN}, api.url.replace("127.0.0.1", "localhost"))
+    way = await find({"KUBECONFIG": path})
+    login = watches._with_server_name(await watches._connection_info(way), "127.0.0.1")
+    async with login.aiohttp_session as session:
+        assert (await session.get(f"{login.server}/api")).status == 200
+        with pytest.raises(aiohttp.ClientConnectorCertificateError):
+            await session.get(f"{login.server}/api", middlewares=())

@@ -233,10 +233,12 @@ async def test_at_another_address_only_what_is_marked_as_ours_goes(
     await installation.edit({"messaging": {"connection": other}})
     installation.operator()
 
-    async def adopted() -> bool:
-        return "Adopted" in await installation.reasons()
+    async def has_arrived() -> bool:
+        status = (await installation.resource())["status"]
+        is_checked = any("localhost" in one for one in status["servers"])
+        return is_checked and f"rabbitmq/vhost/{vhost}" in status["inventory"]
 
-    await eventually(adopted, seconds=60)
+    await eventually(has_arrived, seconds=60)
     await installation.delete("eventonights", NAME)
     await gone(installation, 60)
     assert (vhost not in await vhosts(installation)) is is_ours

@@ -3,6 +3,7 @@
 import base64
 from collections.abc import Collection, Mapping
 from typing import Any, cast
+from unittest.mock import AsyncMock
 
 import msgspec
 import pytest
@@ -12,7 +13,7 @@ from eventonight_operator import spec
 from eventonight_operator.controller import deletion
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.inventory import InMemoryInventory, entry, key_of
+from eventonight_operator.engine.inventory import entry, key_of
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Fields, Key
 from eventonight_operator.engine.pods import Pods
@@ -21,6 +22,7 @@ from eventonight_operator.kube.client import MANAGER, Kube, KubeError
 from eventonight_operator.kube.secrets import ACCOUNT, KubeSecrets
 from eventonight_operator.spec.mongodb import StatefulSetRef
 from eventonight_operator.spec.value_types import SecretRef
+from eventonight_operator.status.status_store import StatusStore
 from eventonight_operator.systems.credentials import Credentials
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.mongodb import Mongo
@@ -310,6 +312,10 @@ class Leaving:
         self.outside = {"mongodb": mongo}
         self.credentials = credentials
         self.ownership = Ownership("default/local", "1")
+        self.resource, self.servers = RESOURCE, frozenset[str]()
+
+    def others(self, _: object) -> list[Mongo]:
+        return []
 
     def to_delete(self) -> Collection[str]:
         return ["mongodb"]
@@ -325,7 +331,8 @@ def without_members() -> Mongo:
 
 
 async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secrets() -> None:
-    mongo, cluster, store = without_members(), Cluster(), InMemoryInventory()
+    kube = AsyncMock(merge=AsyncMock(return_value={}))
+    mongo, cluster, store = without_members(), Cluster(), StatusStore(kube, "local", {})
     for name in ACCOUNTS:
         cluster.add(name)
     await store.replace("mongodb", mongo.claims(), frozenset())

@@ -423,3 +423,22 @@ async def test_what_a_resource_of_the_same_name_left_is_taken_up(place: Place) -
     found = await place.get("deployments", "users")
     assert found["spec"]["replicas"] == 3
     assert found["metadata"]["ownerReferences"][-1]["uid"] != place.uid
+
+
+async def test_pods_go_to_the_nodes_that_the_resource_names(place: Place) -> None:
+    none: Document = {"nodeSelector": {}, "tolerations": []}
+    nodes: Document = {
+        "nodeSelector": {"example.com/pool": "night"},
+        "tolerations": [{"key": "night", "operator": "Exists", "effect": "NoSchedule"}],
+    }
+    for declared in (nodes, none):
+        place.document["spec"]["defaults"] |= declared
+        place.system = place.systems()
+        assert (await place.attempt()).settled
+        assert (await place.attempt()).done == ()
+        deployment = await place.kube.get("Deployment", "events")
+        assert deployment is not None
+        there = deployment["spec"]["template"]["spec"]
+        assert {name: there[name] for name in nodes if name in there} == {
+            name: value for name, value in declared.items() if value
+        }

@@ -104,7 +104,7 @@ class Workloads:
         Raises:
             SystemFaultError: the API server does not answer or refuses.
         """
-        kinds = [*CHILDREN, *([MONITOR] if self._monitored() else [])]
+        kinds = [*CHILDREN, MONITOR]
         lists = await asyncio.gather(*(self._list(kind) for kind in kinds))
         # Items of a list do not say what they are.
         everything = {
@@ -327,9 +327,6 @@ class Workloads:
             if error.status == NOT_FOUND and kind == MONITOR:
                 return []
             raise
-
-    def _monitored(self) -> bool:
-        return self._resource.spec.monitoring.service_monitor
 
     def _is_ours(self, document: Document, *, past: bool = False) -> bool:
         """Tell whether this resource made or adopted an object.

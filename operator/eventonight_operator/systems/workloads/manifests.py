@@ -261,6 +261,10 @@ def _pod(resource: EvenToNight, service: ServiceSpec, labels: Document) -> Docum
         pod["volumes"].append(_client_secrets(client_secret))
     if defaults.image_pull_secrets:
         pod["imagePullSecrets"] = [{"name": one.name} for one in defaults.image_pull_secrets]
+    if defaults.node_selector:
+        pod["nodeSelector"] = defaults.node_selector
+    if defaults.tolerations:
+        pod["tolerations"] = msgspec.to_builtins(defaults.tolerations)
     return pod
 
 
