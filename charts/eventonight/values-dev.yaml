@@ -8,6 +8,9 @@ allowSingleMember: true
 # Further members, where somebody asks for some, have no other node to go to.
 memberAntiAffinity: Preferred
 
+mail:
+  showCaught: true
+
 serviceDefaults:
   replicas: 1
   resources:

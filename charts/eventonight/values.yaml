@@ -65,6 +65,8 @@ mail:
   port: 25
   encryption: None # StartTLS, usual at port 587, or TLS, at 465; a login needs one of them
   sender: hello@eventonight.example
+  # Whether everybody may read what was caught, at mail.<host>, and so set any account's password.
+  showCaught: false
 
 # Existing Secrets to use in place of those that the chart makes once, at random, and keeps over
 # upgrades and uninstallation. External parts need theirs named here.
@@ -101,7 +103,7 @@ mongodb:
 
 rabbitmq:
   enabled: true
-  nodes: 3 # 1, 3, 5 or 7
+  nodes: 3 # 1, 3, 5 or 7; for fewer than there are, see docs/scale.md
   memoryMB: 512 # publishers are held back above it
   diskFreeMB: 500 # or below that
   storage: {size: 10Gi, class: ""}
@@ -277,10 +279,11 @@ alertmanager:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 128Mi}
 
-# How pods of one part are spread over nodes: ScheduleAnyway or DoNotSchedule.
+# How pods of one part are spread over nodes: ScheduleAnyway or DoNotSchedule. Services always take the first.
 spread: ScheduleAnyway
 # Whether members of MongoDB and RabbitMQ must be on nodes of their own (Required, so that as many
 # nodes as members are needed), or should be where that is possible (Preferred).
 memberAntiAffinity: Required
+# Of all pods, those of the services too.
 nodeSelector: {}
 tolerations: []

@@ -241,3 +241,22 @@ def test_a_looser_pod_is_refused(api: ApiServer, key: str, value: Any) -> None:
     status, said = admitted(api, looser)
     assert status == 403, said
     assert "restricted" in json.loads(said)["message"]
+
+
+@pytest.mark.usefixtures("installed")
+def test_an_upgrade_changes_host_and_nodes_of_the_seed_and_the_services(api: ApiServer) -> None:
+    install(api, "--set", "host=night.example,nodeSelector.pool=night,tolerations[0].key=night")
+    defaults = everything(api)["eventonights/etn"]["spec"]["defaults"]
+    assert defaults["nodeSelector"] == {"pool": "night"}
+    assert [one["key"] for one in defaults["tolerations"]] == ["night"]
+
+
+@pytest.mark.usefixtures("installed")
+def test_an_upgrade_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
+    install(api, "--set", "rabbitmq.nodes=3")
+    refused = helm_of(api, "upgrade", "etn", str(CHART), *helm.options("dev"))
+    path = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/rabbitmq/scale"
+    headers = {"Content-Type": "application/merge-patch+json"}
+    api.http.patch(path, json={"spec": {"replicas": 1}}, headers=headers).raise_for_status()
+    assert "rabbitmq.nodes: expected at least the 3" in refused.stderr
+    install(api)

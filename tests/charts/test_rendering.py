@@ -701,3 +701,13 @@ def test_the_operators_limit_is_not_below_its_request(limit: str) -> None:
     words = ("template", "one", chart, "--kube-version", helm.KUBERNETES, "--set")
     assert helm.helm(*words, "resources.limits.cpu=1").returncode == 0
     assert "is above limits" in helm.helm(*words, f"resources.limits.{limit}").stderr
+
+
+@pytest.mark.parametrize(
+    ("profile", "is_shown"), [("default", False), ("ha", False), ("dev", True)]
+)
+def test_caught_mail_is_shown_to_the_world_only_where_asked_for(
+    profile: str, *, is_shown: bool
+) -> None:
+    config = helm.one(helm.render(profile), "ConfigMap", "gateway")["data"]["dynamic.yaml"]
+    assert ("portal" in config) is is_shown

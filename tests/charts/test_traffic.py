@@ -68,6 +68,7 @@ WANTED = {
     ("keycloak", "notifications", 9060),
     ("notifications", "portal", 1025),
     ("notifications", "users", 9000),
+    ("notifications", "notifications", 9060),
     ("notifications", OUTSIDE, 443),
     ("operator", "mongodb", 27017),
     ("operator", "rabbitmq", 5672),

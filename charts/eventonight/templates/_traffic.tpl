@@ -97,6 +97,10 @@ flows:
 # Browsers' push services.
 - {from: notifications, to: outside, port: 443}
 {{- range $product.services }}
+{{- if has "sockets" (.needs | default list) }}
+# Long polling is passed on to the pod that has its session.
+- {from: {{ .name }}, to: {{ .name }}, port: {{ .port }}}
+{{- end }}
 {{- if has "mail" (.needs | default list) }}
 {{- if $v.mail.host }}
 - {from: {{ .name }}, to: outside, port: {{ $v.mail.port }}}

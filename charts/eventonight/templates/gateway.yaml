@@ -6,6 +6,11 @@
 {{- if not $v.identityAdmin }}
 {{- $_ := unset $http.routers "auth-admin" }}
 {{- end }}
+{{- if not .Values.mail.showCaught }}
+{{- $_ := unset $http.routers "mail" }}
+{{- $_ := unset $http.services "mail" }}
+{{- $_ := unset $http.middlewares "prefix-mail" }}
+{{- end }}
 {{- if ne .Values.payments.provider "simulated" }}
 {{- $_ := unset $http.routers "payments" }}
 {{- $_ := unset $http.services "payments" }}

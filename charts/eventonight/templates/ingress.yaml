@@ -1,7 +1,8 @@
 {{- if .Values.ingress.enabled }}
 {{- $v := .Values.ingress }}
 {{- $name := include "etn.hostname" . }}
-{{- $hosts := list $name (printf "auth.%s" $name) (printf "mail.%s" $name) }}
+{{- $hosts := list $name (printf "auth.%s" $name) }}
+{{- if .Values.mail.showCaught }}{{ $hosts = append $hosts (printf "mail.%s" $name) }}{{ end }}
 {{- if eq .Values.payments.provider "simulated" }}{{ $hosts = append $hosts (printf "payments.%s" $name) }}{{ end }}
 {{- range (include "etn.product" . | fromYaml).services }}
 {{- if not (has "host" (.needs | default list)) }}{{ $hosts = append $hosts (printf "%s.%s" .name $name) }}{{ end }}

@@ -94,11 +94,13 @@ spec:
         lifecycle:
           preStop:
             exec:
+              # First, time for the gateway to hear that this pod is going.
               # The start script of 26.4.0 and 26.4.1 keeps the signal to stop for itself.
               command:
               - sh
               - -c
               - |
+                sleep 5
                 for process in /proc/[0-9]*; do
                   case $(readlink "$process/exe") in
                   */java) kill -TERM "${process#/proc/}" ;;

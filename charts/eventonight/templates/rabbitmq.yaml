@@ -1,6 +1,11 @@
 {{- if .Values.rabbitmq.enabled }}
 {{- $part := list . "rabbitmq" }}
 {{- $v := .Values.rabbitmq }}
+{{- /* Nodes whose pods are gone stay members: those that are left may be a minority, and pause. */}}
+{{- $nodes := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq") | int }}
+{{- if lt (int $v.nodes) $nodes }}
+{{- fail (printf "rabbitmq.nodes: expected at least the %d that there are; docs/scale.md says how to take nodes out first" $nodes) }}
+{{- end }}
 {{- $domain := printf "rabbitmq-nodes.%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
 apiVersion: v1
 kind: Service

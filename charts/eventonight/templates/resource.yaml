@@ -32,6 +32,14 @@ spec:
     imagePullSecrets:
     {{- toYaml . | nindent 4 }}
     {{- end }}
+    {{- with $v.nodeSelector }}
+    nodeSelector:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with $v.tolerations }}
+    tolerations:
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     resources:
       {{- toYaml $v.serviceDefaults.resources | nindent 6 }}
   services:
