@@ -38,7 +38,7 @@ def build(settings: Settings) -> Service:
     feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
     background = BackgroundChanges(events, context.outbox, database.transaction)
     data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
-    erasure = context.erasure(data)
+    erasure = context.erasure(data, feed.forget)
     handled = messaging.UseCases(background, feed, erasure)
     return context.service(
         API,

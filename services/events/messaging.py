@@ -142,4 +142,4 @@ async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> N
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.feed.forget(message.event_id)
+    await use_cases.erasure.event_deleted(message.event_id)

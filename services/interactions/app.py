@@ -45,8 +45,8 @@ def build(settings: Settings) -> Service:
     stores = vars(likes)
     attendance, data = AttendanceUseCases(**stores), UserData(**stores)
     insights = InsightUseCases(**stores)
-    erasure = context.erasure(data)
-    handled = messaging.UseCases(likes.events, likes.users, attendance, insights, data, erasure)
+    erasure = context.erasure(data, data.erase_event)
+    handled = messaging.UseCases(likes.events, likes.users, attendance, insights, erasure)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled, likes.group_commit),

@@ -19,7 +19,6 @@ from services.contracts.messages import (
 )
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
-from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
@@ -34,7 +33,6 @@ class UseCases(NamedTuple):
     users: Replica[User]
     attendance: AttendanceUseCases
     insights: InsightUseCases
-    data: UserData
     erasure: Erasure
 
 
@@ -87,7 +85,7 @@ async def _ended(use_cases: UseCases, message: EventRef, delivery: Delivery) -> 
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.data.erase_event(message.event_id)
+    await use_cases.erasure.event_deleted(message.event_id)
 
 
 @subscriptions.on(OrderConfirmed, grouped=True)

@@ -6,7 +6,7 @@ from typing import TypedDict, TypeVar
 
 from services.kit.caching.response_cache import ResponseCache
 from services.kit.context import NOTHING, Context
-from services.kit.erasure import ERASURE, Erasure, PersonalData
+from services.kit.erasure import ERASURE, EVENT_ERASURE, EraseEvent, Erasure, PersonalData
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
@@ -81,11 +81,13 @@ class DatabaseContext(Context):
             "transaction": self.database.transaction,
         }
 
-    def erasure(self, data: PersonalData) -> Erasure:
-        """Return what erases deleted users from the context; the service finishes what it began."""
+    def erasure(self, data: PersonalData, erase_event: EraseEvent | None = None) -> Erasure:
+        """Return what erases deleted users and events; the service finishes what it began."""
         tombstones = Tombstones(self.database)
-        erasure = Erasure(self.name, data, tombstones=tombstones, **self.ports)
-        self._recovery_handlers[ERASURE] = erasure.recover
+        erasure = Erasure(
+            self.name, data, tombstones=tombstones, erase_event=erase_event, **self.ports
+        )
+        self._recovery_handlers |= {ERASURE: erasure.recover, EVENT_ERASURE: erasure.recover_event}
         return erasure
 
     def consumers(

@@ -4,10 +4,11 @@ A context says what it keeps and how that is deleted (`PersonalData`); when, how
 of it is here. A request of the user may still be under way during the first erasure, so an intent
 has the sweeper erase once more, a grace period later. What is too much for one transaction is left
 to that, too: it goes pass by pass (`write_budget`), and the last pass reports.
+What people did about a deleted event goes in the same passes, without a report.
 """
 
 from collections import Counter
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Protocol
@@ -19,9 +20,11 @@ from services.contracts.personal_data import ExportLine
 from services.kit.runtime import write_budget
 from services.kit.storage.ports import Intents, Outbox, Transaction
 
-ERASURE = "erasure"
+ERASURE, EVENT_ERASURE = "erasure", "event erasure"
 # A tenth of the time that a transaction has, on a slow machine.
 ROWS_PER_PASS = 1_000
+
+EraseEvent = Callable[[str], Awaitable[None]]
 
 
 class Erased(msgspec.Struct, frozen=True):
@@ -81,6 +84,7 @@ class Erasure:
         outbox: takes the report.
         intents: have the erasure done once more.
         transaction: in which that is done.
+        erase_event: deletes what is kept of an event, as `PersonalData.erase` does of a user.
     """
 
     service: str
@@ -89,6 +93,7 @@ class Erasure:
     outbox: Outbox
     intents: Intents
     transaction: Transaction
+    erase_event: EraseEvent | None = None
 
     async def user_deleted(self, user_id: str) -> None:
         """Erase a user's data, or the first of very much; inside the caller's transaction."""
@@ -111,6 +116,21 @@ class Erasure:
         progress = _Progress(msgspec.convert(intent.get("unreported"), Erased | None))
         while not progress.is_done:
             progress = await self.transaction(partial(work, progress))
+
+    async def event_deleted(self, event_id: str) -> bool:
+        """Do one pass over an event's data, in the caller's transaction; tell if it is done."""
+        with write_budget.limited(ROWS_PER_PASS) as budget:
+            if self.erase_event is not None:
+                await self.erase_event(event_id)
+        await self.intents.close(EVENT_ERASURE, event_id)
+        if budget.is_exceeded:
+            await self.intents.open(EVENT_ERASURE, event_id)
+        return not budget.is_exceeded
+
+    async def recover_event(self, event_id: str, _intent: Mapping[str, Any]) -> None:
+        """Erase what the first pass left of an event's data."""
+        while not await self.transaction(partial(self.event_deleted, event_id)):
+            pass
 
     async def _note(self, user_id: str, progress: _Progress) -> None:
         unreported = msgspec.to_builtins(progress.unreported)

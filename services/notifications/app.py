@@ -7,7 +7,6 @@ from services.kit.runtime import http_client
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
 from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
-from services.kit.web.cursors import Cursors
 from services.notifications import messaging
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
@@ -37,24 +36,25 @@ def build(settings: Settings) -> Service:
     context = DatabaseContext("notifications", settings)
     database, stored = context.database, stores(context.database)
     journal, cache = stored["notifications"], open_cache(settings.redis_url, settings.redis_ca_file)
-    sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache)
+    key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)
+    sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache, key)
     told = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
     announcements, data = AnnouncementUseCases(**vars(told)), UserData(**vars(told))
-    key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)
     mails = MailUseCases(
         **vars(told),
         app=f"{settings.public_scheme}://{settings.host}/",
         recipients=MongoRecipients(database, "mail"),
         contacts=HttpContacts(settings.users_url, context.tokens, context.client),
         mailer=SmtpMailer(settings),
-        unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), Cursors(key)),
+        unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), key),
     )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
     web_push = WebPushUseCases(**vars(told), recipients=pushed, push_service=push)
-    handled = told, announcements, LikeUseCases(**vars(told)), context.erasure(data)
+    likes, erasure = LikeUseCases(**vars(told)), context.erasure(data, announcements.event_deleted)
+    handled = messaging.UseCases(told, announcements, likes, erasure)
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, messaging.UseCases(*handled)),
+        context.consumers(messaging.subscriptions, handled),
         export=data.export,
         dependencies={"notifications": told, "mails": mails, "web_push": web_push},
         prepare=[key.prepare],

@@ -322,7 +322,7 @@ async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Del
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.announcements.event_deleted(message.event_id)
+    await use_cases.erasure.event_deleted(message.event_id)
 
 
 @subscriptions.on(UserDeleted)

@@ -126,6 +126,7 @@ class Context:
             "events",
             self.user_data,
             tombstones=self.profiles,
+            erase_event=self.feed.forget,
             outbox=self.outbox,
             intents=self.intents,
             transaction=self.database.transaction,

@@ -96,14 +96,13 @@ class Context:
             "interactions",
             self.data,
             tombstones=users,
+            erase_event=self.data.erase_event,
             outbox=self.outbox,
             intents=self.intents,
             transaction=self.database.transaction,
         )
         self._handlers = messaging.subscriptions.handlers(
-            messaging.UseCases(
-                events, users, self.attendance, self.insights, self.data, self.erasure
-            )
+            messaging.UseCases(events, users, self.attendance, self.insights, self.erasure)
         )
 
     async def told(self, message: Message, version: int = 1) -> None:

@@ -6,10 +6,13 @@ import time
 from collections import defaultdict
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from functools import partial
 from typing import Any, cast
 
 import aiohttp
 import pytest
+from joserfc import jws
+from joserfc.jwk import OctKey
 from pymongo.errors import AutoReconnect
 from redis.asyncio import Redis
 
@@ -101,7 +104,7 @@ class Replica:
 
     def __init__(self, journal: Journal, cache: Redis | None, port: int = 0) -> None:
         tokens: Any = Tokens()
-        self.sockets = Sockets("test", tokens, tokens, journal, cache)
+        self.sockets = Sockets("test", tokens, tokens, journal, cache, lambda: "key")
         self.port = port or free_port()
         self.url = f"http://127.0.0.1:{self.port}"
 
@@ -749,3 +752,56 @@ async def test_a_websocket_that_is_not_read_ends_though_it_talks(
             return not only.sockets._connections
 
         await eventually(gone, seconds=8)
+
+
+async def poll(replica: Replica, session: str = "", packet: str = "") -> tuple[int, str]:
+    """Send a packet by long polling, or ask for some."""
+    url = f"{replica.url}/socket.io/?EIO=4&transport=polling&sid={session}"
+    async with aiohttp.request("POST" if packet else "GET", url, data=packet or None) as response:
+        return response.status, await response.text()
+
+
+async def test_polling_goes_on_at_any_replica_until_its_own_has_ended() -> None:
+    journal = Journal()
+    async with Replica(journal, None).running() as other:
+        async with Replica(journal, None).running() as own:
+            session = json.loads((await poll(own))[1][1:])["sid"]
+            assert await poll(other, session, '40{"token":"anna"}') == (200, "OK")
+
+            async def has_heard(replica: Replica, words: str) -> bool:
+                return words in (await poll(replica, session))[1]
+
+            await eventually(lambda: has_heard(other, '"registered"'))
+            for number, replica in enumerate((other, own), 1):
+                own.sockets.push({"anna": journal.append("anna")})
+                await eventually(partial(has_heard, replica, f'"number":{number}'))
+        assert (await poll(other, session))[0] == 400
+
+
+@pytest.mark.parametrize(("key", "is_called"), [("key", True), ("guessed", False)])
+async def test_polling_is_passed_on_only_to_an_address_that_a_replica_signed(
+    key: str, *, is_called: bool
+) -> None:
+    called = asyncio.Event()
+
+    def note(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        called.set()
+        writer.close()
+
+    port = free_port()
+    secret = OctKey.import_key(f"polling sessions:{key}")
+    session = jws.serialize_compact({"alg": "HS256"}, f"http://127.0.0.1:{port} x", secret)
+    async with (
+        await asyncio.start_server(note, "127.0.0.1", port),
+        Replica(Journal(), None).running() as replica,
+    ):
+        assert (await poll(replica, session))[0] == 400
+    assert called.is_set() is is_called
+
+
+@pytest.mark.parametrize("method", ["GET", "PUT"])
+async def test_polling_reads_no_long_body_of_any_method(method: str) -> None:
+    async with Replica(Journal(), None).running() as replica:
+        url = f"{replica.url}/socket.io/?EIO=4&transport=polling"
+        async with aiohttp.request(method, url, data=bytes(live.MAX_BYTES + 1)) as response:
+            assert response.status == 413

@@ -234,3 +234,19 @@ async def test_many_changes_in_a_row_are_all_told_of_in_few_reads(
     finally:
         await cancel_and_wait(following)
     assert len(batches) < len(names) / 2
+
+
+async def test_a_writer_would_read_the_old_if_it_were_taken_for_a_guest(
+    notes: Notes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(response_cache.Response, "may_go_to", lambda *_: True)
+    with pytest.raises(AssertionError, match="'second' in"):
+        await test_who_may_have_written_is_answered_by_the_route(notes)
+
+
+async def test_an_answer_would_outlast_its_date_if_time_did_not_end_it(
+    notes: Notes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(ResponseCache, "_is_over", lambda *_: False)
+    with pytest.raises(AssertionError, match="'second' in"):
+        await test_an_answer_ends_when_time_changes_it(notes)

@@ -4,7 +4,6 @@ from client import eventually
 from scene import Asked, Call, Scene, json_request, request
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.shared_key import SharedKey
-from services.kit.web.cursors import Cursors
 from services.notifications.http.mails import SignedUnsubscriptions
 
 json_request("notifications PUT /v2/notifications/read", upTo=1)
@@ -47,7 +46,7 @@ async def _from_a_mail(scene: Scene, _: Asked) -> Call:
     database = Mongo(url, service="test")
     key = await SharedKey(database, "channels").stored()
     await database.close()
-    signed = SignedUnsubscriptions("", Cursors(lambda: key)).address(scene.owner.id, "it")
+    signed = SignedUnsubscriptions("", lambda: key).address(scene.owner.id, "it")
     return Call(signed)
 
 

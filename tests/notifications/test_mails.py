@@ -23,7 +23,6 @@ from servers import free_port
 from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.storage.mongo import Mongo
-from services.kit.web.cursors import Cursors
 from services.notifications.application import wording
 from services.notifications.application.deliveries import MOST_TRIES
 from services.notifications.application.mails import MailUseCases
@@ -154,7 +153,7 @@ class Post:
             recipients=MongoRecipients(database, "mail", clock=self.clock),
             contacts=self.contacts,
             mailer=mailer(self.port),
-            unsubscriptions=SignedUnsubscriptions("http://n.localhost", Cursors(lambda: "key")),
+            unsubscriptions=SignedUnsubscriptions("http://n.localhost", lambda: "key"),
         )
         self.replicas = one, replace(one)
 

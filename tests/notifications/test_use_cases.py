@@ -92,6 +92,7 @@ class Context:
             "notifications",
             self.data,
             tombstones=interests,
+            erase_event=self.announcements.event_deleted,
             outbox=self.outbox,
             intents=Intents(self.database),
             transaction=self.database.transaction,

@@ -103,8 +103,8 @@ async def erasure(
     """That of a context as it is wired, on a real database."""
     made, make = list[Erasure](), DatabaseContext.erasure
 
-    def noted(context: DatabaseContext, data: kit.PersonalData) -> Erasure:
-        made.append(make(context, data))
+    def noted(context: DatabaseContext, *arguments: Any) -> Erasure:
+        made.append(make(context, *arguments))
         return made[0]
 
     monkeypatch.setattr(DatabaseContext, "erasure", noted)
@@ -144,4 +144,22 @@ async def test_it_is_erased_whole_though_every_third_pass_fails(
     found = {**told, **report.removed, **{f"kept {one.kind}": one.count for one in report.kept}}
     assert {name: found[name] for name in expected} == expected
     for name in set(await database.database.list_collection_names()) - {"outbox"}:
+        assert GONE not in repr(await database[name].find().to_list()), name
+
+
+@pytest.mark.parametrize("erasure", ["interactions", "events", "notifications"], indirect=True)
+async def test_the_likes_of_a_deleted_event_go_in_passes(erasure: Erasure, database: Mongo) -> None:
+    data: Any = erasure.data
+    like: dict[str, Callable[[str], Awaitable[object]]] = {
+        "interactions": lambda one: data.likes.add(GONE, one, NOW, early=True),
+        "events": lambda one: data.feed.tastes.put(Tie(TieKind.LIKE, one, GONE, since=NOW), 1),
+        "notifications": lambda one: data.interests.put(
+            one, Interest(user_id=one, subject_id=GONE, active=True), 1
+        ),
+    }
+    for number in range(2 * ROWS_PER_PASS + 1):
+        await like[erasure.service](f"m{number}")
+    assert not await erasure.transaction(lambda: erasure.event_deleted(GONE))
+    await Sweeper(database, {kit.EVENT_ERASURE: erasure.recover_event}, grace=timedelta()).sweep()
+    for name in await database.database.list_collection_names():
         assert GONE not in repr(await database[name].find().to_list()), name

@@ -48,7 +48,7 @@ class UserData(Ports):
         )
 
     async def erase_event(self, event_id: str) -> None:
-        """Remove all that was done about an event."""
+        """Remove all that was done about an event; only the first pass finds it, and counts."""
         await self.insights.forget_event(event_id)
         await self.reviews.forget_event(event_id)
         await self.likes.forget_target(event_id)

@@ -46,4 +46,4 @@ class MongoPurchaseTimes:
 
     async def forget_event(self, event_id: str) -> None:
         """Remove all of an event's."""
-        await self._rows.delete_many({"eventId": event_id}, session=mongo.session())
+        await mongo.delete_within_budget(self._rows, {"eventId": event_id})

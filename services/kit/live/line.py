@@ -122,7 +122,7 @@ def guarded(app: App, *, most_bytes: int) -> App:
         if scope["type"] == "websocket":
             scope[KEY] = line = Line(receive, send)
             await app(scope, line.receive, line.send)
-        elif scope["method"] == "POST" and not 0 <= _length(scope["headers"]) <= most_bytes:
+        elif not 0 <= _length(scope["headers"]) <= most_bytes:
             await send({"type": "http.response.start", "status": 413, "headers": []})
             await send({"type": "http.response.body", "body": b""})
         else:
@@ -134,6 +134,9 @@ def guarded(app: App, *, most_bytes: int) -> App:
 
 
 def _length(headers: Iterable[tuple[bytes, bytes]]) -> int:
-    """Return how long a body says that it is, -1 where it does not."""
-    told = next((value for name, value in headers if name == b"content-length"), b"")
-    return int(told) if told.isdigit() and len(told) < MOST_DIGITS else -1
+    """Return how long a body says that it is, 0 without one, -1 where it does not say."""
+    named = dict(headers)
+    if b"transfer-encoding" in named:
+        return -1
+    length = named.get(b"content-length", b"0")
+    return int(length) if length.isdigit() and len(length) < MOST_DIGITS else -1

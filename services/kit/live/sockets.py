@@ -43,6 +43,7 @@ from services.kit.live.presence_updates import PresenceUpdates
 from services.kit.live.pushes import Journal, Position, Push, Readers
 from services.kit.live.rooms import IndexedRooms
 from services.kit.live.server import SocketServer
+from services.kit.live.session_affinity import SessionAffinity
 from services.kit.live.session_audit import SessionAudit
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import instant_text, utc_now
@@ -101,6 +102,7 @@ class Sockets:
         sessions: checks whether they are still signed in.
         journal: what is stored for users.
         cache: Redis, by which replicas hear of each other; without it each reads the store.
+        key: returns what all replicas sign the ids of polling sessions with.
     """
 
     def __init__(
@@ -110,6 +112,7 @@ class Sockets:
         sessions: SessionCheck,
         journal: Journal,
         cache: Redis | None,
+        key: Callable[[], str],
     ) -> None:
         self._service = service
         self._journal = journal
@@ -127,14 +130,9 @@ class Sockets:
         self._kept: dict[str, Bookmark] = {}
         self._sweeps = 0
         self._is_draining = False
-        self._server = socketio.AsyncServer(
-            client_manager=IndexedRooms(),
-            async_mode="asgi",
-            cors_allowed_origins="*",
-            ping_interval=PING_SECONDS,
-            ping_timeout=PONG_SECONDS,
-            max_http_buffer_size=MAX_BYTES,
-        )
+        self._server = _new_server()
+        self._affinity = SessionAffinity(key, self._server.eio.generate_id)
+        self._server.eio.generate_id = self._affinity.generate_id
         self._updates = PresenceUpdates(self._server, self._readers.sockets)
         self._server.on("connect", self._connect)
         self._server.on("disconnect", self._disconnect)
@@ -152,7 +150,8 @@ class Sockets:
         )
 
     def _around(self, app: ASGIApp) -> App:
-        engine = guarded(socketio.ASGIApp(self._server), most_bytes=MAX_BYTES)
+        engine = self._affinity.around(socketio.ASGIApp(self._server))
+        engine = guarded(engine, most_bytes=MAX_BYTES)
 
         async def route(scope: Any, receive: Any, send: Any) -> None:
             inside = scope["type"] == "websocket" or f"{scope['path']}/".startswith(PATH)
@@ -201,7 +200,8 @@ class Sockets:
         return await self._presence.is_online(user_id)
 
     async def close(self) -> None:
-        """Let go of Redis."""
+        """Let go of Redis and of the other replicas."""
+        await self._affinity.close()
         if self._cache is not None:
             await self._cache.aclose()
 
@@ -477,3 +477,14 @@ class Sockets:
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()) is not None:
             log.warning("a socket was not served", error=repr(error))
+
+
+def _new_server() -> socketio.AsyncServer:
+    return socketio.AsyncServer(
+        client_manager=IndexedRooms(),
+        async_mode="asgi",
+        cors_allowed_origins="*",
+        ping_interval=PING_SECONDS,
+        ping_timeout=PONG_SECONDS,
+        max_http_buffer_size=MAX_BYTES,
+    )

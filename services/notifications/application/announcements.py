@@ -10,6 +10,8 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from services.kit.erasure import ROWS_PER_PASS
+from services.kit.runtime import write_budget
 from services.kit.runtime.clock import local_text
 from services.notifications.application.ports import Ports
 from services.notifications.domain import REMINDER, Announcement, Event, ListedKind, notification
@@ -117,7 +119,10 @@ class AnnouncementUseCases(Ports):
         ]
         await self.told(news)
         is_last = len(user_ids) < BATCH
-        await self.announcements.advance(one, None if is_last else user_ids[-1])
         if is_last and one.type == CANCELLED and await self.events.get(one.subject_id) is None:
-            await self.interests.forget(one.subject_id)
+            with write_budget.limited(ROWS_PER_PASS) as budget:
+                await self.interests.forget(one.subject_id)
+            is_last = not budget.is_exceeded
+        position = user_ids[-1] if user_ids else one.position
+        await self.announcements.advance(one, None if is_last else position)
         return True

@@ -1,5 +1,6 @@
 """The address in each mail at which such mails end: asked by its reader, or by their program."""
 
+from collections.abc import Callable
 from html import escape
 
 from litestar import Controller, MediaType, Response, get, post
@@ -30,12 +31,12 @@ class SignedUnsubscriptions:
 
     Args:
         url: the public address of this service.
-        signer: signs.
+        key: returns what all replicas sign with.
     """
 
-    def __init__(self, url: str, signer: Cursors) -> None:
+    def __init__(self, url: str, key: Callable[[], str]) -> None:
         self._url = url
-        self._signer = signer
+        self._signer = Cursors(key)
 
     def address(self, user_id: str, language: str) -> str:
         """Return a user's own address; its end is a token that nobody else can make."""
