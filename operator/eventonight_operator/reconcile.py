@@ -37,7 +37,7 @@ FIRST_PAUSE = 0.5
 SYSTEM_SECONDS = 120.0
 SHOWN = 5
 MAX_MESSAGE = 30_000
-Tell = Callable[[Action], None]
+OnStep = Callable[[Action], None]
 Forget = Callable[[frozenset[str]], Awaitable[None]]
 
 
@@ -71,7 +71,7 @@ class Outcome(msgspec.Struct, frozen=True):
     @property
     def settled(self) -> bool:
         """Whether the system is as desired."""
-        return self.reason == "AllReady" and all(one.verb == "advice" for one in self.left)
+        return self.reason == "AllReady" and all(one.verb == "notice" for one in self.left)
 
     @property
     def ready(self) -> bool:
@@ -87,7 +87,7 @@ class Terms(msgspec.Struct, frozen=True):
         ownership: who we are, and who else there is.
         policy: what to do with what is not ours.
         others: the resource's other systems: nothing is adopted while one of them is in conflict.
-        tell: is told each step when it is done, or refused.
+        on_step: is told each step when it is done, or refused.
         forget: is told what was made and is gone, before that is forgotten.
         has_moved: tells whether a system's entries were written at another address.
         arrived: is told the system whose entries have been checked at this one.
@@ -97,7 +97,7 @@ class Terms(msgspec.Struct, frozen=True):
     ownership: Ownership
     policy: AdoptionPolicy = "Always"
     others: Collection[System] = ()
-    tell: Tell = lambda _: None
+    on_step: OnStep = lambda _: None
     forget: Forget = nothing
     has_moved: Callable[[str], bool] = lambda _: False
     arrived: Callable[[str], Awaitable[None]] = nothing
@@ -113,7 +113,7 @@ def systems(resource: EvenToNight, secrets: SecretStore) -> list[System]:
     ]
 
 
-async def diff(
+async def dry_run(
     resource: EvenToNight, secrets: SecretStore, inventory: Inventory | None = None
 ) -> list[Outcome]:
     """Return what an attempt at each system would do; writes nothing."""
@@ -174,16 +174,16 @@ async def attempt(
     """
     work = _Attempt(system, terms, writes=apply)
     run = work.run(skip)
-    return await _told(work, run, verdict=apply, seconds=seconds)
+    return await _run_and_report(work, run, verdict=apply, seconds=seconds)
 
 
 async def removal(system: System, terms: Terms, seconds: float) -> Outcome:
     """Remove what we made of a system, as far as that may be done now; never raises."""
     work = _Attempt(system, terms, writes=True)
-    return await _told(work, work.remove(), verdict=True, seconds=seconds)
+    return await _run_and_report(work, work.remove(), verdict=True, seconds=seconds)
 
 
-async def _told(
+async def _run_and_report(
     work: "_Attempt",
     run: Coroutine[None, None, None],
     *,
@@ -249,7 +249,7 @@ class _Attempt:
             # The last round only looks, so that the outcome tells what is there.
             if number + 1 < ROUNDS:
                 await self._apply(todo)
-        if self._writes and all(one.verb == "advice" for one in self.left):
+        if self._writes and all(one.verb == "notice" for one in self.left):
             await self._settle()
 
     async def remove(self) -> None:
@@ -264,7 +264,7 @@ class _Attempt:
         if not self.left:
             units = map(key_of, sorted(made.intersection(self.system.marks(observed))))
             name, words = self.system.name, ("stays, as it holds what was not made here",)
-            self.left = [Action(name, "advice", *key, words) for key in units if key in observed]
+            self.left = [Action(name, "notice", *key, words) for key in units if key in observed]
             await self._terms.forget(made)
             await self._apply(self._ownership.release(self.system, observed))
             await self._write(frozenset(), frozenset())
@@ -284,11 +284,11 @@ class _Attempt:
         return frozenset(one for one in rights.made if self.system.unit(one) not in rights.disowned)
 
     async def _look(self) -> list[Action]:
-        foreign, rights = await self._examine()
-        if foreign and self._terms.others:
-            await self._wait_for_others(min(foreign))
-        self.adopted += sorted((foreign | rights.found).difference(self.adopted))
-        self._kept |= foreign | (rights.found - rights.made)
+        unmanaged, rights = await self._examine()
+        if unmanaged and self._terms.others:
+            await self._wait_for_others(min(unmanaged))
+        self.adopted += sorted((unmanaged | rights.found).difference(self.adopted))
+        self._kept |= unmanaged | (rights.found - rights.made)
         return self.left
 
     async def _examine(self) -> tuple[frozenset[str], Rights]:
@@ -300,23 +300,23 @@ class _Attempt:
         if rights.contested:
             raise SystemFaultError("AdoptionConflict", rights.refusal)
         self.health = system.health(observed)
-        foreign = system.foreign(observed, held | rights.found)
+        unmanaged = system.unmanaged(observed, held | rights.found)
         steps = system.plan(desired, observed, rights.made)
         if system.marked:
-            adoption.check(self._terms.policy, steps, foreign, system.root)
+            adoption.check(self._terms.policy, steps, unmanaged, system.owning_entry)
         else:
-            steps, foreign = self._without_conflicts(steps, foreign)
-        kept = adopted | self._kept | foreign | (rights.found - rights.made)
+            steps, unmanaged = self._without_conflicts(steps, unmanaged)
+        kept = adopted | self._kept | unmanaged | (rights.found - rights.made)
         marks = await self._ownership.marking(system, observed, held, kept)
         # A unit is marked as soon as it is there: a neighbour could adopt an unmarked one.
         units = system.marks(observed)
         makes = [one for one in steps if entry(system.name, one.kind, one.name) in units]
         rest = [one for one in steps if one not in makes]
         self.left = self._refusals.applied_to([*makes, *marks, *rest])
-        return foreign, rights
+        return unmanaged, rights
 
     def _without_conflicts(
-        self, steps: list[Action], foreign: frozenset[str]
+        self, steps: list[Action], unmanaged: frozenset[str]
     ) -> tuple[list[Action], frozenset[str]]:
         """Return the steps that a conflict does not hold up, and what may be adopted beside it.
 
@@ -324,10 +324,10 @@ class _Attempt:
         up only the making of what has its name, and nothing is adopted before that is settled.
         """
         system = self.system
-        found = adoption.conflicts(self._terms.policy, steps, foreign, system.root)
+        found = adoption.conflicts(self._terms.policy, steps, unmanaged, system.owning_entry)
         if not found:
-            return steps, foreign
-        names = {key_of(one)[1] for one in foreign}
+            return steps, unmanaged
+        names = {key_of(one)[1] for one in unmanaged}
         refused = [
             Action(system.name, "blocked", *key_of(claim), (words,), reason="AdoptionConflict")
             for claim, words in found.items()
@@ -335,7 +335,8 @@ class _Attempt:
         free = [
             one
             for one in steps
-            if system.root(one) not in foreign and (one.verb != "create" or one.name not in names)
+            if system.owning_entry(one) not in unmanaged
+            and (one.verb != "create" or one.name not in names)
         ]
         return [*refused, *free], frozenset()
 
@@ -372,11 +373,11 @@ class _Attempt:
 
     async def _claim(self) -> None:
         adopted = of_system(await self._adopted(), self.system.name)
-        await self._write(await self._own() | self.system.claims(), adopted | self._kept)
+        await self._write(await self._own() | self.system.declared_entries(), adopted | self._kept)
 
     async def _settle(self) -> None:
         """Forget what was ours, is no longer declared and, as nothing is left to do, gone."""
-        claims, adopted = self.system.claims(), await self._adopted()
+        claims, adopted = self.system.declared_entries(), await self._adopted()
         await self._terms.forget(await self._own() - claims - adopted)
         await self._write(claims, (adopted | self._kept) & claims)
 
@@ -403,10 +404,10 @@ class _Attempt:
                 with self._refusals.following():
                     await self.system.apply(action)
             except ObjectRefusedError as error:
-                self._terms.tell(self._refusals.note(action, error))
+                self._terms.on_step(self._refusals.note(action, error))
             else:
                 self.done.append(action)
-                self._terms.tell(action)
+                self._terms.on_step(action)
 
 
 def _verdict(left: Sequence[Action]) -> tuple[Reason, str]:

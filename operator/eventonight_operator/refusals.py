@@ -49,7 +49,7 @@ class Refusals:
             return False
         if action.verb == "delete":
             return self._locks_out(action) or (bool(self._unmade) and not action.revokes)
-        root = self._system.root(action) if self._unmade else None
+        root = self._system.owning_entry(action) if self._unmade else None
         return root is not None and not self._unmade.isdisjoint({root, self._system.unit(root)})
 
     @contextmanager

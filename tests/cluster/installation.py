@@ -50,8 +50,10 @@ class Operator:
     def __init__(self, kubeconfig: Path, pod: str, log: Path, **environment: str) -> None:
         self.port = _free_port()
         self.log = log
+        crashing = [str(Path(__file__).with_name("crashing_operator.py"))]
+        program = crashing if "CRASH_AT" in environment else ["-m", "eventonight_operator"]
         self.process = subprocess.Popen(
-            [sys.executable, "-m", "eventonight_operator", "run"],
+            [sys.executable, *program, "run"],
             env={
                 "PATH": os.environ["PATH"],
                 "PYTHONPATH": str(MANIFEST.parents[1] / "operator"),

@@ -33,16 +33,16 @@ class Idle:
     def plan(self, *_: object) -> list[Action]:
         return []
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         return frozenset()
 
-    def foreign(self, *_: object) -> frozenset[str]:
+    def unmanaged(self, *_: object) -> frozenset[str]:
         return frozenset()
 
     def marks(self, _: Objects) -> dict[str, Mark | None]:
         return {}
 
-    def root(self, _: Action) -> None:
+    def owning_entry(self, _: Action) -> None:
         return None
 
     def health(self, _: Objects) -> SystemHealth:
@@ -89,7 +89,7 @@ async def test_a_step_is_logged_when_it_is_taken_and_not_after_the_whole_attempt
 ) -> None:
     system: Any = Slow()
     running = asyncio.create_task(
-        attempt(system, Terms(InMemoryInventory(), Ownership("default/test"), tell=log_step))
+        attempt(system, Terms(InMemoryInventory(), Ownership("default/test"), on_step=log_step))
     )
 
     async def logged() -> bool:

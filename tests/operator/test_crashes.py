@@ -162,7 +162,7 @@ async def test_killed_before_every_write_it_ends_up_the_same(
     await installation.create()
     points = 0
     for _ in range(MOST_RUNS):
-        operator = installation.operator(EVENTONIGHT_CRASH_AT="2")
+        operator = installation.operator(CRASH_AT="2")
         if await survives(installation):
             break
         assert operator.process.wait() == -signal.SIGKILL

@@ -13,7 +13,7 @@ from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultEr
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import InMemoryInventory, entry, key_of
 from eventonight_operator.engine.ownership import Census, Mark, Neighbour, Ownership
-from eventonight_operator.engine.plan import Action, Fields, Key, Objects, differences
+from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.client import FORBIDDEN, Kube, KubeError
 from eventonight_operator.kube.neighbours import KubeNeighbours
@@ -71,7 +71,7 @@ class World:
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         gone = [key_of(one) for one in sorted(owned) if key_of(one) not in desired]
-        steps = differences(self.name, desired, observed)
+        steps = diff(self.name, desired, observed)
         return steps + [Action(self.name, "delete", *key) for key in gone if key in observed]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
@@ -87,13 +87,15 @@ class World:
         else:
             self.objects[key] = {**self.objects.get(key, {}), **action.fields}
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         return frozenset(entry(self.name, *key) for key in self.declared)
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
-        return frozenset(c for c in self.claims() if c not in owned and key_of(c) in observed)
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+        return frozenset(
+            c for c in self.declared_entries() if c not in owned and key_of(c) in observed
+        )
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         return entry(self.name, action.kind, action.name)
 
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:

@@ -19,7 +19,7 @@ from eventonight_operator.kube.access import find
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.spec import decode, status
-from eventonight_operator.systems.mongodb import view
+from eventonight_operator.systems.mongodb import observed_set
 from eventonight_operator.systems.rabbitmq import topology
 
 KIND = "EvenToNight"
@@ -98,7 +98,7 @@ async def inspect(name: str) -> Snapshot:
             faults=[f"{o.system}: {o.reason} {o.message}" for o in outcomes if o.fault],
             queues=_queues(now, observed["rabbitmq"]),
             members={
-                one.name: view(observed["mongodb"], one.name).states
+                one.name: observed_set(observed["mongodb"], one.name).states
                 for one in now.resource.spec.mongodb.replica_sets
             },
         )

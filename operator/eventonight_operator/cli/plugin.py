@@ -274,11 +274,11 @@ def _parser() -> argparse.ArgumentParser:
             one.add_argument("--tonight", action="store_true", help=sale)
         if name == "report":
             one.add_argument("--output", "-o", default="", help="the bundle's path")
-        advice = "the resource, if there are several"
+        hint = "the resource, if there are several"
         if name in {"dlq", "rotate"}:
-            one.add_argument("--name", default="", help=advice)
+            one.add_argument("--name", default="", help=hint)
         else:
-            one.add_argument("name", nargs="?", default="", help=advice)
+            one.add_argument("name", nargs="?", default="", help=hint)
     return parser
 
 

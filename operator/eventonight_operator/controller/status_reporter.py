@@ -26,12 +26,12 @@ class StatusReporter:
 
     Args:
         version: the operator's own.
-        tell: tells an event.
+        record_event: tells an event.
     """
 
-    def __init__(self, version: str, tell: RecordEvent) -> None:
+    def __init__(self, version: str, record_event: RecordEvent) -> None:
         self._version = version
-        self._tell = tell
+        self._record_event = record_event
 
     async def working(self, now: Installation, store: StatusStore, runs: SystemRuns) -> None:
         """Report an installation that is worked on."""
@@ -95,4 +95,4 @@ class StatusReporter:
         if await store.save(wanted):
             for kind, reason, note in conditions.transitions(old.conditions, merged):
                 log.info(note, reason=reason)
-                await self._tell(kind, reason, note)
+                await self._record_event(kind, reason, note)

@@ -22,7 +22,7 @@ from eventonight_operator.status.conditions import LastResult
 from eventonight_operator.status.status_store import StatusStore
 
 # How long a look waits for systems before it tells how the quick ones fared.
-PATIENCE_SECONDS = 2.0
+STATUS_DELAY_SECONDS = 2.0
 SHOWN = 5
 
 log = logs.get(__name__)
@@ -52,15 +52,15 @@ class SystemRuns:
 
     Args:
         clock: seconds that only go forward.
-        tell: tells an event.
+        record_event: tells an event.
     """
 
-    def __init__(self, clock: Callable[[], float], tell: RecordEvent) -> None:
+    def __init__(self, clock: Callable[[], float], record_event: RecordEvent) -> None:
         self.schedule = Schedule(clock)
         self.last_results: dict[str, LastResult] = {}
         self.reported: dict[str, list[str]] = {}
         self._clock = clock
-        self._tell = tell
+        self._record_event = record_event
         self._work: dict[str, Run] = {}
         self._marks: dict[str, str] = {}
 
@@ -90,7 +90,7 @@ class SystemRuns:
             if self._is_due(name):
                 self._start(system, now, store)
         if self._work:
-            await asyncio.wait(self.running, timeout=PATIENCE_SECONDS)
+            await asyncio.wait(self.running, timeout=STATUS_DELAY_SECONDS)
         await self._collect(now, store)
 
     async def stop(self) -> None:
@@ -164,7 +164,7 @@ class SystemRuns:
             ended = msgspec.structs.replace(outcome, left=()) if work.reporting else outcome
             self.schedule.record(ended, now.interval)
         if outcome.adopted:
-            await self._tell("Normal", "Adopted", ", ".join(outcome.adopted))
+            await self._record_event("Normal", "Adopted", ", ".join(outcome.adopted))
         if work.settled:
             # What differs as before was not corrected; the condition tells of it.
             done = [one for one in outcome.done if one not in outcome.left]
@@ -176,7 +176,7 @@ class SystemRuns:
             ]
             await self._repaired(store, repairs)
         else:
-            # Whatever else was changed meanwhile, nobody wished for data to be gone.
+            # Whatever else was changed meanwhile, nobody asked for data to be gone.
             await self._repaired(store, losses.among(outcome.done, work.own))
         if work.reporting:
             _found(store, undone)
@@ -193,10 +193,10 @@ class SystemRuns:
         loss = losses.noted(repairs, now, before)
         store.status = msgspec.structs.replace(store.status, drift=drift, data_loss=loss)
         if loss != before:
-            await self._tell("Warning", "DataLost", loss)
+            await self._record_event("Warning", "DataLost", loss)
         for one in repairs:
             metrics.CORRECTIONS.labels(one.kind).inc()
-        await self._tell("Warning", "DriftCorrected", "; ".join(map(str, repairs[:SHOWN])))
+        await self._record_event("Warning", "DriftCorrected", "; ".join(map(str, repairs[:SHOWN])))
 
 
 async def _mark(system: System, now: Installation) -> str:
@@ -228,7 +228,7 @@ def terms_of(now: Installation, system: System, store: StatusStore) -> Terms:
         now.ownership,
         now.resource.spec.reconciliation.adoption_policy,
         now.others(system),
-        tell=log_step,
+        on_step=log_step,
         forget=now.credentials.forget,
         has_moved=partial(store.is_elsewhere, now.servers),
         arrived=partial(store.point_at, now.servers),
@@ -239,7 +239,7 @@ def log_step(action: Action) -> None:
     """Log a step at once: whoever reads the log sees how far an attempt is."""
     if action.verb == "blocked":
         log.warning("refused", system=action.system, action=str(action))
-    elif action.verb == "advice":
+    elif action.verb == "notice":
         log.warning("left", system=action.system, action=str(action))
     else:
         log.info("applied", system=action.system, action=str(action))

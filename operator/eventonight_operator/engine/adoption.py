@@ -8,7 +8,7 @@ from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import SECOND, logins
 from eventonight_operator.spec import AdoptionPolicy
 
-Root = Callable[[Action], str | None]
+OwningEntry = Callable[[Action], str | None]
 
 # Labels and owner, which only what is ours has, are no difference in what was there before.
 OUR_MARKS = "metadata."
@@ -35,38 +35,44 @@ def was_found(claim: str) -> bool:
 
 
 def check(
-    policy: AdoptionPolicy, steps: Sequence[Action], foreign: Collection[str], root: Root
+    policy: AdoptionPolicy,
+    steps: Sequence[Action],
+    unmanaged: Collection[str],
+    owning_entry: OwningEntry,
 ) -> None:
     """Accept that what is there and not ours becomes ours.
 
     Args:
         policy: the resource's word on it.
         steps: what would be done.
-        foreign: entries of desired objects that are there and not ours.
-        root: the entry that a step's object belongs to, ``None`` for what is never disputed.
+        unmanaged: entries of desired objects that are there and not ours.
+        owning_entry: returns what a step's object belongs to, ``None`` for what is never disputed.
 
     Raises:
         SystemFaultError: something that is not ours differs, or may not be touched at all; the
             message names the object and the field.
     """
-    found = conflicts(policy, steps, foreign, root)
+    found = conflicts(policy, steps, unmanaged, owning_entry)
     if found:
         raise SystemFaultError("AdoptionConflict", next(iter(found.values())))
 
 
 def conflicts(
-    policy: AdoptionPolicy, steps: Sequence[Action], foreign: Collection[str], root: Root
+    policy: AdoptionPolicy,
+    steps: Sequence[Action],
+    unmanaged: Collection[str],
+    owning_entry: OwningEntry,
 ) -> dict[str, str]:
     """Return why each entry may not become ours, of those that may not; arguments as of `check`."""
     if policy == "Never":
         return {
             one: f"{' '.join(key_of(one))} exists already and adoptionPolicy is Never"
-            for one in sorted(foreign)
+            for one in sorted(unmanaged)
         }
     found: dict[str, str] = {}
     for step in steps if policy == "IfMatching" else ():
-        words, claim = _conflict(step), root(step)
-        if words and claim is not None and claim in foreign:
+        words, claim = _conflict(step), owning_entry(step)
+        if words and claim is not None and claim in unmanaged:
             found.setdefault(
                 claim,
                 f"{step.kind} {step.name} was there before and {words}; "

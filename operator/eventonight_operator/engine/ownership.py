@@ -112,11 +112,11 @@ class Marked(Protocol):
     name: str
     marked: bool
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
         ...
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not in the inventory."""
         ...
 
@@ -232,7 +232,7 @@ class Ownership:
         self, system: Marked, observed: Objects, held: Collection[str], adopted: Collection[str]
     ) -> list[Action]:
         """Return the steps that mark what is ours, and whether it was made or adopted."""
-        steps, made = [], sorted(system.claims().union(held).difference(adopted))
+        steps, made = [], sorted(system.declared_entries().union(held).difference(adopted))
         for unit, mark in system.marks(observed).items() if system.marked else ():
             inside = tuple(one for one in made if system.unit(one) == unit != one)
             desired = await self._mark(mark, inside, made=unit not in adopted)
@@ -335,7 +335,7 @@ class Ownership:
 
 def sees_all_marks(system: Marked, observed: Objects) -> bool:
     """Tell whether each declared unit was looked at; a replica set that is down hides its own."""
-    return set(map(system.unit, system.claims())) <= set(system.marks(observed))
+    return set(map(system.unit, system.declared_entries())) <= set(system.marks(observed))
 
 
 def _own_before(
@@ -351,8 +351,8 @@ def _own_before(
         for unit, mark in marks.items()
         if mark is not None and unit not in held and unit not in disowned
     }
-    claims = system.claims()
-    there = system.foreign(observed, ()).union(one for one in claims if key_of(one) in observed)
+    claims = system.declared_entries()
+    there = system.unmanaged(observed, ()).union(one for one in claims if key_of(one) in observed)
     inside = {one for one in there if system.unit(one) in units}
     return frozenset(inside | (units & claims))
 

@@ -1,4 +1,4 @@
-"""Wished and observed objects compared: the pure heart of every system."""
+"""Desired and observed objects compared: the pure heart of every system."""
 
 from collections.abc import Mapping
 from typing import Any, Literal
@@ -10,7 +10,7 @@ from eventonight_operator.spec.status import Reason
 Fields = Mapping[str, Any]
 Key = tuple[str, str]
 Objects = Mapping[Key, Fields]
-Verb = Literal["create", "update", "delete", "blocked", "waiting", "advice"]
+Verb = Literal["create", "update", "delete", "blocked", "waiting", "notice"]
 
 STEPS = frozenset({"create", "update", "delete"})
 
@@ -28,7 +28,7 @@ class Action(msgspec.Struct, frozen=True):
     Args:
         system: the outside system.
         verb: what is done. Three are only told of: ``blocked`` needs a person, ``waiting`` needs
-            time, ``advice`` holds nothing up.
+            time, ``notice`` holds nothing up.
         kind: kind of object, e.g. ``queue``.
         name: the object's name.
         changes: ``field: old -> new`` per differing field, secrets hidden.
@@ -67,7 +67,7 @@ class Action(msgspec.Struct, frozen=True):
         return f"{self.system}: {self.verb} {self.subject}"
 
 
-def differences(system: str, desired: Objects, observed: Objects) -> list[Action]:
+def diff(system: str, desired: Objects, observed: Objects) -> list[Action]:
     """Return what creates and updates desired objects, in the order they are desired in."""
     actions = []
     for (kind, name), fields in desired.items():
@@ -88,7 +88,7 @@ def differences(system: str, desired: Objects, observed: Objects) -> list[Action
 def to_prune(
     system: str, desired: Objects, observed: Objects, kinds: tuple[str, ...]
 ) -> list[Action]:
-    """Return what deletes observed objects of these kinds that nobody wishes, kind by kind."""
+    """Return what deletes observed objects of these kinds that are not desired, kind by kind."""
     return [
         Action(system, "delete", kind, name)
         for wanted in kinds

@@ -39,15 +39,15 @@ class System(Protocol):
         """Do one step; doing it again changes nothing."""
         ...
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
         ...
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not ours; pure."""
         ...
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         """Return the entry that a step's object belongs to, ``None`` if it is never disputed."""
         ...
 

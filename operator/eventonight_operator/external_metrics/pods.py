@@ -22,7 +22,7 @@ MAX_BYTES = 4_000_000
 STARTED = "process_start_time_seconds"
 
 
-class Told(NamedTuple):
+class PodSample(NamedTuple):
     """A number of a pod.
 
     Args:
@@ -50,7 +50,9 @@ class PodMetrics:
         """Close the connections to pods."""
         await self._http.aclose()
 
-    async def of(self, resource: EvenToNight, service: ServiceSpec, name: str) -> Sequence[Told]:
+    async def of(
+        self, resource: EvenToNight, service: ServiceSpec, name: str
+    ) -> Sequence[PodSample]:
         """Return what each ready pod tells of a metric.
 
         Raises:
@@ -64,7 +66,7 @@ class PodMetrics:
             raise SystemFaultError("Progressing", f"no pod of {service.name} is ready")
         return await asyncio.gather(*(self._read(one, service.port, name) for one in ready))
 
-    async def _read(self, pod: Document, port: int, name: str) -> Told:
+    async def _read(self, pod: Document, port: int, name: str) -> PodSample:
         address, called = pod["status"]["podIP"], pod["metadata"]["name"]
         url = f"http://{f'[{address}]' if ':' in address else address}:{port}{METRICS_PATH}"
         try:
@@ -77,7 +79,7 @@ class PodMetrics:
         amount, started = number(text, name), number(text, STARTED)
         if amount is None or started is None:
             raise SystemFaultError("Progressing", f"pod {called} tells no {name}")
-        return Told(called, amount, max(time.time() - started, 0.0))
+        return PodSample(called, amount, max(time.time() - started, 0.0))
 
     async def _page(self, url: str) -> str:
         page = bytearray()

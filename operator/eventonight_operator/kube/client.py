@@ -13,7 +13,7 @@ from kubernetes.aio.dynamic import DynamicClient, Resource, Subresource
 from kubernetes.aio.dynamic.exceptions import DynamicApiError
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.fencing import permit
+from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.kube.access import Access
 
 NAME = "kubernetes"
@@ -168,7 +168,7 @@ class Kube:
         if verb != "get":
             options.setdefault("field_manager", MANAGER)
             if kind != "Lease" and "dry_run" not in options:
-                permit(NAME)
+                FENCE.check(NAME)
         try:
             with self._in_words(f"{verb} {kind}"):
                 async with asyncio.timeout(TIMEOUT_SECONDS):

@@ -37,7 +37,7 @@ class KubeScaler:
     async def _owner(self, stateful_set: str) -> str:
         """Return who has declared a StatefulSet before us, empty if nobody has.
 
-        Two that wish another number of members would undo each other's for ever.
+        Two that want another number of members would undo each other's for ever.
         """
         declaring = [one for one in await self._kube.items(KIND) if stateful_set in _declared(one)]
         places = [one["metadata"] for one in declaring]

@@ -52,7 +52,7 @@ class Election:
         self._clock = clock
         self._seen = ObservedLease()
         self._until = float("-inf")
-        self.asked = clock()
+        self.last_attempt_at = clock()
 
     @property
     def leading(self) -> bool:
@@ -97,7 +97,7 @@ class Election:
         return min(LOOK_SECONDS, left) if left > 0 else LOOK_SECONDS
 
     async def _try(self) -> bool:
-        started = self.asked = self._clock()
+        started = self.last_attempt_at = self._clock()
         try:
             async with asyncio.timeout(RENEW_SECONDS / 2):
                 held = await self._take(started)

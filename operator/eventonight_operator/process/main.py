@@ -168,7 +168,7 @@ class Process:
     def trouble(self) -> str:
         """Return why this process should be started again, empty while all is well."""
         now = time.monotonic()
-        if self._election is not None and now - self._election.asked > STALE_SECONDS:
+        if self._election is not None and now - self._election.last_attempt_at > STALE_SECONDS:
             return "the election stands still"
         beats = self._leader.beats if self._leader is not None else {}
         late = [name for name, beat in beats.items() if now - beat > STALE_SECONDS]

@@ -88,7 +88,7 @@ class ServiceStatus(Part, frozen=True, kw_only=True, rename="camel"):
 
     name: Annotated[Label, Meta(description="Name of the service.")]
     ready: Annotated[Count, Meta(description="Available pods of the newest kind.")]
-    wanted: Annotated[Count, Meta(description="Wished pods.")]
+    wanted: Annotated[Count, Meta(description="Desired pods.")]
 
 
 class Converged(Part, frozen=True, kw_only=True, rename="camel"):

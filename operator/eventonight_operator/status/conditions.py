@@ -171,7 +171,7 @@ def problem(outcome: Outcome) -> tuple[Reason, str] | None:
         return outcome.reason, outcome.message
     if outcome.health is not None and outcome.health.reason != "AllReady":
         return outcome.health.reason, outcome.health.message
-    left = [str(one) for one in outcome.left if one.verb != "advice"]
+    left = [str(one) for one in outcome.left if one.verb != "notice"]
     return ("Progressing", f"differs and is only reported: {_list(left)}") if left else None
 
 
@@ -198,10 +198,10 @@ def _of_system(
     wrong = problem(outcome)
     working = outcome.settled and outcome.health is not None and outcome.health.working
     if wrong is None or (name == "workloads" and working and wrong[0] == "Progressing"):
-        advised = [str(one) for one in outcome.left if one.verb == "advice"]
-        advice = _list([note, *advised] if note else advised)
+        advised = [str(one) for one in outcome.left if one.verb == "notice"]
+        notice = _list([note, *advised] if note else advised)
         return ConditionDraft(
-            kind, "True", "AllReady", wrong[1] if wrong else advice, results.generation
+            kind, "True", "AllReady", wrong[1] if wrong else notice, results.generation
         )
     return ConditionDraft(kind, "False", *wrong, results.generation)
 

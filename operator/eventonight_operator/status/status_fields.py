@@ -17,7 +17,7 @@ from eventonight_operator.spec.status import (
 from eventonight_operator.status.conditions import LastResult
 
 UNKNOWN = "unknown"
-MARK_OF_WISH = "metadata.annotations.eventonight.io/applied"
+APPLIED_HASH = "metadata.annotations.eventonight.io/applied"
 # Steps of a scaling under way are no repair of what others did.
 OF_SCALING = frozenset({"pods", "member", "primary", "group"})
 # Nor is what we note for ourselves, or the end of a rotation.
@@ -102,7 +102,7 @@ def is_repair(action: Action, *, secret_changed: bool) -> bool:
         return False
     if action.secret_only or (action.verb == "create" and action.kind in ACCOUNTS):
         return not secret_changed
-    return not any(one.startswith((MARK_OF_WISH, RETIRED)) for one in action.changes)
+    return not any(one.startswith((APPLIED_HASH, RETIRED)) for one in action.changes)
 
 
 def _counted(results: LastResult | None, old: str) -> str:

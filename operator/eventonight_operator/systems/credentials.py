@@ -149,7 +149,7 @@ class Credentials:
     def _fixed(self, observed: Objects) -> list[Action]:
         """Return what tells of Secrets that no rotation can change."""
         return [
-            Action(NAME, "advice", KIND, name, ("is immutable", FIXED))
+            Action(NAME, "notice", KIND, name, ("is immutable", FIXED))
             for name in self._accounts
             if observed.get((MADE, name), {}).get("immutable")
         ]
@@ -158,11 +158,11 @@ class Credentials:
         """Return nothing: a Secret goes with its account."""
         return []
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return nothing for the inventory: Secrets carry our label instead."""
         return frozenset()
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Secrets given by others are used as they are
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Secrets given by others are used as they are
         """Return nothing: what others give is used and left as it is."""
         return frozenset()
 
@@ -175,7 +175,7 @@ class Credentials:
         """Return that each Secret stands for itself."""
         return claim
 
-    def root(self, action: Action) -> str | None:  # noqa: ARG002 - never disputed
+    def owning_entry(self, action: Action) -> str | None:  # noqa: ARG002 - never disputed
         """Return that no Secret is disputed."""
         return None
 

@@ -45,7 +45,7 @@ async def test_writing_ends_before_another_may_begin() -> None:
     def replica(name: str) -> Election:
         return Election(cast("Kube", leases), "lease", name, lambda: now[0])
 
-    one, other, gate = replica("one"), replica("other"), WriteFence({})
+    one, other, gate = replica("one"), replica("other"), WriteFence()
     gate.set_fence(one.check)
     with pytest.raises(LeadershipLostError):
         gate.check("x")
@@ -65,7 +65,7 @@ async def test_writing_ends_before_another_may_begin() -> None:
     assert await other._try()
     assert not await one._try()
     # Without the fence, the first would write on: that is what it is for.
-    WriteFence({}).check("x")
+    WriteFence().check("x")
 
 
 async def test_a_restart_in_place_need_not_wait_and_a_release_is_taken_at_once() -> None:

@@ -42,7 +42,7 @@ def test_passing_credentials_on_is_no_repair() -> None:
     password = Action("x", "update", "user", "a", ("password: (hidden) -> (hidden)",))
     assert not status_fields.is_repair(password, secret_changed=True)
     assert status_fields.is_repair(password, secret_changed=False)
-    wish = f"{status_fields.MARK_OF_WISH}: a -> b"
+    wish = f"{status_fields.APPLIED_HASH}: a -> b"
     assert not status_fields.is_repair(
         Action("x", "update", "Deployment", "a", (wish,)), secret_changed=False
     )

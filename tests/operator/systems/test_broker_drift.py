@@ -316,9 +316,9 @@ async def test_rights_of_people_that_nobody_declared_are_told_of(
     try:
         lines = sorted(await told(servers))
         assert lines == [
-            "rabbitmq: advice user eve (is not declared; may use vhost eventonight: configure .*)",
-            "rabbitmq: advice user mallory (is not declared; administers the whole broker)",
-            "rabbitmq: advice user spy (is not declared; sees the connections of the whole broker)",
+            "rabbitmq: notice user eve (is not declared; may use vhost eventonight: configure .*)",
+            "rabbitmq: notice user mallory (is not declared; administers the whole broker)",
+            "rabbitmq: notice user spy (is not declared; sees the connections of the whole broker)",
         ]
         outcome = await passed(servers)
         assert outcome.ready
@@ -335,7 +335,7 @@ async def test_a_second_account_that_no_rotation_made_is_told_of(
     await by_hand(broker, "PUT", "users/chat~2", {"password": "m", "tags": "administrator"})
     try:
         assert await told(servers) == [
-            "rabbitmq: advice user chat~2 (is not declared; administers the whole broker)"
+            "rabbitmq: notice user chat~2 (is not declared; administers the whole broker)"
         ]
     finally:
         await by_hand(broker, "DELETE", "users/chat~2")
@@ -353,7 +353,7 @@ async def test_broker_bindings_that_copy_messages_away_are_told_of(
         outcome = await passed(servers)
         assert outcome.done == ()
         (line,) = map(str, outcome.left)
-        assert line.startswith(f"rabbitmq: advice binding eventonight -> {target} [#] (is not")
+        assert line.startswith(f"rabbitmq: notice binding eventonight -> {target} [#] (is not")
     finally:
         await by_hand(broker, "DELETE", f"{path}/%23")
         if kind == "q":

@@ -149,7 +149,7 @@ async def test_accounts_of_others_that_reach_our_databases_are_told_of(
         assert outcome.ready
         assert outcome.done == ()
         assert sorted(map(str, outcome.left)) == [
-            f"mongodb: advice user rs0/{one}"
+            f"mongodb: notice user rs0/{one}"
             for one in (
                 "admin/mallory (is not declared; root@admin)",
                 f"admin/reader (is not declared; read@{DATABASE})",

@@ -35,7 +35,7 @@ def test_a_group_grows_with_the_broker_where_the_broker_lets_it() -> None:
     (step,) = rabbit(1, 3, "3.13.1", 3)
     assert (step.verb, step.kind, step.fields["node"]) == ("update", "group", "n1")
     (step,) = rabbit(1, 3, "3.10.8", 3)
-    assert step.verb == "advice"
+    assert step.verb == "notice"
     assert "rabbitmq-queues grow" in str(step)
     assert rabbit(3, 3, "4.1.0", 3) == []
     assert rabbit(3, 3, "4.1.0", 5) == []

@@ -591,7 +591,7 @@ async def test_realm_outsiders_with_rights_are_told_of(servers: Servers, realm: 
     await make(realm, "clients", open_to_all)
     try:
         assert sorted(await told(servers)) == [
-            f"keycloak: advice {one}"
+            f"keycloak: notice {one}"
             for one in (
                 "administrating-role chief (is not declared; administers the realm: manage-users)",
                 "client kiosk (is not declared; services accept its tokens)",
@@ -628,7 +628,7 @@ async def test_a_key_that_somebody_brought_is_told_of(servers: Servers, realm: A
     (key,) = await realm.read("components", type=KEY_PROVIDER, name="theirs")
     try:
         (line,) = await told(servers)
-        assert line.startswith("keycloak: advice signing-key theirs (is not declared;")
+        assert line.startswith("keycloak: notice signing-key theirs (is not declared;")
     finally:
         await realm.call("DELETE", f"components/{key['id']}")
     assert await told(servers) == []
@@ -701,8 +701,8 @@ async def test_realm_superusers_beside_ours_are_told_of(servers: Servers, realm:
     await master.call("POST", f"groups/{staff['id']}/role-mappings/{ours}", [manages])
     try:
         assert sorted(await told(servers)) == [
-            "keycloak: advice group /staff (is not declared; administers the realm: manage-realm)",
-            "keycloak: advice user mallory (is not declared; administers all of Keycloak: admin)",
+            "keycloak: notice group /staff (is not declared; administers the realm: manage-realm)",
+            "keycloak: notice user mallory (is not declared; administers all of Keycloak: admin)",
         ]
     finally:
         await master.call("DELETE", f"groups/{staff['id']}")

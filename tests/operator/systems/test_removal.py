@@ -145,7 +145,7 @@ async def test_an_immutable_secret_is_told_of_before_anything_needs_to_change_it
     system, fixed = credentials(cluster), next(iter(ACCOUNTS))
     cluster.secrets[fixed]["immutable"] = True
     steps = system.plan(await system.desired(), await system.observe(), ())
-    assert [one.name for one in steps if one.verb == "advice"] == [fixed]
+    assert [one.name for one in steps if one.verb == "notice"] == [fixed]
 
 
 async def test_rotation_takes_the_other_account_unless_it_was_adopted() -> None:
@@ -335,24 +335,24 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     mongo, cluster, store = without_members(), Cluster(), StatusStore(kube, "local", {})
     for name in ACCOUNTS:
         cluster.add(name)
-    await store.replace("mongodb", mongo.claims(), frozenset())
+    await store.replace("mongodb", mongo.declared_entries(), frozenset())
     place = cast("Installation", Leaving(mongo, credentials(cluster)))
     progress = await deletion.advance(place, store, 1.0)
     assert "no member is in the set" in progress.waiting
     assert progress.parts["mongodb"].startswith("waits")
     progress = await deletion.advance(place, store, deletion.GIVE_UP_SECONDS + 1)
     assert progress.done
-    assert set(progress.orphans) == mongo.claims()
+    assert set(progress.orphans) == mongo.declared_entries()
     assert set(cluster.secrets) == set(ACCOUNTS)
-    assert await store.entries() == mongo.claims()
+    assert await store.entries() == mongo.declared_entries()
 
 
 @pytest.mark.parametrize("adopted", [("role", "member"), ("client", "users-service")])
 def test_a_realm_that_holds_something_adopted_stays(adopted: Key) -> None:
     system = Keycloak(RESOURCE.spec.identity, Nothing())
-    observed: dict[Key, Fields] = {key_of(one): {} for one in system.claims()}
-    assert [one.kind for one in system.removal(observed, system.claims())] == ["realm"]
-    steps = system.removal(observed, system.claims() - {entry("keycloak", *adopted)})
+    observed: dict[Key, Fields] = {key_of(one): {} for one in system.declared_entries()}
+    assert [one.kind for one in system.removal(observed, system.declared_entries())] == ["realm"]
+    steps = system.removal(observed, system.declared_entries() - {entry("keycloak", *adopted)})
     kept = set(observed) - {(one.kind, one.name) for one in steps}
     assert kept == {adopted, ("realm", RESOURCE.spec.identity.realm.name)}
 

@@ -15,8 +15,8 @@ from hypothesis import strategies as st
 
 from client import Client, eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
-from eventonight_operator.engine.plan import MASK, Fields, Key, differences
-from eventonight_operator.reconcile import Terms, attempt, diff, reconcile
+from eventonight_operator.engine.plan import MASK, Fields, Key, diff
+from eventonight_operator.reconcile import Terms, attempt, dry_run, reconcile
 from eventonight_operator.spec import Messaging
 from eventonight_operator.systems import keycloak
 from eventonight_operator.systems.rabbitmq import RabbitMQ
@@ -40,21 +40,21 @@ def test_applying_a_plan_leaves_nothing_to_plan(
     desired: dict[Key, Fields], observed: dict[Key, Fields]
 ) -> None:
     after = dict(observed)
-    for action in differences("x", desired, observed):
+    for action in diff("x", desired, observed):
         key = action.kind, action.name
         after[key] = {**after.get(key, {}), **action.fields}
-    assert differences("x", desired, after) == []
+    assert diff("x", desired, after) == []
 
 
 @given(st.lists(names, max_size=5), st.randoms())
 def test_the_order_of_lists_does_not_count(values_: list[str], dice: Any) -> None:
     other = list(values_)
     dice.shuffle(other)
-    assert differences("x", {("q", "a"): {"v": values_}}, {("q", "a"): {"v": other}}) == []
+    assert diff("x", {("q", "a"): {"v": values_}}, {("q", "a"): {"v": other}}) == []
 
 
 def test_secrets_are_never_printed() -> None:
-    (action,) = differences("x", {("u", "a"): {"password": "new"}}, {("u", "a"): {"password": "o"}})
+    (action,) = diff("x", {("u", "a"): {"password": "new"}}, {("u", "a"): {"password": "o"}})
     assert MASK in str(action)
     assert "new" not in str(action)
 
@@ -65,7 +65,7 @@ async def ready(product: Client) -> Servers:
 
 
 async def left(servers: Servers) -> list[str]:
-    found = await diff(servers.setup.resource, servers.setup.site.secrets)
+    found = await dry_run(servers.setup.resource, servers.setup.site.secrets)
     assert not any(one.message for one in found)
     return [str(action) for one in found for action in one.left]
 
@@ -308,7 +308,7 @@ async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) ->
     broken = msgspec.structs.replace(
         resource, spec=msgspec.structs.replace(resource.spec, messaging=messaging)
     )
-    found = {one.system: one for one in await diff(broken, ready.setup.site.secrets)}
+    found = {one.system: one for one in await dry_run(broken, ready.setup.site.secrets)}
     assert found["rabbitmq"].reason == "BrokerUnreachable"
     assert found["keycloak"].ready
     assert found["mongodb"].ready
@@ -338,4 +338,4 @@ async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
     outcome = await attempt(broker(), Terms(store, OWNER))
     assert (outcome.reason, outcome.done) == ("QueueNotEmpty", ())
     partitions: Any = {("queue", "used.0"): {}}
-    assert broker(partitions=2).foreign(partitions, ()) == {"rabbitmq/queue/used"}
+    assert broker(partitions=2).unmanaged(partitions, ()) == {"rabbitmq/queue/used"}

@@ -227,9 +227,9 @@ async def test_an_autoscaler_of_others_sets_the_pods_and_is_told_of(place: Place
     await place.patch("deployments", "events", pod(hostNetwork=True), STRATEGIC)
     outcome = await place.attempt()
     assert [one.name for one in outcome.done] == ["events"]
-    (advice,) = outcome.left
+    (notice,) = outcome.left
     assert "HorizontalPodAutoscaler theirs (is not declared; it sets the pods of events" in str(
-        advice
+        notice
     )
     assert (await place.get("deployments", "events"))["spec"]["replicas"] == 4
     assert (await place.attempt()).done == ()
@@ -244,8 +244,8 @@ async def test_a_pod_of_others_that_requests_reach_is_told_of(place: Place) -> N
     copied = {"metadata": {"name": "debug", "labels": labels}}
     copied["spec"] = {"containers": [{"name": "debug", "image": "debug"}]}
     await place.post("pods", copied)
-    (advice,) = (await place.attempt()).left
-    assert "Pod debug (is not declared; it has the labels of events" in str(advice)
+    (notice,) = (await place.attempt()).left
+    assert "Pod debug (is not declared; it has the labels of events" in str(notice)
     await place.delete("pods", "debug")
     assert (await place.attempt()).left == ()
 
@@ -261,8 +261,8 @@ async def test_a_host_that_only_services_use_and_nobody_knows_is_told_of(
         part = part[name]
     part["url"] = f"{scheme}://part.invalid:8090"
     place.system = place.systems()
-    (advice,) = (await place.attempt()).left
-    assert f"{path}.url (the host name part.invalid is not known)" in str(advice)
+    (notice,) = (await place.attempt()).left
+    assert f"{path}.url (the host name part.invalid is not known)" in str(notice)
 
 
 async def test_a_restart_and_metadata_of_others_are_nobodys_drift(place: Place) -> None:
@@ -297,7 +297,7 @@ async def test_one_refused_object_holds_up_no_other(place: Place) -> None:
     await place.patch("deployments", "events", {"spec": {"replicas": 7}})
     await place.delete("services", "users")
     told: list[Action] = []
-    outcome = await attempt(place.system, Terms(InMemoryInventory(), OWNER, tell=told.append))
+    outcome = await attempt(place.system, Terms(InMemoryInventory(), OWNER, on_step=told.append))
     assert {(one.kind, one.name) for one in outcome.done} == {
         ("Deployment", "events"),
         ("Service", "users"),

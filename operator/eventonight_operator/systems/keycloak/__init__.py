@@ -13,7 +13,7 @@ from eventonight_operator.engine.errors import ObjectRefusedError, about
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, names
 from eventonight_operator.engine.ownership import Mark
-from eventonight_operator.engine.plan import Action, Fields, Key, Objects, differences
+from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore, credentials, verification
 from eventonight_operator.spec import Client, Identity, reserved
 from eventonight_operator.systems.keycloak import (
@@ -33,7 +33,7 @@ from eventonight_operator.systems.keycloak.realm import AS_IN_SECRET, NAME, SCOP
 from eventonight_operator.systems.keycloak.realm_defaults import DISABLED, UNMANAGED
 from eventonight_operator.systems.keycloak.rights import (
     Rights,
-    advice,
+    notices,
     password_grants,
     removals,
 )
@@ -111,7 +111,7 @@ class Keycloak:
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
         desired = realm.with_needed(self._wanted, desired, observed)
-        steps = differences(NAME, desired, observed)
+        steps = diff(NAME, desired, observed)
         steps.sort(key=lambda action: ORDER.index(action.kind))
         declared = {one.client_id for one in self._wanted.clients}
         extra = [
@@ -122,7 +122,7 @@ class Keycloak:
         gone = [key for key in _made(observed, owned) if key not in desired]
         removed = [Action(NAME, "delete", *key, revokes=key in extra) for key in [*extra, *gone]]
         undeclared = removals(desired, observed)
-        told = [*advice(observed), *role_holders.advice(observed)]
+        told = [*notices(observed), *role_holders.notices(observed)]
         return [*steps, *removed, *undeclared, *_rotations(observed), *told]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
@@ -131,17 +131,19 @@ class Keycloak:
         A realm stays if it was adopted, or a client or role in it was.
         """
         key = ("realm", self._wanted.realm.name)
-        whole = key in observed and not self.foreign(observed, owned) and entry(NAME, *key) in owned
+        whole = (
+            key in observed and not self.unmanaged(observed, owned) and entry(NAME, *key) in owned
+        )
         gone = [key] if whole else _made(observed, owned)
         return [Action(NAME, "delete", *one) for one in gone]
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
-        return realm.claims(self._wanted)
+        return realm.declared_entries(self._wanted)
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not in the inventory."""
-        return adoption.unowned(self.claims(), observed, owned)
+        return adoption.unowned(self.declared_entries(), observed, owned)
 
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
         """Return the realm's mark."""
@@ -153,13 +155,15 @@ class Keycloak:
         """Return that all is inside the realm."""
         return entry(NAME, "realm", self._wanted.realm.name)
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         """Return the claim that a step's object belongs to."""
         if action.kind in {"role", "composite"}:
             role = str(action.fields.get("role", action.name))
             claim = entry(NAME, "role", role)
             return (
-                claim if claim in self.claims() else entry(NAME, "realm", self._wanted.realm.name)
+                claim
+                if claim in self.declared_entries()
+                else entry(NAME, "realm", self._wanted.realm.name)
             )
         if action.kind.startswith("client"):
             return entry(NAME, "client", action.name.partition("/")[0])

@@ -16,7 +16,7 @@ from keycloak.exceptions import (
 )
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.fencing import permit
+from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.runtime import unreachable
 
 T = TypeVar("T")
@@ -47,17 +47,17 @@ class Connection(KeycloakOpenIDConnection):
 
     async def a_raw_post(self, *args: Any, **query: Any) -> httpx.Response:
         """Make something."""
-        permit(NAME)
+        FENCE.check(NAME)
         return await self._checked(partial(super().a_raw_post, *args, **query))
 
     async def a_raw_put(self, *args: Any, **query: Any) -> httpx.Response:
         """Change something."""
-        permit(NAME)
+        FENCE.check(NAME)
         return await self._checked(partial(super().a_raw_put, *args, **query))
 
     async def a_raw_delete(self, *args: Any, **query: Any) -> httpx.Response:
         """Delete something; what is gone already is deleted."""
-        permit(NAME)
+        FENCE.check(NAME)
         try:
             return await self._checked(partial(super().a_raw_delete, *args, **query))
         except MissingError:

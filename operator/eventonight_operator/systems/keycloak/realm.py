@@ -314,7 +314,7 @@ class MailLogin:
         return {**realm, **told}
 
 
-def claims(wanted: Identity) -> frozenset[str]:
+def declared_entries(wanted: Identity) -> frozenset[str]:
     """Return the inventory's entries of what is declared."""
     found: list[Key] = [("realm", wanted.realm.name)]
     found += [("role", one) for one in wanted.roles]

@@ -161,14 +161,14 @@ def removals(desired: Objects, observed: Objects) -> Iterator[Action]:
             yield Action(NAME, "delete", kind, name, (), fields, revokes=True)
 
 
-def advice(observed: Objects) -> Iterator[Action]:
+def notices(observed: Objects) -> Iterator[Action]:
     """Yield a line about each way into the realm that others made; pure."""
     for (kind, name), fields in observed.items():
         if kind in WAYS_IN:
-            yield Action(NAME, "advice", kind, name, ("is not declared", WAYS_IN[kind]))
+            yield Action(NAME, "notice", kind, name, ("is not declared", WAYS_IN[kind]))
         elif kind == "client" and fields.get("audience"):
             words = ("is not declared", "services accept its tokens")
-            yield Action(NAME, "advice", kind, name, words)
+            yield Action(NAME, "notice", kind, name, words)
         elif kind == "password-grant":
             words = ("is not declared", "anybody may try passwords with it")
-            yield Action(NAME, "advice", "client", name, words)
+            yield Action(NAME, "notice", "client", name, words)

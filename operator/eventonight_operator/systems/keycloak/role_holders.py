@@ -125,9 +125,9 @@ def _words(rights: Sequence[Right]) -> list[str]:
     return [f"{what}: {', '.join(one.name for one in rights if one.does == what)}" for what in does]
 
 
-def advice(observed: Objects) -> Iterator[Action]:
+def notices(observed: Objects) -> Iterator[Action]:
     """Yield a line about each of them; pure."""
     for (kind, name), fields in observed.items():
         if kind.removeprefix(MASTER) in KINDS:
             words = ("is not declared", *fields["does"])
-            yield Action(NAME, "advice", kind.removeprefix(MASTER), name, words)
+            yield Action(NAME, "notice", kind.removeprefix(MASTER), name, words)

@@ -8,7 +8,7 @@ from eventonight_operator.engine.errors import SystemFaultError, about
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of, names
 from eventonight_operator.engine.ownership import Mark
-from eventonight_operator.engine.plan import RETIRED, Action, Fields, Key, Objects, differences
+from eventonight_operator.engine.plan import RETIRED, Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import Pods, SecretStore
 from eventonight_operator.spec import MongoDB, reserved
 from eventonight_operator.systems.mongodb import members
@@ -83,14 +83,14 @@ class Mongo:
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
-        steps = differences(NAME, desired, observed)
+        steps = diff(NAME, desired, observed)
         steps += [
             Action(NAME, "create", "database", one)
             for one in sorted(names(owned, NAME, "database"))
             if self._is_declared(one) and ("database", one) not in observed
         ]
         for name, one in self._sets.items():
-            seen = view(observed, name)
+            seen = observed_set(observed, name)
             steps += members.next_step(name, one.addresses, seen)
             if ("replica-set", name) not in observed:
                 held = members.not_yet(name, one.addresses, seen)
@@ -103,7 +103,7 @@ class Mongo:
             if ("user", one) in observed
         ]
         steps += [
-            Action(NAME, "advice", kind, one, ("is not declared", *fields["reaches"]))
+            Action(NAME, "notice", kind, one, ("is not declared", *fields["reaches"]))
             for (kind, one), fields in observed.items()
             if kind == "user" and (kind, one) not in desired and one not in gone
             if fields.get("reaches")
@@ -111,7 +111,7 @@ class Mongo:
         return sorted(steps, key=lambda action: ORDER.index(action.kind))
 
     def _is_declared(self, database: str) -> bool:
-        return entry(NAME, "database", database) in self.claims()
+        return entry(NAME, "database", database) in self.declared_entries()
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps that remove the users and databases that we made; pure.
@@ -121,7 +121,7 @@ class Mongo:
         """
         for name in self._sets:
             ours = [one for one in owned if key_of(one)[1].partition("/")[0] == name]
-            seen = view(observed, name)
+            seen = observed_set(observed, name)
             if ours and (seen.stranded or seen == ReplicaSetView(pods=seen.pods)):
                 raise SystemFaultError("DatabaseUnreachable", f"{name}: no member is in the set")
         return [
@@ -131,7 +131,7 @@ class Mongo:
             if (kind, name) in observed and not reserved.is_database(name.split("/")[1])
         ]
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
         users = [
             entry(NAME, "user", user_name(one.wanted, database))
@@ -140,13 +140,13 @@ class Mongo:
         ]
         return frozenset([*users, *map(self.unit, users)])
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not in the inventory.
 
         A database belongs to whom its user does: inventories once had the users only.
         """
-        known = {*owned, *map(self.unit, self.claims().intersection(owned))}
-        return adoption.unowned(self.claims(), observed, known)
+        known = {*owned, *map(self.unit, self.declared_entries().intersection(owned))}
+        return adoption.unowned(self.declared_entries(), observed, known)
 
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
         """Return the databases' marks; where there is no database yet, the mark makes it."""
@@ -163,13 +163,13 @@ class Mongo:
         steps = key_of(claim)[1].split("/")
         return entry(NAME, "database", "/".join(steps[:2]))
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         """Return the claim that a step's object belongs to; only users are ever disputed."""
         return entry(NAME, "user", action.name) if action.kind == "user" else None
 
     def health(self, observed: Objects) -> SystemHealth:
         """Return how many members work; pure."""
-        seen = {name: view(observed, name) for name in self._sets}
+        seen = {name: observed_set(observed, name) for name in self._sets}
         each = [members.health(one.wanted.members, seen[name]) for name, one in self._sets.items()]
         worst = next((one for one in each if one.reason != "AllReady"), SystemHealth())
         return SystemHealth(
@@ -208,7 +208,7 @@ class Mongo:
             await self._sets[name].apply(action, rest)
 
 
-def view(observed: Objects, name: str) -> ReplicaSetView:
+def observed_set(observed: Objects, name: str) -> ReplicaSetView:
     """Return what was seen of a replica set."""
     seen: ReplicaSetView = observed.get(("view", name), {}).get("view", ReplicaSetView())
     return seen

@@ -61,7 +61,7 @@ def next_step(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Ac
 
 
 def _left_to(owner: str, name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Action]:
-    """Return what tells that somebody else decides on the members, if they wish other ones."""
+    """Return what tells that somebody else decides on the members, if they want other ones."""
     if set(wanted) == set(seen.states):
         return []
     words = f"{owner} has declared their StatefulSet before, and decides on them"

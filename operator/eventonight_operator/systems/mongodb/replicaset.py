@@ -11,7 +11,7 @@ from pymongo.errors import OperationFailure, PyMongoError
 
 from eventonight_operator.engine import ownership
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.fencing import permit
+from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.engine.plan import Action, Fields, Key
 from eventonight_operator.engine.pods import Pods
 from eventonight_operator.engine.secretstore import (
@@ -222,7 +222,7 @@ class ReplicaSetClient:
         host = self.addresses[0]
         async with self._connector.one(host, await self._accounts.member_login()) as client:
             config = {"_id": self.wanted.name, "members": [{"_id": 0, "host": host}]}
-            permit(NAME)
+            FENCE.check(NAME)
             try:
                 await client.admin.command("replSetInitiate", config)
             except OperationFailure as error:
@@ -236,7 +236,7 @@ class ReplicaSetClient:
             config = await _config(client)
             # It looks for itself only in one that differs; a millisecond does no harm.
             config["settings"]["electionTimeoutMillis"] ^= 1
-            permit(NAME)
+            FENCE.check(NAME)
             await client.admin.command("replSetReconfig", config, force=True)
         self._known = [member["host"] for member in config["members"]]
 
@@ -288,29 +288,29 @@ class ReplicaSetClient:
         database, _, user = rest.partition("/")
         async with self._primary(await self._accounts.admin_login()) as client:
             if (await client[database].command("usersInfo", user))["users"]:
-                permit(NAME)
+                FENCE.check(NAME)
                 await client[database].command("dropUser", user)
 
     async def _make_database(self, name: str) -> None:
         """Make a database that is gone, so that it is there to be marked; a collection makes it."""
         async with self._primary(await self._accounts.admin_login()) as client:
             if MARKS not in await client[name].list_collection_names():
-                permit(NAME)
+                FENCE.check(NAME)
                 await client[name].create_collection(MARKS)
 
     async def _drop_database(self, name: str) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
-            permit(NAME)
+            FENCE.check(NAME)
             await client.drop_database(name)
 
     async def _put_mark(self, name: str, mark: Fields) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
-            permit(NAME)
+            FENCE.check(NAME)
             await client[name][MARKS].replace_one({"_id": ownership.KIND}, dict(mark), upsert=True)
 
     async def _drop_mark(self, name: str) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
-            permit(NAME)
+            FENCE.check(NAME)
             await client[name].drop_collection(MARKS)
 
     async def _join(self, host: str) -> None:
@@ -346,7 +346,7 @@ class ReplicaSetClient:
         login = await self._accounts.admin_login()
         async with self._connector.one(host, login) as client:
             if (await client.admin.command("hello")).get("isWritablePrimary"):
-                permit(NAME)
+                FENCE.check(NAME)
                 await client.admin.command(
                     "replSetStepDown",
                     STEP_DOWN_SECONDS,
@@ -381,7 +381,7 @@ async def _put_account(
     # Not for a new one: whoever makes the first account has no right to say this.
     lifted: Fields = {"authenticationRestrictions": []} if present else {}
     verb = "updateUser" if present else "createUser"
-    permit(NAME)
+    FENCE.check(NAME)
     await database.command({verb: username, **fields, **lifted})
 
 
@@ -427,5 +427,5 @@ async def _config(client: Connection) -> dict[str, Any]:
 
 
 async def _reconfigure(client: Connection, config: dict[str, Any]) -> None:
-    permit(NAME)
+    FENCE.check(NAME)
     await client.admin.command("replSetReconfig", {**config, "version": config["version"] + 1})

@@ -136,17 +136,17 @@ class RabbitMQ:
         spared = [login for name in self._namesakes for login in logins(name)]
         return set(owned).difference(entry(NAME, "user", one) for one in spared)
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return the inventory's entries of what the resource declares."""
-        return topology.claims(self._wanted)
+        return topology.declared_entries(self._wanted)
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
         """Return the entries of declared objects that are there and not in the inventory."""
         # Of a queue with partitions the broker has only these.
         queues = [one.name for one in self._wanted.queues]
         there = {topology.logical(name, queues) for kind, name in observed if kind == "queue"}
         whole: Objects = {("queue", name): {} for name in queues if name in there}
-        return adoption.unowned(self.claims(), {**whole, **observed}, owned)
+        return adoption.unowned(self.declared_entries(), {**whole, **observed}, owned)
 
     def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
         """Return the marks of vhost and users; they are there before these are, or none."""
@@ -162,7 +162,7 @@ class RabbitMQ:
             return claim
         return entry(NAME, "vhost", self._wanted.vhost)
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         """Return the claim that a step's object belongs to; growing a group disputes nothing."""
         if action.kind == "group":
             return None

@@ -1,4 +1,4 @@
-"""Who may do what on the broker: the declared accounts whole, everybody else's rights as advice.
+"""Who may do what on the broker: the declared accounts whole, everybody else's rights as a notice.
 
 A user's rights are its tags, its permissions in every vhost, its topic permissions and its limits.
 """
@@ -62,7 +62,7 @@ def outsiders(
     }
 
 
-def advice(observed: Objects, vhost: str, surplus: Collection[Action]) -> Iterator[Action]:
+def notices(observed: Objects, vhost: str, surplus: Collection[Action]) -> Iterator[Action]:
     """Yield a line about each outsider that stays: whoever made them may have had reasons."""
     going = {one.name for one in surplus if one.kind == "user"}
     for (kind, name), fields in observed.items():
@@ -73,7 +73,7 @@ def advice(observed: Objects, vhost: str, surplus: Collection[Action]) -> Iterat
         if held:
             allowed = [f"{do} {held[do]}" for do in RIGHTS if held[do] not in NOTHING]
             rights.append(f"may use vhost {vhost}: {', '.join(allowed) or 'nothing in it'}")
-        yield Action(NAME, "advice", "user", name, ("is not declared", *rights))
+        yield Action(NAME, "notice", "user", name, ("is not declared", *rights))
 
 
 def tags_of(user: Row) -> list[str]:

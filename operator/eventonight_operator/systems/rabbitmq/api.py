@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.fencing import permit
+from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.engine.plan import Fields
 from eventonight_operator.engine.secretstore import SecretStore, credentials, verification
 from eventonight_operator.runtime import unreachable
@@ -76,7 +76,7 @@ async def call(
         SystemFaultError: it does not respond, refuses the administrator, or the call.
     """
     if method not in READS:
-        permit(NAME)
+        FENCE.check(NAME)
     try:
         response = await client.request(method, path, json=body)
     except httpx.HTTPError as error:

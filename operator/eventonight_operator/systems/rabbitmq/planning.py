@@ -10,7 +10,7 @@ from eventonight_operator.engine.plan import (
     Key,
     Objects,
     Verb,
-    differences,
+    diff,
 )
 from eventonight_operator.spec import Messaging, Unsafe, reserved
 from eventonight_operator.systems.rabbitmq import accounts, policies
@@ -46,7 +46,7 @@ def plan(
     """Return the steps from observed to desired."""
     halves = [key for key in desired if key[0] == "queue" and _is_half_created(observed, key)]
     outranking = policies.with_precedence(desired, observed)
-    steps = differences(NAME, outranking, observed)
+    steps = diff(NAME, outranking, observed)
     steps = [one for one in steps if not _needs(one, halves)]
     steps.sort(key=lambda action: ORDER.index(action.kind))
     # First, since the broker hangs on what it is told of such a queue.
@@ -55,8 +55,8 @@ def plan(
     kept = [_careful(action, unsafe, sizes, observed) for action in steps]
     surplus = list(_surplus(wanted, unsafe, outranking, observed, owned))
     told = [
-        *accounts.advice(observed, wanted.vhost, surplus),
-        *policies.advice(desired, observed),
+        *accounts.notices(observed, wanted.vhost, surplus),
+        *policies.notices(desired, observed),
         *_moving(observed),
         *_foreign_bindings(desired, observed, surplus),
     ]
@@ -76,7 +76,7 @@ def _moving(observed: Objects) -> Iterator[Action]:
     """Yield a line about each shovel and federation: they carry messages in or away."""
     for kind, name in observed:
         if kind == "parameter":
-            yield Action(NAME, "advice", kind, name, ("is not declared and may move messages",))
+            yield Action(NAME, "notice", kind, name, ("is not declared and may move messages",))
 
 
 def _foreign_bindings(
@@ -91,9 +91,9 @@ def _foreign_bindings(
         if key[0] != "binding" or key in desired or key[1] in removed:
             continue
         if ("exchange", fields["source"]) in desired:
-            yield Action(NAME, "advice", *key, ("is not declared and takes a copy of messages",))
+            yield Action(NAME, "notice", *key, ("is not declared and takes a copy of messages",))
         elif (fields["destination_type"], fields["destination"]) in desired:
-            yield Action(NAME, "advice", *key, ("is not declared and brings messages in",))
+            yield Action(NAME, "notice", *key, ("is not declared and brings messages in",))
 
 
 def _is_half_created(observed: Objects, key: Key) -> bool:
@@ -267,9 +267,9 @@ def _growth(sizes: dict[str, int], observed: Objects) -> Iterator[Action]:
             by_hand.append(name)
             node = node or free[0]
     if by_hand:
-        advice = f"this broker only grows them by hand: rabbitmq-queues grow {node} all"
+        hint = f"this broker only grows them by hand: rabbitmq-queues grow {node} all"
         yield Action(
-            NAME, "advice", "group", ", ".join(by_hand), ("fewer members than nodes", advice)
+            NAME, "notice", "group", ", ".join(by_hand), ("fewer members than nodes", hint)
         )
 
 

@@ -36,14 +36,14 @@ def with_precedence(desired: Objects, observed: Objects) -> Objects:
     return adjusted | _guard("operator-policy", queues, (), desired, observed)
 
 
-def advice(desired: Objects, observed: Objects) -> Iterator[Action]:
+def notices(desired: Objects, observed: Objects) -> Iterator[Action]:
     """Yield a line about each policy of others that would reach a declared object."""
     queues = [name for kind, name in desired if kind == "queue"]
     exchanges = [name for kind, name in desired if kind == "exchange"]
     for kind in KINDS:
         for rival in _rivals(kind, queues, exchanges, desired, observed):
             words = (f"is not declared and would reach declared objects: {rival['pattern']}",)
-            yield Action(NAME, "advice", kind, str(rival["name"]), (*words, "it is outranked"))
+            yield Action(NAME, "notice", kind, str(rival["name"]), (*words, "it is outranked"))
 
 
 def may_match(pattern: str, names: Iterable[str]) -> bool:

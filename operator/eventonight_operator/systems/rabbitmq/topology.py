@@ -53,7 +53,7 @@ def desired(wanted: Messaging, administrator: str) -> Objects:
     return objects
 
 
-def claims(wanted: Messaging) -> frozenset[str]:
+def declared_entries(wanted: Messaging) -> frozenset[str]:
     """Return the inventory's entries of what is declared."""
     found: list[Key] = [("vhost", wanted.vhost)]
     found += [("user", one.name) for one in wanted.users]

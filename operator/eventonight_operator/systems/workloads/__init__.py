@@ -8,7 +8,7 @@ from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultEr
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.ownership import Mark
-from eventonight_operator.engine.plan import Action, Fields, Key, Objects, differences
+from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore
 from eventonight_operator.kube.client import (
     CONFLICT,
@@ -163,25 +163,25 @@ class Workloads:
         kept = {*desired, *(("Deployment", name) for name in self._unclear)}
         gone = [key for key in observed if key not in kept and self._was_made(self._live[key])]
         return [
-            *differences(NAME, expected, observed),
+            *diff(NAME, expected, observed),
             *(_delete(key) for key in sorted(gone)),
             *(
                 Action(NAME, "blocked", "Deployment", name, (error.message,), reason=error.reason)
                 for name, error in self._unclear.items()
             ),
-            *self._advice(),
+            *self._notices(),
         ]
 
-    def _advice(self) -> Iterator[Action]:
+    def _notices(self) -> Iterator[Action]:
         """Yield what holds nothing up, and people should know."""
         for name, service in self._strangers():
-            yield _advice("Pod", name, "is not declared", REACHED.format(service))
+            yield _notices("Pod", name, "is not declared", REACHED.format(service))
         for service, scaler in self._scalers.items():
-            yield _advice(SCALER, scaler, "is not declared", SCALES.format(service))
+            yield _notices(SCALER, scaler, "is not declared", SCALES.format(service))
         for service, words in self._untold.items():
-            yield _advice(SCALER, service, UNTOLD.format(service), words)
+            yield _notices(SCALER, service, UNTOLD.format(service), words)
         for field, host in self._unknown_hosts:
-            yield _advice("address", field, f"the host name {host} is not known")
+            yield _notices("address", field, f"the host name {host} is not known")
 
     def _strangers(self) -> Iterator[tuple[str, str]]:
         """Yield the pods of others that have a service's labels, each with the service."""
@@ -196,7 +196,7 @@ class Workloads:
         """Return the steps that remove what was made; what was adopted stays."""
         return [_delete(key) for key in sorted(observed) if self._was_made(self._live[key])]
 
-    def claims(self) -> frozenset[str]:
+    def declared_entries(self) -> frozenset[str]:
         """Return what was adopted: what was made in the cluster names its owner."""
         return frozenset(entry(NAME, *key) for key in self._adopted)
 
@@ -209,11 +209,11 @@ class Workloads:
         """Return that each object stands for itself."""
         return claim
 
-    def root(self, action: Action) -> str | None:
+    def owning_entry(self, action: Action) -> str | None:
         """Return the object itself."""
         return entry(NAME, action.kind, action.name)
 
-    def foreign(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - owner references are this system's inventory
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - owner references are this system's inventory
         """Return the desired objects that are there and not ours."""
         return frozenset(
             entry(NAME, *key)
@@ -366,8 +366,8 @@ def _owns_replicas(live: Mapping[str, Any]) -> bool:
     )
 
 
-def _advice(kind: str, name: str, *words: str) -> Action:
-    return Action(NAME, "advice", kind, name, words)
+def _notices(kind: str, name: str, *words: str) -> Action:
+    return Action(NAME, "notice", kind, name, words)
 
 
 def _delete(key: Key) -> Action:

@@ -135,7 +135,7 @@ def checksum(key: str, values: Mapping[str, str]) -> str:
 
 
 def _marked(document: Document) -> Document:
-    """Note the whole wish in the object: a field that is no longer desired changes it, too."""
+    """Annotate an object with its hash: a field that is no longer desired changes that, too."""
     text = json.dumps(document, sort_keys=True).encode()
     document["metadata"]["annotations"] = {APPLIED: hashlib.sha256(text).hexdigest()[:16]}
     return document

@@ -25,7 +25,7 @@ SET = "(set)"
 
 
 class NormalForms:
-    """Asks for normal forms, each once as long as neither the object nor the wish changes.
+    """Asks for normal forms, each once as long as neither the object nor its manifest changes.
 
     Args:
         kube: the API.
