@@ -18,7 +18,7 @@ from eventonight_operator.engine.secretstore import logins
 
 ROUNDS = 2
 APART_SECONDS = 7.0
-MOST_SECONDS = 60.0
+MAX_SECONDS = 60.0
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 
 
@@ -159,7 +159,7 @@ def test_what_others_change_outside_is_repaired_in_time(
         waited(lambda: arguments_of_queues(etn, broker) == queues, seconds=30)
     p95 = statistics.quantiles(times, n=20, method="inclusive")[-1]
     thresholds.hold(f"drift outside repaired, p95 of {len(times)}", p95, 45)
-    thresholds.hold(f"drift outside repaired, longest of {len(times)}", max(times), MOST_SECONDS)
+    thresholds.hold(f"drift outside repaired, longest of {len(times)}", max(times), MAX_SECONDS)
     waited(lambda: etn.measure(CORRECTIONS) >= corrections + len(times), seconds=30)
     etn.holds("Ready")
     assert etn.notes("DriftCorrected")
@@ -184,7 +184,7 @@ def repair_times(each: list[Change]) -> list[float]:
                 times.append(time.monotonic() - since)
                 del broken[key]
             else:
-                assert time.monotonic() - since < 2 * MOST_SECONDS, one
+                assert time.monotonic() - since < 2 * MAX_SECONDS, one
         return not broken
 
     def is_time(moment: float) -> bool:
@@ -196,7 +196,7 @@ def repair_times(each: list[Change]) -> list[float]:
         assert not one.is_repaired(), one
         broken[number] = (one, time.monotonic())
         waited(partial(is_time, time.monotonic() + APART_SECONDS), seconds=30)
-    waited(look, seconds=2 * MOST_SECONDS)
+    waited(look, seconds=2 * MAX_SECONDS)
     return times
 
 

@@ -17,7 +17,7 @@ from turns import turn
 
 SERVICE = "interactions"
 KEYS, VERSIONS = 100, 200
-MOST = 4
+MAX_PODS = 4
 ENDPOINT = "v1beta1.metrics.k8s.io"
 
 
@@ -52,7 +52,7 @@ class Wave(threading.Thread):
         with self._etn.broker() as broker:
             path = f"queues/{self._vhost}?columns=name,messages"
             found = broker.get(path).raise_for_status().json()
-        names = {f"{QUEUE}.{index}" for index in range(MOST)}
+        names = {f"{QUEUE}.{index}" for index in range(MAX_PODS)}
         return sum(one["messages"] for one in found if one["name"] in names)
 
 
@@ -65,7 +65,7 @@ def test_pods_follow_a_wave_of_messages_and_go_again(
         pytest.skip("no autoscaler takes pods away without metrics-server")
     services = [one["name"] for one in etn.get()["spec"]["services"]]
     place = f"services/{services.index(SERVICE)}"
-    scaled = {"minReplicas": 1, "maxReplicas": MOST, "metrics": [{"name": "queueDepth"}]}
+    scaled = {"minReplicas": 1, "maxReplicas": MAX_PODS, "metrics": [{"name": "queueDepth"}]}
     etn.change(f"{place}/autoscaling", scaled, "add")
     # Four of them have to fit on a node of two cores.
     amounts = {"requests": {"cpu": "75m", "memory": "112Mi"}, "limits": {"memory": "320Mi"}}
@@ -74,9 +74,9 @@ def test_pods_follow_a_wave_of_messages_and_go_again(
     assert "external metrics" not in etn.condition("ServicesAvailable")[2]
     wave, started = Wave(etn), time.monotonic()
     wave.start()
-    waited(lambda: replicas(etn.cluster, SERVICE)[0] == MOST, seconds=120)
+    waited(lambda: replicas(etn.cluster, SERVICE)[0] == MAX_PODS, seconds=120)
     thresholds.hold("pods follow 20,000 messages", time.monotonic() - started, 60)
-    waited(lambda: len(wave.readers()) == MOST, seconds=120, every=2)
+    waited(lambda: len(wave.readers()) == MAX_PODS, seconds=120, every=2)
     waited(lambda: wave.sent and not wave.waiting(), seconds=600, every=5)
     thresholds.lines.append(f"20,000 messages were done after {time.monotonic() - started:.0f} s")
     ended = time.monotonic()

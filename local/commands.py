@@ -232,7 +232,7 @@ def show_diff(_: argparse.Namespace) -> int:
     """
     setup = _provisioned()
     site = setup.site
-    outcomes = asyncio.run(operator.diff(setup.resource, site.secrets, site.inventory))
+    outcomes = asyncio.run(operator.dry_run(setup.resource, site.secrets, site.inventory))
     lines = [str(action) for one in outcomes for action in one.left]
     lines += _outdated(setup)
     faults = [f"{one.system}: {one.reason} {one.message}" for one in outcomes if one.message]

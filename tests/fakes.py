@@ -154,7 +154,9 @@ class Replica(Generic[T]):
 class Blocks(Replica[Block]):
     """Who blocks whom."""
 
-    async def told(self, blocker_id: str, blocked_id: str, version: int, *, active: bool) -> None:
+    async def set_block(
+        self, blocker_id: str, blocked_id: str, version: int, *, active: bool
+    ) -> None:
         if not await self.deleted(blocker_id, blocked_id):
             block = Block(blocker_id=blocker_id, blocked_id=blocked_id, active=active)
             await self.put(f"{blocker_id}:{blocked_id}", block, version)

@@ -6,7 +6,7 @@ from pathlib import Path
 LOOPS = 4_000_000
 # What they take a calm processor.
 CALM_SECONDS = 0.2
-MOST = 5.0
+MAX_FACTOR = 5.0
 STATISTICS = Path("/proc/stat")
 
 
@@ -27,7 +27,7 @@ class Slowness:
         for _ in range(LOOPS):
             pass
         pace = max((time.process_time() - began) / CALM_SECONDS, 1.0)
-        return min(pace * (1 + stolen / max(used, 1)), MOST)
+        return min(pace * (1 + stolen / max(used, 1)), MAX_FACTOR)
 
 
 class Deadline:

@@ -42,4 +42,4 @@ def _document(night: Night) -> Document:
         {"id": f"{night.event.id}-{number}", "price": price}
         for number, price in enumerate(night.prices)
     ]
-    return documents.new(night.event, night.popularity, prices)
+    return documents.new_document(night.event, night.popularity, prices)

@@ -6,14 +6,14 @@ from typing import Final
 
 from local.payments.store import Object, Store
 
-SHORTEST_SECONDS: Final = 30 * 60
-LONGEST_SECONDS: Final = 24 * 3_600
+MIN_SECONDS: Final = 30 * 60
+MAX_SECONDS: Final = 24 * 3_600
 # Clocks differ by some seconds.
 LEEWAY_SECONDS: Final = 30
 # What Stripe tells of a session on which slow money did not come is no different from before.
 FAILED: Final = {"has_failed": True}
 # Of one payment, in the minor unit. Stripe charges less than this in no currency, in most far more.
-LEAST_AMOUNT, MOST_AMOUNT = 30, 99_999_999
+MIN_AMOUNT, MAX_AMOUNT = 30, 99_999_999
 
 
 class RefusedError(Exception):
@@ -46,14 +46,14 @@ class Sessions:
     def create(self, wanted: Object) -> Object:
         """Return a new session."""
         now, lines = int(time.time()), wanted["line_items"]
-        expires = int(wanted.get("expires_at", now + LONGEST_SECONDS))
-        least, most = SHORTEST_SECONDS - LEEWAY_SECONDS, LONGEST_SECONDS + LEEWAY_SECONDS
+        expires = int(wanted.get("expires_at", now + MAX_SECONDS))
+        least, most = MIN_SECONDS - LEEWAY_SECONDS, MAX_SECONDS + LEEWAY_SECONDS
         if not least <= expires - now <= most:
             raise RefusedError("expires_at: expected 30 minutes to 24 hours from now")
         session_id = f"cs_test_{uuid.uuid4().hex}"
         prices = [(int(line["quantity"]), line["price_data"]) for line in lines]
         total = sum(count * int(price["unit_amount"]) for count, price in prices)
-        if not LEAST_AMOUNT <= total <= MOST_AMOUNT:
+        if not MIN_AMOUNT <= total <= MAX_AMOUNT:
             raise RefusedError("The total is too small, or too large, for one payment")
         session = {
             "id": session_id,

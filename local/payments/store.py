@@ -110,7 +110,7 @@ class Store:
             self._rows.execute(change, (now + pause, event_id))
         return [(event_id, body) for event_id, body, _ in found]
 
-    def told(self, event_id: str) -> None:
+    def remove_event(self, event_id: str) -> None:
         """Forget an event that was taken."""
         self._rows.execute("DELETE FROM events WHERE id = ?", (event_id,))
 

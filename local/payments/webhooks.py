@@ -46,7 +46,7 @@ class Webhooks:
         except (aiohttp.ClientError, TimeoutError):
             return
         if response.status < HTTPStatus.MULTIPLE_CHOICES:
-            self._store.told(event_id)
+            self._store.remove_event(event_id)
 
     def signature(self, body: str) -> str:
         """Return the header that tells that a body is ours, and from when."""

@@ -10,7 +10,7 @@ from eventonight_operator.kube.access import AccessError
 from eventonight_operator.runtime.settings import SettingsError, load
 from eventonight_operator.spec import ResourceError
 
-MOST_DEAD_LETTERS = 1_000
+MAX_DEAD_LETTERS = 1_000
 
 
 def run(_: argparse.Namespace) -> None:
@@ -40,9 +40,7 @@ def _parser() -> argparse.ArgumentParser:
     replaying = commands.add_parser("replay", help=replay.__doc__)
     replaying.add_argument("name")
     replaying.add_argument("queue")
-    replaying.add_argument(
-        "--limit", type=int, default=100, choices=range(1, MOST_DEAD_LETTERS + 1)
-    )
+    replaying.add_argument("--limit", type=int, default=100, choices=range(1, MAX_DEAD_LETTERS + 1))
     replaying.set_defaults(handler=replay)
     return parser
 

@@ -33,7 +33,7 @@ from eventonight_operator.systems.rabbitmq import RabbitMQ
 
 ROUNDS = 4
 TRIES = 5
-FIRST_PAUSE = 0.5
+INITIAL_BACKOFF = 0.5
 SYSTEM_SECONDS = 120.0
 SHOWN = 5
 MAX_MESSAGE = 30_000
@@ -149,7 +149,7 @@ async def _until_ready(system: System, terms: Terms) -> Outcome:
         if outcome.ready or any(one.verb == "blocked" for one in outcome.left):
             break
         if number + 1 < TRIES:
-            await asyncio.sleep(FIRST_PAUSE * 2 ** (number + 1) * random.uniform(0.5, 1))  # noqa: S311
+            await asyncio.sleep(INITIAL_BACKOFF * 2 ** (number + 1) * random.uniform(0.5, 1))  # noqa: S311
     return msgspec.structs.replace(outcome, done=tuple(done))
 
 

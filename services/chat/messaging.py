@@ -49,6 +49,6 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
 @subscriptions.on(BlockCreated, BlockDeleted)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     active = isinstance(message, BlockCreated)
-    await use_cases.blocks.told(
+    await use_cases.blocks.set_block(
         message.blocker_id, message.blocked_id, delivery.version, active=active
     )

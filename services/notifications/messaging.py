@@ -102,7 +102,7 @@ async def _interested(
 @subscriptions.on(BlockCreated, BlockDeleted)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     active, ids = isinstance(message, BlockCreated), (message.blocker_id, message.blocked_id)
-    await use_cases.notifications.blocks.told(*ids, delivery.version, active=active)
+    await use_cases.notifications.blocks.set_block(*ids, delivery.version, active=active)
     if active:
         withdraw = use_cases.notifications.notifications.withdraw
         for user_id, other in (ids, ids[::-1]):

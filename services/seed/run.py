@@ -13,7 +13,7 @@ import msgspec
 
 from services.kit.runtime.time_zones import zone_at
 from services.seed import people, posters, sales
-from services.seed.nights import BEGUN, Night, nights
+from services.seed.events import BEGUN, DemoEvent, demo_events
 from services.seed.people import EVERYBODY, PASSWORD, Person
 from services.seed.talks import TALKS, Talk
 
@@ -77,14 +77,14 @@ class Seed:
         found = await asyncio.gather(*(self._account(one) for one in EVERYBODY))
         sessions = {one.username: session for one, session in zip(EVERYBODY, found, strict=True)}
         _say(f"{len(sessions)} accounts, {self.made['accounts']} of them new")
-        wanted = nights(datetime.now(UTC).replace(tzinfo=None))
+        wanted = demo_events(datetime.now(UTC).replace(tzinfo=None))
         known = await asyncio.gather(
             *(self._titles(sessions[one.username]) for one in people.ORGANIZATIONS)
         )
         titles = {one.username: own for one, own in zip(people.ORGANIZATIONS, known, strict=True)}
         missing = [one for one in wanted if one.title not in titles[one.organizer]]
-        for fates in (BEGUN, {"published"}, {"cancelled"}, {"draft"}):
-            group = [one for one in missing if one.fate in fates]
+        for statuses in (BEGUN, {"published"}, {"cancelled"}, {"draft"}):
+            group = [one for one in missing if one.final_status in statuses]
             await asyncio.gather(*(self._night(one, wanted.index(one), sessions) for one in group))
         _say(f"{len(wanted)} events, {self.made['events']} of them new")
         _say(f"{self.made['tickets']} tickets sold")
@@ -152,7 +152,7 @@ class Seed:
                 break
         return found
 
-    async def _night(self, night: Night, number: int, sessions: dict[str, Session]) -> None:
+    async def _night(self, night: DemoEvent, number: int, sessions: dict[str, Session]) -> None:
         organizer = sessions[night.organizer]
         others = [sessions[one].id for one in night.collaborators]
         zone = ZoneInfo(zone_at(night.place.lat, night.place.lon) or "UTC")
@@ -167,14 +167,14 @@ class Seed:
         }
         answer = await self._until_known(files, organizer)
         self.made["events"] += 1
-        if night.fate != "draft":
+        if night.final_status != "draft":
             await self._sell(answer.json()["eventId"], night, number, sessions)
-        if night.fate == "cancelled":
+        if night.final_status == "cancelled":
             path = f"events/{answer.json()['eventId']}"
             await self._call("DELETE", path, headers=organizer.headers, expected={200})
 
     async def _sell(
-        self, event_id: str, night: Night, number: int, sessions: dict[str, Session]
+        self, event_id: str, night: DemoEvent, number: int, sessions: dict[str, Session]
     ) -> None:
         """Sell tickets for a night, and have some members buy one."""
         organizer, type_ids = sessions[night.organizer], []
@@ -295,11 +295,11 @@ class Seed:
         raise SeedError(f"{method} {path}: {said}")
 
 
-def _event(night: Night, organizer: str, others: list[str]) -> dict[str, object]:
+def _event(night: DemoEvent, organizer: str, others: list[str]) -> dict[str, object]:
     place = night.place
     return {
         "creatorId": organizer,
-        "status": "DRAFT" if night.fate == "draft" else "PUBLISHED",
+        "status": "DRAFT" if night.final_status == "draft" else "PUBLISHED",
         "title": night.title,
         "description": night.description,
         "tags": list(night.tags),

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from services.seed.nights import Night
+from services.seed.events import DemoEvent
 from services.seed.people import MEMBERS
 
 FREE = "Free Entry"
@@ -23,7 +23,7 @@ class Sale(NamedTuple):
     currency: str
 
 
-def sales(night: Night, number: int) -> tuple[Sale, ...]:
+def sales(night: DemoEvent, number: int) -> tuple[Sale, ...]:
     """Return what is sold for a night, by its number among all."""
     price = 0 if FREE in night.tags else PRICES[number % len(PRICES)]
     currency = CURRENCIES.get(night.place.code, "EUR")

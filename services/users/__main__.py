@@ -14,7 +14,7 @@ import uvloop
 from services.kit.database_context import DatabaseContext
 from services.kit.runtime.settings import SettingsError, addresses, load
 from services.users.app import Settings
-from services.users.application.account_deletion import Departures
+from services.users.application.account_deletion import ProfileDeletion
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
 from services.users.domain import sign_in_name
@@ -35,13 +35,13 @@ async def delete(settings: Settings, name: str) -> str | None:
         user = await users.by_sign_in(sign_in_name(name))
         if user is None:
             return None
-        departures = Departures(
+        deletion = ProfileDeletion(
             users=users,
             receipts=Receipts(MongoReceipts(database), expected),
             throttle=Throttle(MongoCounters(database)),
             **context.ports,
         )
-        return f"/receipts/{await departures.leave(user.id)}"
+        return f"/receipts/{await deletion.delete_profile(user.id)}"
     finally:
         await database.close()
 

@@ -27,7 +27,7 @@ COUNTERS = "counters"
 KNOWN = "known_addresses"
 KNOWN_FOR = timedelta(days=90)
 RESETS = "resets"
-MOST_RESETS = 200
+MAX_RESETS = 200
 
 INDEXES: Indexes = {
     COLLECTION: [
@@ -99,7 +99,7 @@ class MongoUsers:
     async def expected_resets(self) -> Mapping[str, int]:
         """Return the accounts that may be reset, and since when; of many, a sample."""
         waiting: Document = {"$match": {"expiresAt": {"$gt": utc_now()}}}
-        rows = await self._resets.aggregate([waiting, {"$sample": {"size": MOST_RESETS}}])
+        rows = await self._resets.aggregate([waiting, {"$sample": {"size": MAX_RESETS}}])
         return {row["_id"]: row["since"] async for row in rows}
 
     async def forget_reset(self, subject: str) -> None:

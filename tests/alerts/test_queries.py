@@ -40,7 +40,7 @@ DASHBOARDS = Path(__file__).parents[2] / "charts/eventonight/files/dashboards"
 # What Grafana puts in; a rate needs two looks.
 CHOSEN = {"$__rate_interval": "30s", "$namespace": ".*", "$service": "ticketing"}
 INTERVAL = "2s"
-PATIENCE = 150
+TIMEOUT_SECONDS = 150
 # It answers whatever is asked before it; with `and`, both sides have to.
 FALLBACK = re.compile(r"\bor (?=vector\(0\)|0 \*)")
 ALWAYS = {"groups": [{"name": "test", "rules": [{"alert": "Always", "expr": "vector(1)"}]}]}
@@ -149,7 +149,7 @@ async def test_every_query_finds_something(product: Client, prometheus_url: str)
         return not empty
 
     try:
-        await eventually(all_found, seconds=PATIENCE, every=1)
+        await eventually(all_found, seconds=TIMEOUT_SECONDS, every=1)
     except AssertionError:
         pytest.fail("\n".join(["nothing is found by:", *sorted(empty)]))
     watcher = HttpPrometheus(prometheus_url, "", product.http)
@@ -158,7 +158,7 @@ async def test_every_query_finds_something(product: Client, prometheus_url: str)
         """Groups of rules have intervals of their own, and no health before the first is over."""
         return (await watcher.alerts())[1]
 
-    await eventually(is_judged, seconds=PATIENCE, every=1)
+    await eventually(is_judged, seconds=TIMEOUT_SECONDS, every=1)
     night = await SaleNights(watcher=watcher, consoles={}).look()
     assert night.state != "unknown", night
     assert all(values[-1] is not None for values in night.graphs.values())

@@ -103,7 +103,7 @@ async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
     writing, finding, data = MessageUseCases(**one), ConversationUseCases(**one), UserData(**one)
-    await one["blocks"].told("club", "x", 1, active=True)
+    await one["blocks"].set_block("club", "x", 1, active=True)
     RECORDER.commands.clear()
     RECORDER.on = True
     chat = (await writing.start(ANNA, "anna", "club", "Ciao", "k")).conversation_id

@@ -29,7 +29,7 @@ from services.contracts.messages import (
 from services.contracts.personal_data import Item
 from services.events.application.feed import FeedPage
 from services.events.domain.event import Event, Location, Status, naive
-from services.events.domain.feed import MOST_REASONS, Code, Muted, Taste, ranked
+from services.events.domain.feed import MAX_REASONS, Code, Muted, Taste, ranked
 
 __all__ = ["context"]
 NOW = datetime(2026, 5, 1, 20, tzinfo=UTC)
@@ -94,7 +94,7 @@ def test_reasons_are_few_true_and_about_something(events: list[Event], taste: Ta
     by_id = {event.id: event for event in events}
     for entry in ranked(events, taste, NOW):
         event, codes = by_id[entry.event_id], [reason.code for reason in entry.reasons]
-        assert len(codes) <= MOST_REASONS
+        assert len(codes) <= MAX_REASONS
         assert codes == sorted(codes, key=list(Code).index)
         for reason in entry.reasons:
             if reason.code is Code.FOLLOWED_ORGANIZATION:

@@ -9,8 +9,8 @@ from services.events.application.ports import Tie, TieKind
 from services.events.domain.event import Event, Status, first_popularity, naive, with_vote
 from services.events.domain.feed import Code, Entry, Muted, Reason, Taste
 from services.events.storage.events import INDEXES, MongoEvents
-from services.events.storage.feeds import FEED_INDEXES, MOST_OF_EACH, MOST_PER_USER, MongoFeeds
-from services.events.storage.tastes import MOST_LIKED, TASTE_INDEXES, MongoTastes
+from services.events.storage.feeds import FEED_INDEXES, MAX_OF_EACH, MAX_PER_USER, MongoFeeds
+from services.events.storage.tastes import MAX_LIKED, TASTE_INDEXES, MongoTastes
 from services.kit.storage.mongo import Mongo
 
 NOW = datetime.now(UTC).replace(microsecond=0)
@@ -126,7 +126,7 @@ async def test_an_organization_with_many_nights_leaves_room_for_others(
 ) -> None:
     del tastes
     events, later = MongoEvents(database), naive(NOW) + timedelta(days=20)
-    for number in range(MOST_OF_EACH + 1):
+    for number in range(MAX_OF_EACH + 1):
         await events.insert(night(f"busy {number}", creator_id="busy"), 0.0)
     for maker in ("followed", "other"):
         await events.insert(night(maker, creator_id=maker, date=later), 0.0)
@@ -139,7 +139,7 @@ async def test_an_organization_with_many_nights_leaves_room_for_others(
 @pytest.mark.usefixtures("tastes")
 async def test_a_muted_tag_leaves_room_for_others(database: Mongo) -> None:
     events = MongoEvents(database)
-    for number in range(MOST_OF_EACH):
+    for number in range(MAX_OF_EACH):
         await events.insert(night(str(number), tags=("Rock",)), 0.0)
     await events.insert(night("later", date=naive(NOW) + timedelta(days=20)), 0.0)
     found, _ = await MongoFeeds(database).candidates(Taste(muted=Muted(tags=("Rock",))), NOW)
@@ -147,9 +147,7 @@ async def test_a_muted_tag_leaves_room_for_others(database: Mongo) -> None:
 
 
 async def test_the_last_likes_make_a_taste(tastes: MongoTastes) -> None:
-    likes = [
-        Tie(TieKind.LIKE, "anna", str(n), None, ("Pub",), since=NOW) for n in range(MOST_LIKED)
-    ]
+    likes = [Tie(TieKind.LIKE, "anna", str(n), None, ("Pub",), since=NOW) for n in range(MAX_LIKED)]
     likes.append(Tie(TieKind.LIKE, "anna", "e", None, ("Rock",), since=NOW + timedelta(days=1)))
     await tastes.replace_many([(like, 1) for like in likes])
     assert "Rock" in await tastes.liked_tags("anna")
@@ -158,6 +156,6 @@ async def test_the_last_likes_make_a_taste(tastes: MongoTastes) -> None:
 async def test_only_the_last_feeds_of_a_user_are_kept(database: Mongo) -> None:
     feeds = MongoFeeds(database)
     others = await feeds.store("bea", None, NOW, [])
-    moments = [NOW + timedelta(seconds=number) for number in range(MOST_PER_USER + 1)]
+    moments = [NOW + timedelta(seconds=number) for number in range(MAX_PER_USER + 1)]
     first, second, *_ = [await feeds.store("anna", None, at, []) for at in moments]
     assert [await feeds.entries(one, 0, 1) for one in (others, first, second)] == [[], None, []]

@@ -9,8 +9,8 @@ from client import Client, Person
 from services import catalogue
 
 MEGABYTE = 1024
-MOST_AT_PEAK = 250 * MEGABYTE
-MOST_AFTER = 120 * MEGABYTE
+MAX_AT_PEAK = 250 * MEGABYTE
+MAX_AFTER = 120 * MEGABYTE
 
 _measured: list[str] = []
 
@@ -38,8 +38,8 @@ async def bounded(product: Client, request: pytest.FixtureRequest) -> AsyncItera
         peak, after = memory(pid, "VmHWM"), memory(pid, "VmRSS")
         figures = f"{before[name] >> 10} -> {peak >> 10} -> {after >> 10}"
         _measured.append(f"{request.module.__name__.rpartition('.')[2]:16} {name:8} {figures}")
-        assert peak - before[name] < MOST_AT_PEAK, _measured[-1]
-        assert after - before[name] < MOST_AFTER, _measured[-1]
+        assert peak - before[name] < MAX_AT_PEAK, _measured[-1]
+        assert after - before[name] < MAX_AFTER, _measured[-1]
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

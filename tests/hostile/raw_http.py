@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from client import Client
 
-LONGEST_ANSWER = 1_000_000
+MAX_ANSWER = 1_000_000
 
 
 @dataclass(frozen=True)
@@ -94,7 +94,7 @@ async def _read(reader: asyncio.StreamReader, started: float, *, bare: bool) -> 
             name.lower(): value for name, _, value in (line.partition(": ") for line in lines)
         }
         size = 0 if bare else int(headers.get("content-length", "-1"))
-        body = await (reader.readexactly(size) if size >= 0 else reader.read(LONGEST_ANSWER))
+        body = await (reader.readexactly(size) if size >= 0 else reader.read(MAX_ANSWER))
     except (asyncio.IncompleteReadError, ConnectionError):
         return Answer(0, b"", time.monotonic() - started)
     return Answer(int(status.split(" ")[1]), body, time.monotonic() - started, headers)

@@ -161,11 +161,7 @@ async def test_who_follows_reviews_and_buys_at_once_shares_few_transactions(
     monkeypatch.setattr(database, "transaction", counted_)
     one = ports(database)
     follows, reviewing = FollowUseCases(**one), ReviewUseCases(**one)
-    attendance, insights, data = (
-        AttendanceUseCases(**one),
-        InsightUseCases(**one),
-        UserData(**one),
-    )
+    attendance, insights = AttendanceUseCases(**one), InsightUseCases(**one)
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     await one["events"].put("next", event, 1)
     (consumer, *_) = messaging.subscriptions.consumers(

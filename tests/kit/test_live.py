@@ -29,7 +29,7 @@ from services.kit.live.pushes import PAGE, Push, Readers
 from services.kit.live.sockets import MAX_SOCKETS, Sockets
 from services.kit.service import supervise
 
-LONGEST_END_SECONDS = 5.0
+MAX_END_SECONDS = 5.0
 # Keycloak knows it, and no replica was told.
 SIGNED_OUT = "signed-out"
 
@@ -388,7 +388,7 @@ async def test_a_replica_that_is_replaced_ends_at_once_and_loses_nothing(
             for one in phones:
                 await one.has_heard("like")
             stopped = time.monotonic()
-        assert time.monotonic() - stopped < LONGEST_END_SECONDS
+        assert time.monotonic() - stopped < MAX_END_SECONDS
         second = Replica(journal, open_cache(cache), first.port)
         tell(second)
         await opened.enter_async_context(second.running())
@@ -402,7 +402,7 @@ async def test_a_replica_that_is_replaced_ends_at_once_and_loses_nothing(
 async def test_a_replica_that_ends_serves_those_whose_turn_to_go_has_not_come(
     cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(live, "LEAST_PER_DRAIN_STEP", 1)
+    monkeypatch.setattr(live, "MIN_PER_DRAIN_STEP", 1)
     monkeypatch.setattr(live, "DRAIN_STEP_SECONDS", 1.0)
     journal, running = Journal(), AsyncExitStack()
     only = await running.enter_async_context(Replica(journal, open_cache(cache)).running())

@@ -24,7 +24,7 @@ from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.storage.mongo import Mongo
 from services.notifications.application import wording
-from services.notifications.application.deliveries import MOST_TRIES
+from services.notifications.application.deliveries import MAX_TRIES
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.wording import Item
 from services.notifications.domain import (
@@ -248,7 +248,7 @@ async def test_nobody_is_reminded_of_a_night_that_was_moved_meanwhile(post: Post
 
 async def test_nothing_is_mailed_of_somebody_who_was_blocked_meanwhile(post: Post) -> None:
     await post.stored.prefer("anna", Preferences(mailed=frozenset({"new_event"})))
-    await stores(post.database)["blocks"].told("anna", "club", 1, active=True)
+    await stores(post.database)["blocks"].set_block("anna", "club", 1, active=True)
     for mails, organization in enumerate(("club", "band")):
         await post.tell("new_event", organization, "e")
         assert len(await post.send(minutes=30)) == mails
@@ -298,7 +298,7 @@ async def test_a_mail_server_that_is_away_gets_the_mail_later_and_not_for_ever(p
     assert len(await post.send(minutes=16)) == 1
     settings._port = free_port()  # type: ignore[attr-defined]
     await post.tell("event-changed", "e")
-    for _ in range(MOST_TRIES + 1):
+    for _ in range(MAX_TRIES + 1):
         await post.send(minutes=16)
     settings._port = serving  # type: ignore[attr-defined]
     assert len(await post.send(days=1)) == 1

@@ -661,7 +661,7 @@ async def test_nobody_is_said_to_go_who_no_longer_does(context: Context, overtak
 async def test_a_grouped_list_goes_on_beyond_what_is_grouped_at_once(
     context: Context, monkeypatch: pytest.MonkeyPatch, limit: int
 ) -> None:
-    monkeypatch.setattr("services.notifications.application.notifications.MOST_GROUPED", 4)
+    monkeypatch.setattr("services.notifications.application.notifications.MAX_GROUPED", 4)
     for number, event_id in enumerate("abacdeeeeefe"):
         await context.told(like(f"u{number}", event_id))
     parts = [await context.notifications.newer(CLUB, None, limit, grouped=True)]

@@ -18,7 +18,7 @@ from refusals import refusal
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.kit.storage.mongo import Mongo
-from services.notifications.application.deliveries import MOST_TRIES
+from services.notifications.application.deliveries import MAX_TRIES
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.domain import Preferences, QuietHours, Subscription, notification
@@ -26,7 +26,7 @@ from services.notifications.gateways.web_push import CURVE, WebPush, encrypted
 from services.notifications.storage.channels import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import INDEXES, stores
-from services.notifications.storage.subscriptions import MOST_DEVICES
+from services.notifications.storage.subscriptions import MAX_DEVICES
 
 SERVICE = "https://fcm.googleapis.com/fcm/send/"
 # RFC 8291, section 5.
@@ -214,7 +214,7 @@ async def test_news_that_comes_during_a_delivery_waits_for_it(pushing: Pushing) 
 async def test_a_failing_device_changes_nothing_for_the_others(pushing: Pushing) -> None:
     await pushing.subscribe("well", "busy")
     pushing.devices.answers = {"busy": 500}
-    for number in range(MOST_TRIES + 2):
+    for number in range(MAX_TRIES + 2):
         await pushing.write("club", str(number))
         assert await pushing.push() == ["busy", "well"]
     await pushing.write("anna", "her own answer")
@@ -237,8 +237,8 @@ async def test_a_chat_in_quiet_hours_is_pushed_after_them_to_who_was_away(
 
 
 async def test_a_user_has_only_so_many_devices(pushing: Pushing) -> None:
-    await pushing.subscribe(*map(str, range(MOST_DEVICES + 2)))
-    assert await pushing.use_cases.subscriptions.forget("anna") == MOST_DEVICES
+    await pushing.subscribe(*map(str, range(MAX_DEVICES + 2)))
+    assert await pushing.use_cases.subscriptions.forget("anna") == MAX_DEVICES
 
 
 async def test_preferences_that_are_changed_at_once_are_all_kept(database: Mongo) -> None:

@@ -16,8 +16,8 @@ from cluster.installation import Installation
 from eventonight_operator.systems.keycloak.texts import LOCALES
 
 pytestmark = pytest.mark.apiserver
-LEAST_POINTS = 20
-MOST_RUNS = 250
+MIN_POINTS = 20
+MAX_RUNS = 250
 KEPT = {"users", "events", "media"}
 FROM_SERVER = ("uid", "resourceVersion", "creationTimestamp", "managedFields", "generation")
 
@@ -161,7 +161,7 @@ async def test_killed_before_every_write_it_ends_up_the_same(
     installation.document = smaller(installation.document)
     await installation.create()
     points = 0
-    for _ in range(MOST_RUNS):
+    for _ in range(MAX_RUNS):
         operator = installation.operator(CRASH_AT="2")
         if await survives(installation):
             break
@@ -170,7 +170,7 @@ async def test_killed_before_every_write_it_ends_up_the_same(
     else:
         raise AssertionError("the operator does not come to rest")
     record_property("points", points)
-    assert points >= LEAST_POINTS
+    assert points >= MIN_POINTS
     disturbed = await digest(installation)
     async with Installation(installation.api, installation.servers) as undisturbed:
         undisturbed.document = smaller(undisturbed.document)

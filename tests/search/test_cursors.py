@@ -23,7 +23,7 @@ from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Page, Window
 
 EXPLORED = frozenset({Status.PUBLISHED, Status.COMPLETED, Status.CANCELLED})
-LONGEST_WALK = 120
+MAX_WALK = 120
 
 
 def words(text: str, **more: Any) -> Criteria:
@@ -76,7 +76,7 @@ async def test_pages_by_cursor_are_those_by_offset(stocked: Stocked, name: str) 
     criteria = WALKS[name]
     offsets: list[str] = []
     page: Page[Event] | None = None
-    while (page is None or page.has_more) and len(offsets) < LONGEST_WALK:
+    while (page is None or page.has_more) and len(offsets) < MAX_WALK:
         page = await stocked.events.search(criteria, Window(20, len(offsets)), NOW)
         offsets += [event.id for event in page.items]
     assert len(set(offsets)) == len(offsets) > 0

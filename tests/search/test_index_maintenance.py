@@ -12,7 +12,12 @@ from services.events.domain.event import Event, Location, Status
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search.places import Places
-from services.events.storage.search.term_index import COUNTED_FOR, FRESH, KEPT, TermIndex
+from services.events.storage.search.term_index import (
+    COUNTED_FOR,
+    REFRESH_INTERVAL,
+    RETENTION,
+    TermIndex,
+)
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
@@ -79,11 +84,13 @@ async def test_a_word_is_not_forgotten_under_an_event_that_is_being_saved(
     """Whatever a save finds fresh enough to rely on is kept longer than any save takes."""
     await stored.insert(EVENT, 1.0)
     await stored.remove("e1")
-    assert FRESH < KEPT
-    saving = TermIndex(database, database["events"], clock=later(hours=KEPT.seconds / 3600 + 1))
+    assert REFRESH_INTERVAL < RETENTION
+    saving = TermIndex(
+        database, database["events"], clock=later(hours=RETENTION.seconds / 3600 + 1)
+    )
     await saving.add(["t:elettronica"])
     await TermIndex(
-        database, database["events"], clock=later(hours=KEPT.seconds / 3600 + 5)
+        database, database["events"], clock=later(hours=RETENTION.seconds / 3600 + 5)
     ).recount(100)
     assert "elettronica" in await known(database)
     assert "notte" not in await known(database)

@@ -30,7 +30,7 @@ from services.kit.web.paging import Window
 P, C, X, D = Status.PUBLISHED, Status.COMPLETED, Status.CANCELLED, Status.DRAFT
 STATUSES = [frozenset(one) for one in ({P}, {P, C, X}, {C}, {C, X}, {X}, {P, X})]
 EXPLORED = frozenset({P, C, X})
-MOST_KEYS = 3
+MAX_KEYS = 3
 RECORDER = CommandRecorder()
 pymongo.monitoring.register(RECORDER)
 
@@ -151,7 +151,7 @@ async def test_a_plain_page_looks_at_few_keys(
         again = partial(stocked.events.search, criteria, Window(20, 0), NOW, position)
         plans = await sent(stocked.database, again)
         returned = len(page.items) + page.has_more
-        assert sum(plan.keys for plan in plans) <= MOST_KEYS * max(returned, 1), plans
+        assert sum(plan.keys for plan in plans) <= MAX_KEYS * max(returned, 1), plans
         position = page.position
         if not page.has_more:
             break
@@ -164,7 +164,7 @@ async def test_a_page_of_a_price_looks_at_few_keys_however_rare_it_is(
     criteria = Criteria(statuses=STATUSES[0], price=prices)
     search = partial(stocked.events.search, criteria, Window(20, 0), NOW)
     plans = await sent(stocked.database, search)
-    assert sum(plan.keys for plan in plans) <= MOST_KEYS * 21, plans
+    assert sum(plan.keys for plan in plans) <= MAX_KEYS * 21, plans
 
 
 async def test_typos_are_looked_for_without_reading_the_words_events_again(

@@ -4,7 +4,7 @@ from search.corpus import NOW, realistic
 from services.events.application.ports import TicketType
 from services.events.domain.search.criteria import Criteria
 from services.events.storage.events import INDEXES, MongoEvents
-from services.events.storage.search.maintenance import FIRST_PAUSE, Backfill
+from services.events.storage.search.maintenance import INITIAL_BACKOFF, Backfill
 from services.events.storage.search.price_bins import EDGES
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
@@ -57,6 +57,6 @@ async def test_a_price_that_was_changed_without_its_bins_is_found_after_the_next
     await database["events"].update_many({}, {"$set": changed})
     assert await repair.advance(1) == 0
     assert not await finds(events, 50, 100)
-    now += FIRST_PAUSE
+    now += INITIAL_BACKOFF
     assert await repair.advance(1) == 1
     assert await finds(events, 50, 100)

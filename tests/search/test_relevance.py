@@ -16,14 +16,14 @@ from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
 QUERIES = table("queries.tsv")
-LEAST_SHARE = 0.9
+MIN_SHARE = 0.9
 LETTERS = "abcdefghilmnoprstuvz"
 
 
 async def test_the_expected_hit_comes_first(stocked: Stocked) -> None:
     missed = [row for row in QUERIES if not await first_hit_fits(stocked.events, row, NOW)]
     assert len(QUERIES) >= 60
-    assert len(missed) <= (1 - LEAST_SHARE) * len(QUERIES), missed
+    assert len(missed) <= (1 - MIN_SHARE) * len(QUERIES), missed
 
 
 def mistyped(word: str, dice: random.Random) -> str:

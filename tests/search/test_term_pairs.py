@@ -13,7 +13,7 @@ from services.events.domain.search.query_term import MIN_MATCH_WEIGHT
 from services.events.storage import documents
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import buckets, term_pairs
-from services.events.storage.search.maintenance import FIRST_PAUSE, Backfill
+from services.events.storage.search.maintenance import INITIAL_BACKOFF, Backfill
 from services.events.storage.search.term_index import TermIndex
 from services.events.storage.search.term_pairs import FIELD, MAX_UNPAIRED, Statistics, Word
 from services.kit.storage.mongo import Mongo
@@ -88,7 +88,7 @@ async def test_backfill_walks_ever_more_rarely_while_nothing_is_stale(database: 
     now, walks = NOW, []
     backfill = Backfill(database["events"], clock=lambda: now)
     for step in range(120):
-        now = NOW + step * FIRST_PAUSE
+        now = NOW + step * INITIAL_BACKOFF
         if await backfill.advance(10):
             walks.append(step)
     assert walks == [0, 1, 5, 21, 69, 117]

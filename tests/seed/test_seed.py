@@ -9,7 +9,7 @@ from client import Client
 from local.configuration import ROOT
 from services.events.domain.event import TAGS
 from services.seed import people, posters
-from services.seed.nights import BEGUN, nights
+from services.seed.events import BEGUN, demo_events
 from services.seed.sales import buyers
 from services.seed.talks import TALKS
 
@@ -17,11 +17,11 @@ TODAY = datetime(2026, 5, 1, 12, tzinfo=UTC).replace(tzinfo=None)
 
 
 def test_it_is_rich_and_around_today() -> None:
-    found = nights(TODAY)
+    found = demo_events(TODAY)
     assert len(people.MEMBERS) >= 10
     assert len(people.ORGANIZATIONS) >= 14
     assert len(found) >= 60
-    assert {"draft", "published", "cancelled", *BEGUN} == {one.fate for one in found}
+    assert {"draft", "published", "cancelled", *BEGUN} == {one.final_status for one in found}
     assert len({one.place.city for one in found}) >= 10
     assert len({one.title for one in found}) == len(found)
     used = {tag for one in found for tag in one.tags}
@@ -30,12 +30,16 @@ def test_it_is_rich_and_around_today() -> None:
     for one in found:
         assert abs(one.date - TODAY) < timedelta(days=200)
         assert one.date > TODAY
-        assert (one.date - TODAY < timedelta(minutes=1)) == (one.fate in BEGUN), one
+        assert (one.date - TODAY < timedelta(minutes=1)) == (one.final_status in BEGUN), one
 
 
 def test_alice_was_at_a_night_that_is_on_and_at_one_that_is_over() -> None:
     """Each is another heading among the tickets, and only the latter asks for a review."""
-    attended = {one.fate for number, one in enumerate(nights(TODAY)) if "alice95" in buyers(number)}
+    attended = {
+        one.final_status
+        for number, one in enumerate(demo_events(TODAY))
+        if "alice95" in buyers(number)
+    }
     assert attended >= BEGUN
 
 

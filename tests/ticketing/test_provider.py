@@ -227,7 +227,7 @@ def test_the_least_that_stripe_charges_is_known_of_usual_currencies() -> None:
     known = [provider.min_charge(currency) for currency in ("EUR", "GBP", "JPY", "HUF", "VND")]
     assert known == [50, 30, 50, 17_500, 0]
     assert set(stripe.MIN_CHARGES) <= set(DIGITS)
-    assert min(stripe.MIN_CHARGES.values()) == sessions.LEAST_AMOUNT
+    assert min(stripe.MIN_CHARGES.values()) == sessions.MIN_AMOUNT
 
 
 def test_the_simulation_takes_what_is_sent_and_nothing_else() -> None:

@@ -16,7 +16,7 @@ from typing import Any
 from eventonight_operator.cli import render, support_bundle
 from eventonight_operator.engine.annotations import PAUSED, ROTATE
 
-MOST_DEAD_LETTERS = 1_000
+MAX_DEAD_LETTERS = 1_000
 
 SECONDS = 20
 # What is asked of the operator, it asks of every system.
@@ -241,8 +241,8 @@ def _add_place(parser: argparse.ArgumentParser, default: str) -> None:
 
 
 def _limit(text: str) -> int:
-    if not text.isdecimal() or not 1 <= int(text) <= MOST_DEAD_LETTERS:
-        raise argparse.ArgumentTypeError(f"expected a number from 1 to {MOST_DEAD_LETTERS}")
+    if not text.isdecimal() or not 1 <= int(text) <= MAX_DEAD_LETTERS:
+        raise argparse.ArgumentTypeError(f"expected a number from 1 to {MAX_DEAD_LETTERS}")
     return int(text)
 
 

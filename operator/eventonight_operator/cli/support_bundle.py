@@ -13,7 +13,7 @@ from typing import Any
 HIDDEN = "(hidden)"
 # Names stand everywhere and are no secrets; hiding less than a few letters would hide words.
 NAMES = frozenset({"username", "clientId"})
-LEAST_CHARACTERS = 4
+MIN_CHARACTERS = 4
 # A password may also stand in an address of somebody else's pod, and in no Secret.
 USER_INFO = re.compile(r"(?<=://)[^\s/?#\"'@]+(?=@)")
 
@@ -48,7 +48,7 @@ def values(secrets: list[Document]) -> list[str]:
             if key not in NAMES:
                 plain = base64.b64decode(encoded).decode(errors="replace")
                 found |= {plain, plain.strip(), encoded}
-    return sorted((one for one in found if len(one) >= LEAST_CHARACTERS), key=len, reverse=True)
+    return sorted((one for one in found if len(one) >= MIN_CHARACTERS), key=len, reverse=True)
 
 
 def redacted(text: str, hidden: list[str]) -> str:

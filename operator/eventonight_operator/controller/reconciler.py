@@ -24,7 +24,7 @@ KIND = "EvenToNight"
 # Events come in bursts; one look answers all of a burst.
 BURST_SECONDS = 0.2
 RELEASES = 5
-LONGEST_REST_SECONDS = 30.0
+MAX_REST_SECONDS = 30.0
 
 log = logs.get(__name__)
 Document = dict[str, Any]
@@ -107,7 +107,7 @@ class Reconciler:
             now, store = self._read(document)
         except ResourceError as error:
             await self._unreadable(document, str(error))
-            return LONGEST_REST_SECONDS
+            return MAX_REST_SECONDS
         if now.resource.metadata.deletion_timestamp is not None:
             await self._runs.stop()
             await self._delete(now, store, document)
@@ -115,7 +115,7 @@ class Reconciler:
         if now.paused:
             await self._runs.stop()
             await self._reports.paused(now, store)
-            return LONGEST_REST_SECONDS
+            return MAX_REST_SECONDS
         await self._sync_finalizer(now, document)
         await self._rotate(now, store)
         await self._runs.run_due(now, store)
@@ -236,7 +236,7 @@ class Reconciler:
         """Rest until woken, until an attempt ends or something is due."""
         waking = asyncio.create_task(self._woken.wait())
         tasks = {waking, *self._runs.running}
-        timeout = min(seconds, LONGEST_REST_SECONDS)
+        timeout = min(seconds, MAX_REST_SECONDS)
         await asyncio.wait(tasks, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
         waking.cancel()
         with contextlib.suppress(asyncio.CancelledError):

@@ -8,7 +8,7 @@ from typing import Literal
 from eventonight_operator.kube.client import MANAGER, Kube, KubeError
 from eventonight_operator.spec import EvenToNight
 
-MOST_CHARACTERS = 1_024
+MAX_CHARACTERS = 1_024
 Kind = Literal["Normal", "Warning"]
 
 
@@ -35,7 +35,7 @@ class EventRecorder:
             "type": kind,
             "reason": reason,
             "action": "Reconcile",
-            "note": note[:MOST_CHARACTERS],
+            "note": note[:MAX_CHARACTERS],
             "reportingController": MANAGER,
             "reportingInstance": self._instance[:128],
             "regarding": {

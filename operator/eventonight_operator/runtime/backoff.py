@@ -4,8 +4,8 @@ import random
 from collections.abc import Callable
 
 FIRST_SECONDS = 2.0
-LONGEST_SECONDS = 60.0
-LEAST_SHARE = 0.85
+MAX_SECONDS = 60.0
+MIN_SHARE = 0.85
 
 
 def pause(failures: int, dice: Callable[[], float] = random.random) -> float:
@@ -16,5 +16,5 @@ def pause(failures: int, dice: Callable[[], float] = random.random) -> float:
     """
     if failures <= 0:
         return 0.0
-    whole = min(LONGEST_SECONDS, FIRST_SECONDS * 2.0 ** min(failures - 1, 10))
-    return whole * (LEAST_SHARE + (1 - LEAST_SHARE) * dice())
+    whole = min(MAX_SECONDS, FIRST_SECONDS * 2.0 ** min(failures - 1, 10))
+    return whole * (MIN_SHARE + (1 - MIN_SHARE) * dice())

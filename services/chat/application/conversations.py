@@ -13,7 +13,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Page, Window, cut
 
 # How many of somebody's conversations are searched, the last written first.
-MOST_SEARCHED = Window(5_000, 0)
+MAX_SEARCHED = Window(5_000, 0)
 
 
 class Summary(msgspec.Struct, frozen=True, kw_only=True):
@@ -92,7 +92,7 @@ class ConversationUseCases(Ports):
             ForbiddenError: somebody else's.
         """
         caller.check_self(user_id)
-        mine = await self.conversations.page(user_id, MOST_SEARCHED)
+        mine = await self.conversations.page(user_id, MAX_SEARCHED)
         partners = {one.partner(user_id): one for one in mine}
         users = await self.users.get_many(list(partners))
         fitting = [

@@ -19,7 +19,7 @@ from services.kit.web.paging import Window
 COLLECTION, REMOVED = "messages", "removed_messages"
 RETRIES = timedelta(days=1)
 # More than anybody sends.
-MOST_PICTURES = 10_000
+MAX_PICTURES = 10_000
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("conversationId", ASCENDING), ("number", DESCENDING)]),
@@ -107,7 +107,7 @@ class MongoMessages:
     async def pictured(self, user_id: str) -> Sequence[Message]:
         """Return what somebody wrote that has a picture."""
         query = {"senderId": user_id, "hasPicture": True}
-        rows = self._rows.find(query, session=mongo.session()).limit(MOST_PICTURES)
+        rows = self._rows.find(query, session=mongo.session()).limit(MAX_PICTURES)
         return [from_document(row, Message) async for row in rows]
 
     async def forget_user(self, user_id: str) -> int:

@@ -20,7 +20,7 @@ from services.kit.web.paging import Window
 
 # Programs read a calendar anew and drop what is missing: so what is over stays for a while.
 PAST = timedelta(days=30)
-MOST_EVENTS = Window(500, 0)
+MAX_EVENTS = Window(500, 0)
 SECRET_BYTES = 32
 SHOWN = frozenset({Status.PUBLISHED, Status.CANCELLED, Status.COMPLETED})
 
@@ -66,7 +66,7 @@ class CalendarUseCases:
         wanted = Criteria(
             statuses=SHOWN, organization_id=organization_id, start=naive(now - PAST), sort_by="date"
         )
-        found = await self.events.search(wanted, MOST_EVENTS, now)
+        found = await self.events.search(wanted, MAX_EVENTS, now)
         return CalendarContent(profile.name, [Night(event) for event in found.items])
 
     async def address(self, caller: Identity) -> str:

@@ -24,9 +24,9 @@ from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Change
 from services.kit.web.paging import Window
 
-MOST_ENTRIES: Final = 300
-MOST_MUTED: Final = 500
-MOST_NEAR: Final = Window(80, 0)
+MAX_ENTRIES: Final = 300
+MAX_MUTED: Final = 500
+MAX_NEAR: Final = Window(80, 0)
 FRESH_FOR: Final = timedelta(minutes=1)
 # An interest that was named counts like so many likes.
 INTEREST: Final = 3
@@ -121,7 +121,8 @@ class FeedUseCases(FeedPorts):
         profiles, hiding = await asyncio.gather(self.profiles.get_many(named), self._hiding(named))
         shown = [
             Item(
-                item.event, [kept for why in item.reasons if (kept := _told(why, profiles, hiding))]
+                item.event,
+                [kept for why in item.reasons if (kept := _visible(why, profiles, hiding))],
             )
             for item in items
         ]
@@ -138,9 +139,9 @@ class FeedUseCases(FeedPorts):
         taste = await self._taste(user_id, here)
         events, popular = await self.feeds.candidates(taste, now)
         if here is not None:
-            near = await self.events.search(Criteria(near=here), MOST_NEAR, now)
+            near = await self.events.search(Criteria(near=here), MAX_NEAR, now)
             events = [*events, *near.items]
-        entries = ranked(events, replace(taste, popular=popular), now)[:MOST_ENTRIES]
+        entries = ranked(events, replace(taste, popular=popular), now)[:MAX_ENTRIES]
         return await self.feeds.store(user_id, here, now, entries), entries
 
     async def _taste(self, user_id: str, here: Position | None) -> Taste:
@@ -233,8 +234,8 @@ class FeedUseCases(FeedPorts):
         user_id = caller.as_user()
         await self._check_present(user_id)
         for field, values in (("organizations", organizations), ("tags", tags)):
-            if len(values) > MOST_MUTED:
-                raise InvalidError(f"{field}: at most {MOST_MUTED}", field=field)
+            if len(values) > MAX_MUTED:
+                raise InvalidError(f"{field}: at most {MAX_MUTED}", field=field)
         known = await self.profiles.get_many(organizations)
         for one in organizations:
             if one not in known:
@@ -248,7 +249,7 @@ class FeedUseCases(FeedPorts):
         return muted
 
 
-def _told(
+def _visible(
     reason: Reason, profiles: Mapping[str, Profile], hiding: Collection[str]
 ) -> Reason | None:
     """Return a reason without who has left or hides; ``None`` if it was about nobody else."""

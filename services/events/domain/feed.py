@@ -11,8 +11,8 @@ import msgspec
 from services.events.domain.distance import Position, metres
 from services.events.domain.event import Event, Location, Status, naive
 
-MOST_REASONS: Final = 3
-MOST_NAMED: Final = 3
+MAX_REASONS: Final = 3
+MAX_NAMED: Final = 3
 NEARBY_METRES: Final = 30_000.0
 # A night so far away counts half as much as one today.
 HALVED_AFTER: Final = timedelta(days=14)
@@ -109,24 +109,24 @@ def reasons(event: Event, taste: Taste) -> tuple[Reason, ...]:
         _near(event.location, taste.here),
         Reason(code=Code.POPULAR) if event.id in taste.popular else None,
     )
-    return tuple(reason for reason in found if reason is not None)[:MOST_REASONS]
+    return tuple(reason for reason in found if reason is not None)[:MAX_REASONS]
 
 
 def _followed(event: Event, taste: Taste) -> Reason | None:
     makers = dict.fromkeys((event.creator_id, *event.collaborator_ids))
-    ids = tuple(one for one in makers if one in taste.followed)[:MOST_NAMED]
+    ids = tuple(one for one in makers if one in taste.followed)[:MAX_NAMED]
     return Reason(code=Code.FOLLOWED_ORGANIZATION, user_ids=ids) if ids else None
 
 
 def _friends(event: Event, taste: Taste) -> Reason | None:
-    ids = tuple(taste.going.get(event.id, ()))[:MOST_NAMED]
+    ids = tuple(taste.going.get(event.id, ()))[:MAX_NAMED]
     return Reason(code=Code.FRIENDS_GOING, user_ids=ids) if ids else None
 
 
 def _liked(event: Event, taste: Taste) -> Reason | None:
     liked = [tag for tag in event.tags if taste.tags.get(tag, 0) > 0]
     liked.sort(key=lambda tag: (-taste.tags[tag], tag))
-    return Reason(code=Code.LIKED_TAGS, tags=tuple(liked[:MOST_NAMED])) if liked else None
+    return Reason(code=Code.LIKED_TAGS, tags=tuple(liked[:MAX_NAMED])) if liked else None
 
 
 def _near(place: Location | None, here: Position | None) -> Reason | None:

@@ -10,7 +10,7 @@ from services.contracts.errors import InvalidError
 from services.contracts.texts import time_zone
 from services.events.application.search import SearchEvents, SearchResult
 from services.events.domain import times
-from services.events.domain.search import criteria as wishes
+from services.events.domain.search import criteria as parse
 from services.events.domain.search import facets as narrowing
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Count, Facets
@@ -51,22 +51,22 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
     """Return what is searched for."""
     texts = {"title": title, "query": words, "city": city, "location_name": location_name}
     moments = {"startDate": startDate, "endDate": endDate}
-    liked, other, where = wishes.tags(tags or ()), (other or "").strip() or None, wishes.near(near)
+    liked, other, where = parse.tags(tags or ()), (other or "").strip() or None, parse.near(near)
     return Criteria(
-        statuses=wishes.statuses(status or ()) or None,
-        texts=wishes.texts(texts),
+        statuses=parse.statuses(status or ()) or None,
+        texts=parse.texts(texts),
         tags=liked or (),
-        city_lists=wishes.city_lists(cities or ()),
-        unreadable=wishes.unreadable(texts, moments, liked, other),
-        start=wishes.moment(startDate),
-        end=wishes.moment(endDate, last=True),
+        city_lists=parse.city_lists(cities or ()),
+        unreadable=parse.unreadable(texts, moments, liked, other),
+        start=parse.moment(startDate),
+        end=parse.moment(endDate, last=True),
         when=times.when(when),
         time_zone=time_zone(timeZone) or (where and zone_at(*where)),
         organization_id=(organizationId or "").strip() or None,
-        sort_by=sortBy if sortBy in wishes.SORTS else None,
+        sort_by=sortBy if sortBy in parse.SORTS else None,
         descending=sortOrder == "desc",
         near=where,
-        price=wishes.price(price),
+        price=parse.price(price),
         other=other,
     )
 

@@ -12,7 +12,7 @@ from services.kit.storage.mongo import Document
 COMPUTED = {"isFree", "ongoing"}
 
 
-def new(event: Event, popularity: float, prices: Sequence[Document] = ()) -> Document:
+def new_document(event: Event, popularity: float, prices: Sequence[Document] = ()) -> Document:
     """Return the document of a new event; ``prices`` are rows of ``id`` and ``price``."""
     return {"_id": event.id, "popularity": popularity, **price_fields(prices), **document(event)}
 

@@ -14,7 +14,7 @@ from services.events.domain.search.facets import Facets
 from services.events.storage import documents
 from services.events.storage.search import filters, places, price_bins, term_index, term_pairs
 from services.events.storage.search.buckets import PAIRS_INDEX, TERMS_INDEX
-from services.events.storage.search.facets import Counter
+from services.events.storage.search.facets import FacetCounter
 from services.events.storage.search.index_scan import DERIVED
 from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.pages import Search
@@ -90,7 +90,7 @@ class MongoEvents:
 
     async def insert(self, event: Event, popularity: float) -> None:
         """Store a new event."""
-        row = documents.new(event, popularity)
+        row = documents.new_document(event, popularity)
         await self.index_maintenance.index([row])
         await mongo.insert(self._rows, [row])
 
@@ -126,7 +126,7 @@ class MongoEvents:
         """
         with pymongo.timeout(SEARCH_SECONDS):
             search = self._search(criteria, now)
-            return await Counter(self._rows, search, criteria, now, zone).count(names)
+            return await FacetCounter(self._rows, search, criteria, now, zone).count(names)
 
     async def usual_zone(self, criteria: Criteria, now: datetime) -> str | None:
         """Return the time zone of most of what a search finds, judged by a part of it."""

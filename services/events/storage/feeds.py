@@ -25,10 +25,10 @@ KEPT_FOR: Final = timedelta(hours=1)
 # The document that says since when feeds are whole; it expires with those that it is about.
 OLDEST: Final = "oldest"
 # Each other position makes a feed.
-MOST_PER_USER: Final = 20
-MOST_OF_EACH: Final = 80
+MAX_PER_USER: Final = 20
+MAX_OF_EACH: Final = 80
 # With more of them than this, one organization crowds out others that somebody follows.
-FAIR_SHARE: Final = MOST_OF_EACH // 4
+FAIR_SHARE: Final = MAX_OF_EACH // 4
 # As many votes of today make a night popular: the logarithm of their number, see `with_vote`.
 POPULAR_VOTES: Final = 3.0
 SOONEST: Final[Document] = {"date": ASCENDING}
@@ -77,7 +77,7 @@ class MongoFeeds:
             one for event in found for one in (event.creator_id, *event.collaborator_ids)
         )
         others = sorted(one for one in followed if counts[one] <= FAIR_SHARE)
-        if len(found) == MOST_OF_EACH and 0 < len(others) < len(followed):
+        if len(found) == MAX_OF_EACH and 0 < len(others) < len(followed):
             found += await self._coming({"organizations": {"$in": others}}, muted, now)
         return found
 
@@ -90,7 +90,7 @@ class MongoFeeds:
                 {"organizations": {"$in": muted.organizations}},
                 {"tags": {"$in": muted.tags}},
             ]
-        rows = self._events.find(query, DERIVED).sort(order).limit(MOST_OF_EACH)
+        rows = self._events.find(query, DERIVED).sort(order).limit(MAX_OF_EACH)
         return [documents.event(row) async for row in rows]
 
     async def store(
@@ -102,7 +102,7 @@ class MongoFeeds:
         row = {"_id": feed_id, "userId": user_id, "madeAt": now, "here": here}
         row |= {"names": sorted(names), "entries": msgspec.to_builtins(entries)}
         await self._feeds.insert_one(row)
-        await mongo.keep_newest(self._feeds, {"userId": user_id}, "madeAt", MOST_PER_USER)
+        await mongo.keep_newest(self._feeds, {"userId": user_id}, "madeAt", MAX_PER_USER)
         return feed_id
 
     async def latest(

@@ -17,7 +17,7 @@ from services.kit.storage.replica import MongoReplica
 TIES, MUTED = "ties", "muted"
 # What ended is kept for so long, as an older message about it may come late.
 KEPT_FOR: Final = timedelta(days=30)
-MOST_FOLLOWED, MOST_BLOCKS, MOST_LIKED, MOST_GOING = 1_000, 1_000, 200, 300
+MAX_FOLLOWED, MAX_BLOCKS, MAX_LIKED, MAX_GOING = 1_000, 1_000, 200, 300
 GOING: Final[Document] = {"kind": TieKind.ATTENDANCE.value, "isRefunded": {"$ne": True}}
 TASTE_INDEXES: Indexes = {
     TIES: [
@@ -59,14 +59,14 @@ class MongoTastes:
 
     async def followed(self, user_id: str) -> Sequence[str]:
         """Return whom somebody follows, at most a thousand."""
-        rows = await self._lasting(TieKind.FOLLOW, user_id, MOST_FOLLOWED)
+        rows = await self._lasting(TieKind.FOLLOW, user_id, MAX_FOLLOWED)
         return [row["target"] for row in rows]
 
     async def apart(self, user_id: str) -> Sequence[str]:
         """Return whom somebody blocks and who blocks them, at most a thousand."""
         block = {"kind": TieKind.BLOCK.value, "until": None}
         query = {"$or": [{"userId": user_id, **block}, {"target": user_id, **block}]}
-        rows = self._ties.find(query, {"target": 1, "userId": 1}).limit(MOST_BLOCKS)
+        rows = self._ties.find(query, {"target": 1, "userId": 1}).limit(MAX_BLOCKS)
         return [row["target"] if row["userId"] == user_id else row["userId"] async for row in rows]
 
     async def counted_likes(self, user_id: str, limit: int) -> Sequence[Tie]:
@@ -77,7 +77,7 @@ class MongoTastes:
 
     async def liked_tags(self, user_id: str) -> Sequence[str]:
         """Return the tags of the last liked events, each as often as it was liked."""
-        rows = await self._lasting(TieKind.LIKE, user_id, MOST_LIKED)
+        rows = await self._lasting(TieKind.LIKE, user_id, MAX_LIKED)
         return [tag for row in rows for tag in row["tags"]]
 
     async def _lasting(self, kind: TieKind, user_id: str, limit: int) -> list[Document]:
@@ -90,7 +90,7 @@ class MongoTastes:
         query: Document = {"userId": {"$in": list(user_ids)}, **GOING, "until": {"$gt": now}}
         found: dict[str, list[str]] = {}
         if user_ids:
-            async for row in self._ties.find(query, {"target": 1, "userId": 1}).limit(MOST_GOING):
+            async for row in self._ties.find(query, {"target": 1, "userId": 1}).limit(MAX_GOING):
                 found.setdefault(row["target"], []).append(row["userId"])
         return found
 
@@ -100,9 +100,9 @@ class MongoTastes:
         Who goes to an event goes there until it ends: `since` leaves out what ended before.
         """
         query: Document = {"userId": user_id, **GOING, "until": {"$gt": since}}
-        rows = self._ties.find(query, {"target": 1}).limit(MOST_GOING)
+        rows = self._ties.find(query, {"target": 1}).limit(MAX_GOING)
         going = {row["target"]: True async for row in rows}
-        liked = await self._lasting(TieKind.LIKE, user_id, MOST_LIKED)
+        liked = await self._lasting(TieKind.LIKE, user_id, MAX_LIKED)
         return {row["target"]: False for row in liked} | going
 
     async def muted(self, user_id: str) -> Muted:

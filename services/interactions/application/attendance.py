@@ -14,7 +14,7 @@ from services.kit.runtime.clock import parse_instant
 from services.kit.web.paging import Window
 
 # Whom somebody follows, to find friends among the participants; and nights, to filter them.
-MOST_FOLLOWED, MOST_NIGHTS = Window(1_000, 0), Window(5_000, 0)
+MAX_FOLLOWED, MAX_NIGHTS = Window(1_000, 0), Window(5_000, 0)
 
 
 class Night(msgspec.Struct, frozen=True):
@@ -96,7 +96,7 @@ class AttendanceUseCases(Ports):
         event = domain.check_visible(await self.events.get(event_id))
         friends: set[str] = set()
         if visitor is not None and visitor.user_id is not None:
-            ties = await self.follows.ties(visitor.user_id, MOST_FOLLOWED)
+            ties = await self.follows.ties(visitor.user_id, MAX_FOLLOWED)
             friends = {tie.target for tie in ties}
         ids = await self.attendance.users(event_id, asked, first=friends)
         items = await named(self.users, ids, friends)
@@ -126,7 +126,7 @@ class AttendanceUseCases(Ports):
             total = await self.attendance.count(user_id)
             nights = await self._nights(user_id, [tie.target for tie in ties])
             return nights, total, 0
-        ties = await self.attendance.ties(user_id, MOST_NIGHTS, oldest=oldest)
+        ties = await self.attendance.ties(user_id, MAX_NIGHTS, oldest=oldest)
         nights = await self._nights(user_id, [tie.target for tie in ties])
         events = await self.events.get_many([night.event_id for night in nights])
         found = [n for n in nights if n.event_id in events and wanted.fits(n, events[n.event_id])]

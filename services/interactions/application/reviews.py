@@ -18,7 +18,7 @@ from services.interactions.domain import Event, Ratings, Review
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 
-MOST_REVIEWS = Window(5_000, 0)
+MAX_REVIEWS = Window(5_000, 0)
 
 
 class Words(msgspec.Struct, frozen=True):
@@ -237,7 +237,7 @@ class ReviewUseCases(Ports):
         scope = Scope("userId", user_id, rating)
         if not search.strip():
             return await self._page(scope, asked)
-        reviews = await self.reviews.page(scope, MOST_REVIEWS)
+        reviews = await self.reviews.page(scope, MAX_REVIEWS)
         events = await self.events.get_many([one.event_id for one in reviews])
         makers = {user_id for one in reviews for user_id in (one.creator_id, *one.collaborator_ids)}
         users = await self.users.get_many(sorted(makers))

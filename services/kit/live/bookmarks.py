@@ -14,7 +14,7 @@ from services.kit.runtime.batching import Batcher
 
 MAX_TOGETHER = 1_000
 # Longer than a write may take: the later word about a socket has to be the last.
-PATIENCE_SECONDS = 30.0
+TIMEOUT_SECONDS = 30.0
 
 
 class Bookmark(msgspec.Struct, frozen=True):
@@ -56,7 +56,7 @@ class Bookmarks:
     def __init__(self, store: BookmarkStore) -> None:
         self.replica = uuid.uuid4().hex
         self._store = store
-        self.keep = Batcher(self._write, max_size=MAX_TOGETHER, patience=PATIENCE_SECONDS)
+        self.keep = Batcher(self._write, max_size=MAX_TOGETHER, patience=TIMEOUT_SECONDS)
 
     async def take(self, session: str) -> Bookmark | None:
         """Remove and return the bookmark of a page that may be the one who comes."""

@@ -16,7 +16,7 @@ Send = Callable[[Message], Awaitable[None]]
 App = Callable[[MutableMapping[str, Any], Receive, Send], Awaitable[None]]
 
 PING, PONG = "2", "3"
-MOST_DIGITS = 12
+MAX_DIGITS = 12
 _PUSH = re.compile(r'^42\[.*"number":(\d+)\}\]$', re.DOTALL)
 ANSWER_SECONDS = 0.5
 # For how long a client may take nothing of what is written to it.
@@ -26,7 +26,7 @@ KEY = "line"
 # How a browser closes the line of a page that is left: nobody comes back to it.
 LEAVING = frozenset({1000, 1001})
 # Longer than a client without WebSockets waits for news.
-LONGEST_REQUEST_SECONDS = 40.0
+MAX_REQUEST_SECONDS = 40.0
 
 
 class Line:
@@ -127,7 +127,7 @@ def guarded(app: App, *, most_bytes: int) -> App:
             await send({"type": "http.response.body", "body": b""})
         else:
             with suppress(TimeoutError):
-                async with asyncio.timeout(LONGEST_REQUEST_SECONDS):
+                async with asyncio.timeout(MAX_REQUEST_SECONDS):
                     await app(scope, receive, send)
 
     return guard
@@ -139,4 +139,4 @@ def _length(headers: Iterable[tuple[bytes, bytes]]) -> int:
     if b"transfer-encoding" in named:
         return -1
     length = named.get(b"content-length", b"0")
-    return int(length) if length.isdigit() and len(length) < MOST_DIGITS else -1
+    return int(length) if length.isdigit() and len(length) < MAX_DIGITS else -1

@@ -18,11 +18,11 @@ from joserfc.errors import JoseError
 from joserfc.jwk import OctKey
 
 from services.contracts.errors import InvalidError, UnavailableError
-from services.kit.live.line import LONGEST_REQUEST_SECONDS, App, Message, Receive, Send
+from services.kit.live.line import MAX_REQUEST_SECONDS, App, Message, Receive, Send
 
 ALGORITHM = "HS256"
 LIMITS = httpx.Limits(max_connections=2_000, max_keepalive_connections=20)
-TIMEOUT = httpx.Timeout(2.0, read=LONGEST_REQUEST_SECONDS)
+TIMEOUT = httpx.Timeout(2.0, read=MAX_REQUEST_SECONDS)
 # Of one connection, or of the body as it was encoded on that.
 NOT_PASSED_ON = frozenset(
     b"connection content-encoding content-length date transfer-encoding upgrade".split()

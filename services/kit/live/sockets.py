@@ -64,11 +64,11 @@ ABSENCE_SECONDS = 1.0
 STRANGER_SECONDS = 10.0
 CLOSE_SECONDS = 5.0
 # 200 sockets a second, and more where that would take longer than five.
-DRAIN_STEP_SECONDS, LEAST_PER_DRAIN_STEP, MOST_DRAIN_STEPS = 0.1, 20, 50
+DRAIN_STEP_SECONDS, MIN_PER_DRAIN_STEP, MAX_DRAIN_STEPS = 0.1, 20, 50
 PATH = "/socket.io/"
 SERVICE_RESTART = 1012
 # Of clients that cannot renew their token.
-LONGEST_SECONDS = 12 * 3600.0
+MAX_LIFETIME_SECONDS = 12 * 3600.0
 
 log = logs.get(__name__)
 
@@ -166,7 +166,7 @@ class Sockets:
         """
         self._is_draining = True
         leaving = [socket for socket, one in self._connections.items() if one.line is not None]
-        step = max(LEAST_PER_DRAIN_STEP, math.ceil(len(leaving) / MOST_DRAIN_STEPS))
+        step = max(MIN_PER_DRAIN_STEP, math.ceil(len(leaving) / MAX_DRAIN_STEPS))
         for start in range(0, len(leaving), step):
             for socket in leaving[start : start + step]:
                 self._begin(self._hang_up(socket))
@@ -215,7 +215,7 @@ class Sockets:
             identity,
             user_id,
             engine_id=self._server.manager.eio_sid_from_sid(socket, "/"),
-            ends_at=identity.expires_at if renews else time.time() + LONGEST_SECONDS,
+            ends_at=identity.expires_at if renews else time.time() + MAX_LIFETIME_SECONDS,
             renews=renews,
             line=environ["asgi.scope"].get(KEY),
         )

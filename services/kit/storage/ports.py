@@ -119,7 +119,9 @@ class Block(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 class Blocks(Protocol):
     """The copies of who blocks whom."""
 
-    async def told(self, blocker_id: str, blocked_id: str, version: int, *, active: bool) -> None:
+    async def set_block(
+        self, blocker_id: str, blocked_id: str, version: int, *, active: bool
+    ) -> None:
         """Store whether somebody blocks somebody, unless one of them left."""
         ...
 

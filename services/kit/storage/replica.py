@@ -22,7 +22,7 @@ from services.kit.storage.tombstones import Tombstones
 PEOPLE, BLOCKS = "users", "blocks"
 MAX_TOGETHER = 100
 # More blocks of one person than anybody makes.
-MOST_BLOCKS = 5_000
+MAX_BLOCKS = 5_000
 BLOCK_INDEXES: Indexes = {BLOCKS: [IndexModel("blockerId"), IndexModel("blockedId")]}
 T = TypeVar("T", bound=msgspec.Struct)
 
@@ -67,7 +67,7 @@ class MongoReplica(Generic[T]):
         """
         fields = msgspec.to_builtins(value, builtin_types=(datetime,))
         newest = {"$gte": [version, {"$ifNull": ["$version", 0]}]}
-        change: Document = {name: _told(name, text, newest) for name, text in fields.items()}
+        change: Document = {name: _merged(name, text, newest) for name, text in fields.items()}
         change["version"] = {"$max": [version, "$version"]}
         row = await self._rows.find_one_and_update(
             {"_id": key},
@@ -158,7 +158,9 @@ class MongoBlocks(MongoReplica[Block]):
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, BLOCKS, Block)
 
-    async def told(self, blocker_id: str, blocked_id: str, version: int, *, active: bool) -> None:
+    async def set_block(
+        self, blocker_id: str, blocked_id: str, version: int, *, active: bool
+    ) -> None:
         """Store whether somebody blocks somebody, unless one of them left."""
         if not await self.deleted(blocker_id, blocked_id):
             block = Block(blocker_id=blocker_id, blocked_id=blocked_id, active=active)
@@ -175,7 +177,7 @@ class MongoBlocks(MongoReplica[Block]):
 
     async def of(self, user_id: str) -> Sequence[Block]:
         """Return whom somebody blocks, and who blocks them."""
-        rows = self._rows.find({**_with(user_id), "active": True}).limit(MOST_BLOCKS)
+        rows = self._rows.find({**_with(user_id), "active": True}).limit(MAX_BLOCKS)
         return [msgspec.convert(row, Block) async for row in rows]
 
     async def forget_user(self, user_id: str) -> int:
@@ -187,7 +189,7 @@ def _with(user_id: str) -> Document:
     return {"$or": [{"blockerId": user_id}, {"blockedId": user_id}]}
 
 
-def _told(name: str, value: object, newest: Document) -> Document:
+def _merged(name: str, value: object, newest: Document) -> Document:
     """Return what a field becomes: what is told, if that is newest or nothing is known."""
     told = {"$literal": value}
     return {"$cond": [newest, told, {"$ifNull": [f"${name}", told]}]}

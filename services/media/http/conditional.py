@@ -98,19 +98,19 @@ def negotiate_encoding(accept: str) -> ImageEncoding:
 
     AVIF has to be named: clients that accept anything at all often cannot show it.
     """
-    wishes = dict(_wishes(accept.split(","))) or {"*/*": 1.0}
-    anything = wishes.get("image/*", wishes.get("*/*", 0.0))
-    plain = max(wishes.get("image/jpeg", anything), wishes.get("image/png", anything))
+    qualities = dict(_qualities(accept.split(","))) or {"*/*": 1.0}
+    anything = qualities.get("image/*", qualities.get("*/*", 0.0))
+    plain = max(qualities.get("image/jpeg", anything), qualities.get("image/png", anything))
     offers = (
-        (wishes.get("image/avif", 0.0), ImageEncoding.AVIF),
-        (wishes.get("image/webp", anything), ImageEncoding.WEBP),
+        (qualities.get("image/avif", 0.0), ImageEncoding.AVIF),
+        (qualities.get("image/webp", anything), ImageEncoding.WEBP),
         (plain, ImageEncoding.PLAIN),
     )
     best, chosen = max(offers, key=lambda offer: offer[0])
     return chosen if best > 0 else ImageEncoding.PLAIN
 
 
-def _wishes(parts: Iterable[str]) -> Iterable[tuple[str, float]]:
+def _qualities(parts: Iterable[str]) -> Iterable[tuple[str, float]]:
     for part in parts:
         name, *parameters = (one.strip().lower() for one in part.split(";"))
         weight = next((one[2:] for one in parameters if one.startswith("q=")), "1")

@@ -183,8 +183,8 @@ async def _read(
     for _ in range(TRIES):
         found, is_default = await pictures.find(path)
         if width is not None:
-            wished = conditional.negotiate_encoding(request.headers.get("accept", ""))
-            found = await variants.get_or_create(found, width, wished) or found
+            accepted = conditional.negotiate_encoding(request.headers.get("accept", ""))
+            found = await variants.get_or_create(found, width, accepted) or found
         verdict = conditional.evaluate(conditions, found, is_default=is_default)
         headers = _headers(found, verdict, is_default=is_default)
         if width is not None:

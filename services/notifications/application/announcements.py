@@ -117,7 +117,7 @@ class AnnouncementUseCases(Ports):
             notification(one.type, user_id, one.metadata, one.about, at, one.id)
             for user_id in dict.fromkeys(user_ids)
         ]
-        await self.told(news)
+        await self.deliver(news)
         is_last = len(user_ids) < BATCH
         if is_last and one.type == CANCELLED and await self.events.get(one.subject_id) is None:
             with write_budget.limited(ROWS_PER_PASS) as budget:

@@ -20,8 +20,8 @@ from services.notifications.domain import Channel, Event, Notification, PushedKi
 
 POLL_SECONDS = 2.0
 AT_ONCE = 4
-MOST_ITEMS = 500
-MOST_TRIES = 40
+MAX_ITEMS = 500
+MAX_TRIES = 40
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
 NEWS = Counter(
@@ -72,13 +72,13 @@ class Deliveries(Ports, ABC):
 
     async def _try(self, recipient: Recipient) -> str:
         """Send, and return one of `OUTCOMES`."""
-        if recipient.tries > MOST_TRIES:  # the last try ended in an error that nobody expected
+        if recipient.tries > MAX_TRIES:  # the last try ended in an error that nobody expected
             return "given_up"
         try:
             return "sent" if await self.send(recipient) else "needless"
         except UnavailableError as error:
             log.info("news waits", user_id=recipient.user_id, error=error.message)
-            return "postponed" if recipient.tries < MOST_TRIES else "given_up"
+            return "postponed" if recipient.tries < MAX_TRIES else "given_up"
 
     async def has_heard(self, _: Recipient, /) -> bool:
         """Tell whether somebody needs nothing by this channel now, read or not."""
@@ -95,7 +95,7 @@ class Deliveries(Ports, ABC):
     async def news(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
         """Return what somebody has not read and is still true, the newest first."""
         unread = await self.notifications.unread_after(
-            recipient.user_id, recipient.told, kinds, MOST_ITEMS
+            recipient.user_id, recipient.told, kinds, MAX_ITEMS
         )
         # What came after the claim is due by itself, and would go twice.
         found = [one for one in unread if one.number <= recipient.number]

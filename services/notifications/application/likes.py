@@ -34,7 +34,7 @@ class LikeUseCases(Ports):
                 likes.append(message)
         await self.interests.replace_many(copies)
         if likes:
-            await self.told([*await self._for_creators(likes), *await self._suggestions(likes)])
+            await self.deliver([*await self._for_creators(likes), *await self._suggestions(likes)])
         if copies:
             await self.notifications.lock("like")
 

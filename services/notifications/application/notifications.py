@@ -15,7 +15,7 @@ from services.notifications.application.ports import Ports
 from services.notifications.domain import Kind, Notification, Preferences, notification
 
 # How many are looked at for a part of a list that is grouped.
-MOST_GROUPED = 500
+MAX_GROUPED = 500
 
 
 class Listed(msgspec.Struct, frozen=True):
@@ -62,7 +62,7 @@ class NotificationUseCases(Ports):
             return
         at = self.clock()
         told = [one for one in user_ids if one not in gone and one != NOBODY]
-        await self.told([notification(kind, one, metadata, about, at, key) for one in told])
+        await self.deliver([notification(kind, one, metadata, about, at, key) for one in told])
 
     async def page(self, caller: Identity, asked: Window, *, unread_only: bool) -> Listed:
         """Return a part of the caller's list, newest first; it is read by that."""
@@ -102,11 +102,11 @@ class NotificationUseCases(Ports):
         self, user_id: str, before: int | None, limit: int
     ) -> tuple[Sequence[tuple[Notification, int]], bool, int]:
         """Return groups, whether more follow, and before which number."""
-        found = await self.notifications.before(user_id, None, MOST_GROUPED + 1)
-        window = found[:MOST_GROUPED]
+        found = await self.notifications.before(user_id, None, MAX_GROUPED + 1)
+        window = found[:MAX_GROUPED]
         if before is not None and window and before <= window[-1].number:
-            found = await self.notifications.before(user_id, before, MOST_GROUPED + 1)
-            window = _first_groups(found[:MOST_GROUPED], limit)
+            found = await self.notifications.before(user_id, before, MAX_GROUPED + 1)
+            window = _first_groups(found[:MAX_GROUPED], limit)
         groups = [one for one in _grouped(window) if before is None or one[0].number < before]
         if len(groups) > limit:
             return groups[:limit], True, groups[limit - 1][0].number

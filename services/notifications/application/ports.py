@@ -339,7 +339,7 @@ class Ports:
     transaction: Transaction
     clock: Clock = utc_now
 
-    async def told(self, news: Sequence[Notification]) -> None:
+    async def deliver(self, news: Sequence[Notification]) -> None:
         """Store what users are told, in the caller's transaction, and have them hear of it."""
         if news and (stored := await self.notifications.append(news)):
             # Of several for one user, sockets get the last, and with it what they find missing.

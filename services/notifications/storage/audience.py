@@ -14,9 +14,9 @@ from services.notifications.domain import Announcement, Event, Interest, Kind
 
 INTERESTS, EVENTS, ANNOUNCEMENTS = "interests", "events", "announcements"
 # More than anybody follows and likes.
-MOST_SUBJECTS = 10_000
+MAX_SUBJECTS = 10_000
 # More nights than begin within hours.
-MOST_STARTING = 10_000
+MAX_STARTING = 10_000
 # What happens again after that is news.
 RETENTION = timedelta(days=30)
 INDEXES: mongo.Indexes = {
@@ -48,7 +48,7 @@ class MongoInterests(MongoReplica[Interest]):
     async def subjects(self, user_id: str) -> Sequence[str]:
         """Return whom somebody follows and what they like."""
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})
-        return [row["subjectId"] async for row in rows.limit(MOST_SUBJECTS)]
+        return [row["subjectId"] async for row in rows.limit(MAX_SUBJECTS)]
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         """Return how many events these users like, by user and the events' creator."""
@@ -73,7 +73,7 @@ class MongoEvents(MongoReplica[Event]):
     async def starting(self, first: str, last: str) -> Mapping[str, Event]:
         """Return the public ones that begin between two moments, by id."""
         query = {"status": "PUBLISHED", "date": {"$gt": first, "$lte": last}}
-        rows = self._rows.find(query).limit(MOST_STARTING)
+        rows = self._rows.find(query).limit(MAX_STARTING)
         return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
 
 

@@ -89,9 +89,9 @@ def preferences(reader: Document) -> Preferences:
     return msgspec.convert(reader.get("preferences", {}), Preferences)
 
 
-def woken(reader: Document, wishes: Preferences, now: datetime) -> Document:
+def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
     """Return how a reader's document changes by wishes whose quiet hours end sooner, if at all."""
-    waits_until, awake = preferences(reader).awake(now), wishes.awake(now)
+    waits_until, awake = preferences(reader).awake(now), chosen.awake(now)
     # With its pause, so that switching quiet hours on and off brings no more mails than news does.
     earliest = {"mail": max(awake, now + MAIL_PAUSE), "push": awake}
     due = {
@@ -104,10 +104,10 @@ def woken(reader: Document, wishes: Preferences, now: datetime) -> Document:
 
 def counted(reader: Document, news: Notification, now: datetime) -> Document:
     """Return how a reader's document changes by news: one more, due by each channel they have."""
-    wishes, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")
+    chosen, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")
     due = {
         f"{channel}.at": at
-        for channel, at in wishes.due(news.type, now, mailed_at).items()
+        for channel, at in chosen.due(news.type, now, mailed_at).items()
         if channel == "mail" or reader.get("hasDevices")
     }
     return {"$inc": {"number": 1}} | ({"$min": due} if due else {})

@@ -32,9 +32,9 @@ REMOVALS, BOOKMARKS, ENDED, LOCKS = "removals", "bookmarks", "ended_sessions", "
 # For so long after its last sign of life, a page of an older client goes on where it was.
 ABSENCE = timedelta(seconds=30)
 # Longer than any token of a session lives that ended.
-LONGEST_TOKEN = timedelta(hours=12)
+MAX_TOKEN_LIFETIME = timedelta(hours=12)
 BATCH = 1_000
-MOST_ENDED = 100_000
+MAX_ENDED = 100_000
 POLL_SECONDS = 1.0
 INDEXES: mongo.Indexes = {
     COLLECTION: [
@@ -53,7 +53,9 @@ INDEXES: mongo.Indexes = {
         IndexModel("seenAt", expireAfterSeconds=int(ABSENCE.total_seconds()), name="expiry"),
     ],
     ENDED: [
-        IndexModel("endedAt", expireAfterSeconds=int(LONGEST_TOKEN.total_seconds()), name="expiry")
+        IndexModel(
+            "endedAt", expireAfterSeconds=int(MAX_TOKEN_LIFETIME.total_seconds()), name="expiry"
+        )
     ],
 }
 
@@ -135,7 +137,7 @@ class MongoNotifications:
     async def ended_sessions(self) -> Collection[str]:
         """Return the sessions that ended within the last half minute."""
         rows = self._ended.find({"endedAt": {"$gt": self._clock() - ABSENCE}})
-        return {row["_id"] async for row in rows.limit(MOST_ENDED)}
+        return {row["_id"] async for row in rows.limit(MAX_ENDED)}
 
     async def apart(self, user_id: str) -> Collection[str]:
         """Return whom somebody blocks, and who blocks them."""

@@ -13,7 +13,7 @@ from services.notifications.domain import Subscription
 from services.notifications.storage.channels import READERS
 
 COLLECTION = "subscriptions"
-MOST_DEVICES = 20
+MAX_DEVICES = 20
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel([("userId", DESCENDING), ("createdAt", DESCENDING)]),
@@ -37,14 +37,13 @@ class MongoSubscriptions:
         row = {"userId": user_id, "session": session, "createdAt": self._clock()}
         row |= {"told": (reader or {}).get("number", 0), **msgspec.to_builtins(subscription)}
         await self._rows.replace_one({"_id": _id(subscription.endpoint)}, row, upsert=True)
-        await mongo.keep_newest(self._rows, {"userId": user_id}, "createdAt", MOST_DEVICES)
+        await mongo.keep_newest(self._rows, {"userId": user_id}, "createdAt", MAX_DEVICES)
 
     async def of(self, user_id: str) -> Mapping[Subscription, int]:
         """Return a user's, each with the number up to which it was told."""
         rows = self._rows.find({"userId": user_id}).sort("createdAt", DESCENDING)
         return {
-            msgspec.convert(row, Subscription): row["told"]
-            async for row in rows.limit(MOST_DEVICES)
+            msgspec.convert(row, Subscription): row["told"] async for row in rows.limit(MAX_DEVICES)
         }
 
     async def note(self, subscription: Subscription, number: int) -> None:

@@ -50,7 +50,7 @@ class PaymentUseCases(Ports):
         """What has to run in the background, by name."""
         return {"payments": self.run_news, "due orders": self.run_due}
 
-    async def told(self, body: bytes, signature: str) -> bool:
+    async def receive_webhook(self, body: bytes, signature: str) -> bool:
         """Store what the provider tells, and return whether it is of any use here.
 
         It has its effect soon after.

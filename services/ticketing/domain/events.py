@@ -8,7 +8,7 @@ from services.contracts.errors import ForbiddenError
 from services.contracts.messages import EventCreated, EventDetails, EventStatus
 
 # One without an end of its own is over in the morning after it began.
-LONGEST_NIGHT = timedelta(days=1)
+MAX_DURATION = timedelta(days=1)
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -55,7 +55,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         start = begins(self)
         if start is None:
             return False
-        end = datetime.fromisoformat(self.end_date) if self.end_date else start + LONGEST_NIGHT
+        end = datetime.fromisoformat(self.end_date) if self.end_date else start + MAX_DURATION
         return end <= now.replace(tzinfo=None)
 
     def honours(self, ordered_at: datetime, now: datetime) -> bool:

@@ -41,7 +41,7 @@ FIRST_SYMBOL: Final = "\u2190"
 # Of the plane that has all living scripts.
 LAST_COMMON: Final = "\uffff"
 # typst keeps what it laid out for ten more compilations, up to a megabyte for each page.
-KEPT_COMPILATIONS, MOST_KEPT_PAGES = 10, 10
+KEPT_COMPILATIONS, MAX_KEPT_PAGES = 10, 10
 
 
 class PdfPrinter:
@@ -72,7 +72,7 @@ class PdfPrinter:
         with self._lock:
             self._compiler = self._compiler or _compiler()
             printed = _compile(self._compiler, data)
-            if len(tickets) > MOST_KEPT_PAGES:
+            if len(tickets) > MAX_KEPT_PAGES:
                 _evict()
             return printed
 

@@ -129,7 +129,7 @@ async def payment_webhook(request: AnyRequest, checkouts: Checkouts) -> Received
     signature = request.headers.get(SIGNATURE)
     if not signature:
         raise InvalidError(f"{SIGNATURE}: is required", field=SIGNATURE)
-    return Received(await checkouts.told(await request.body(), signature))
+    return Received(await checkouts.receive_webhook(await request.body(), signature))
 
 
 class OrderController(Controller):

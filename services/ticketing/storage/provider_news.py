@@ -14,7 +14,7 @@ from services.ticketing.application.ports import News
 COLLECTION = "payment_news"
 RETENTION = timedelta(days=30)
 # The process that took news in gives it its effect; after that long another one does.
-PATIENCE = timedelta(seconds=10)
+CLAIM_TIMEOUT = timedelta(seconds=10)
 # News of what else the account is paid for never finds an order: it waits a share of its age more.
 BACKOFF_SHARE = 0.1
 INDEXES: mongo.Indexes = {
@@ -35,7 +35,7 @@ class MongoProviderNews:
     async def add(self, news: News) -> bool:
         """Store news; ``False`` if it came before."""
         now = self._clock()
-        row = {**to_document(news), "receivedAt": now, "dueAt": now + PATIENCE}
+        row = {**to_document(news), "receivedAt": now, "dueAt": now + CLAIM_TIMEOUT}
         try:
             await self._rows.insert_one(row)
         except DuplicateKeyError:
@@ -53,7 +53,7 @@ class MongoProviderNews:
         backoff = {"$multiply": [{"$subtract": [now, "$receivedAt"]}, BACKOFF_SHARE]}
         row = await self._rows.find_one_and_update(
             {"dueAt": {"$lte": now}},
-            [{"$set": {"dueAt": {"$add": [now + PATIENCE, backoff]}}}],
+            [{"$set": {"dueAt": {"$add": [now + CLAIM_TIMEOUT, backoff]}}}],
             sort=[("dueAt", ASCENDING)],
             return_document=ReturnDocument.AFTER,
         )

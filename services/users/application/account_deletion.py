@@ -18,7 +18,7 @@ REMOVED = {"profiles": 1, "sign-in accounts": 1}
 
 
 @dataclass(frozen=True, kw_only=True)
-class Departures:
+class ProfileDeletion:
     """What ends with a profile, in one transaction; Keycloak need not be there."""
 
     users: Users
@@ -28,7 +28,7 @@ class Departures:
     receipts: Receipts
     throttle: Throttle
 
-    async def leave(self, user_id: str, account: str = "") -> str:
+    async def delete_profile(self, user_id: str, account: str = "") -> str:
         """Delete a profile, have all else follow, and return the receipt's id.
 
         Args:
@@ -53,7 +53,7 @@ class Departures:
 
 
 @dataclass(frozen=True, kw_only=True)
-class AccountDeletion(Departures):
+class AccountDeletion(ProfileDeletion):
     """The use cases, on ports."""
 
     accounts: Accounts
@@ -70,7 +70,7 @@ class AccountDeletion(Departures):
         if await self.users.get(user_id) is None:
             raise NotFoundError("no such user")
         await check_session(self.accounts, caller)
-        receipt = await self.leave(user_id, caller.subject)
+        receipt = await self.delete_profile(user_id, caller.subject)
         with suppress(UnavailableError):
             await self.recover(user_id, {"account": caller.subject})
         return receipt

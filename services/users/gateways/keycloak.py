@@ -415,7 +415,7 @@ async def _checked_input(call: Awaitable[object]) -> Any:
     except KeycloakError as error:
         if error.response_code == httpx.codes.CONFLICT:
             raise AlreadyRegisteredError("the username or the e-mail address is taken") from error
-        told = _told(error)
+        told = _error_body(error)
         field, words = told.get("field"), _words(error)
         if str(told.get("error", "")).startswith(WEAK):
             field, words = "password", words.removeprefix("Invalid password: ")
@@ -466,7 +466,7 @@ def _credential(row: dict[str, Any]) -> Credential:
     )
 
 
-def _told(error: KeycloakError) -> dict[str, Any]:
+def _error_body(error: KeycloakError) -> dict[str, Any]:
     try:
         told: dict[str, Any] = msgspec.json.decode(error.response_body or b"")
     except ValueError:
@@ -475,7 +475,7 @@ def _told(error: KeycloakError) -> dict[str, Any]:
 
 
 def _words(error: KeycloakError) -> str:
-    told = _told(error)
+    told = _error_body(error)
     words = str(told.get("errorMessage") or told.get("error_description") or "")
     for index, value in enumerate(told.get("params") or []):
         words = words.replace(f"{{{index}}}", str(value))

@@ -16,8 +16,8 @@ from client import PASSWORD, Person, local_date
 from faults.harness.ledger import Acknowledged, Ledger
 from faults.harness.stack import FaultStack
 
-PATIENCE = 150.0
-FIRST_PAUSE, LONGEST_PAUSE = 0.2, 2.0
+TIMEOUT_SECONDS = 150.0
+INITIAL_BACKOFF, MAX_BACKOFF = 0.2, 2.0
 
 Step = Callable[[], Awaitable[Any]]
 Colour = tuple[int, int, int]
@@ -51,7 +51,7 @@ class Crowd:
 
     async def until_told(self, step: Step) -> Any:
         """Repeat a step until it returns something, as a person would; fail after a while."""
-        deadline, pause = time.monotonic() + PATIENCE, FIRST_PAUSE
+        deadline, pause = time.monotonic() + TIMEOUT_SECONDS, INITIAL_BACKOFF
         trouble: object = None
         found: Any
         while time.monotonic() < deadline:
@@ -65,8 +65,8 @@ class Crowd:
                 return found
             self.ledger.retries += 1
             await asyncio.sleep(pause)
-            pause = min(pause * 2, LONGEST_PAUSE)
-        raise AssertionError(f"no answer within {PATIENCE} s; the last was {trouble}")
+            pause = min(pause * 2, MAX_BACKOFF)
+        raise AssertionError(f"no answer within {TIMEOUT_SECONDS} s; the last was {trouble}")
 
     async def register(self, role: str, name: str | None = None) -> Person:
         """Register somebody; ask again, and sign in where the name turns out to be taken."""

@@ -6,10 +6,10 @@ from prometheus_client.parser import text_string_to_metric_families
 from client import Client
 from services import catalogue
 
-MOST_SERIES = 2_000
+MAX_SERIES = 2_000
 SCRAPES = 20
 # One hundredth of a core, when asked every 15 seconds.
-MOST_SECONDS = 0.15
+MAX_SECONDS = 0.15
 
 
 async def told(product: Client, service: str) -> dict[str, list[float]]:
@@ -27,11 +27,11 @@ async def test_a_service_tells_few_series_at_little_cost(product: Client, servic
     first = await told(product, service)
     assert len(first["eventonight_build_info"]) == 1
     assert min(first.get("eventonight_dependency_up", []), default=1) == 1
-    assert sum(map(len, first.values())) <= MOST_SERIES
+    assert sum(map(len, first.values())) <= MAX_SERIES
     for _ in range(SCRAPES):
         last = await told(product, service)
     (before,), (after,) = (one["process_cpu_seconds_total"] for one in (first, last))
-    assert (after - before) / SCRAPES <= MOST_SECONDS
+    assert (after - before) / SCRAPES <= MAX_SECONDS
 
 
 async def test_what_waits_for_a_person_and_the_free_disk_are_told(product: Client) -> None:

@@ -16,9 +16,9 @@ FINE = Outcome("x", health=SystemHealth(1, 1))
 @given(st.integers(0, 40), st.floats(0, 1))
 def test_a_pause_is_bounded(failures: int, dice: float) -> None:
     seconds = backoff.pause(failures, lambda: dice)
-    assert seconds <= backoff.LONGEST_SECONDS
+    assert seconds <= backoff.MAX_SECONDS
     assert (seconds == 0) == (failures == 0)
-    assert failures == 0 or seconds >= backoff.FIRST_SECONDS * backoff.LEAST_SHARE
+    assert failures == 0 or seconds >= backoff.FIRST_SECONDS * backoff.MIN_SHARE
 
 
 @given(st.integers(0, 9_999))

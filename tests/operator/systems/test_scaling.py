@@ -25,7 +25,7 @@ from local import fetch
 from local.ports import free_ports
 
 OWNER = Ownership("default/test")
-MOST = 5
+MAX_MEMBERS = 5
 ADMIN = {"username": "admin", "password": "admin-of-the-test"}
 
 
@@ -34,7 +34,7 @@ class Pods5:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.ports = list(free_ports().values())[:MOST]
+        self.ports = list(free_ports().values())[:MAX_MEMBERS]
         self.hosts = [f"127.0.0.1:{port}" for port in self.ports]
         self.key = randomness.token_hex(64)
         self.running: list[subprocess.Popen[bytes]] = []

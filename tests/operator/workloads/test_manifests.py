@@ -12,7 +12,7 @@ from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.systems.workloads import manifests
 from eventonight_operator.systems.workloads.flatten import flat, quantity
 
-LONGEST_LOOKUP = 6
+MAX_LOOKUP = 6
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_every_pod_is_restricted_and_says_what_it_runs() -> None:
         assert pod["automountServiceAccountToken"] is False
         assert pod["enableServiceLinks"] is False
         options = {one["name"]: one["value"] for one in pod["dnsConfig"]["options"]}
-        assert int(options["timeout"]) * int(options["attempts"]) <= LONGEST_LOOKUP
+        assert int(options["timeout"]) * int(options["attempts"]) <= MAX_LOOKUP
         assert pod["securityContext"]["runAsNonRoot"] is True
         assert pod["securityContext"]["seccompProfile"] == {"type": "RuntimeDefault"}
         assert container["securityContext"] == {

@@ -14,7 +14,7 @@ from eventonight_operator.systems.mongodb import connection
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - a word for people
-MOST_USERS = 1_000
+MAX_USERS = 1_000
 # Built-in roles that see how the servers fare, and nothing that is in them.
 MONITORING = frozenset({"clusterMonitor@admin", "read@local"})
 # The collection of a database that holds its owner mark.
@@ -72,7 +72,7 @@ class Accounts:
         """
         name, administrator = self.wanted.name, (await self.admin_login())["username"]
         listed = await client.admin.command("usersInfo", {"forAllDBs": True})
-        users = {(one["db"], one["user"]): one for one in listed["users"][:MOST_USERS]}
+        users = {(one["db"], one["user"]): one for one in listed["users"][:MAX_USERS]}
         users.pop(("admin", administrator), None)
         found: dict[Key, Fields] = {
             ("user", f"{name}/{db}/{user}"): {"reaches": self._reaching(one)}

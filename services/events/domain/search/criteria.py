@@ -72,8 +72,8 @@ class Criteria:
     @property
     def is_common(self) -> bool:
         """Whether many ask for the same, and time changes what they get at known moments only."""
-        wishes = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
-        return not any(wishes) and self.when != "now"
+        filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
+        return not any(filters) and self.when != "now"
 
     def scope(self) -> bytes:
         """Return the search as bytes, the same for the same search in every process."""

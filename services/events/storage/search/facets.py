@@ -29,7 +29,7 @@ MOST_FREQUENT: Final[list[Document]] = [
 ]
 
 
-class Counter:
+class FacetCounter:
     """Counts one search's facets."""
 
     def __init__(

@@ -18,7 +18,7 @@ from services.kit.storage.mongo import Collection, Document, Mongo
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
 # Between two walks of the backfill.
-FIRST_PAUSE, MAX_PAUSE = timedelta(minutes=30), timedelta(days=1)
+INITIAL_BACKOFF, MAX_PAUSE = timedelta(minutes=30), timedelta(days=1)
 BACKOFF_FACTOR: Final = 4
 PROJECTION: Final = ("leastPrice", "prices.price", "priceBins", "terms", term_pairs.FIELD)
 
@@ -88,7 +88,7 @@ class Backfill:
         self._clock = clock
         self._last = ""
         self._due = datetime.fromtimestamp(0, tz=UTC)
-        self._pause = FIRST_PAUSE
+        self._pause = INITIAL_BACKOFF
 
     async def advance(self, limit: int) -> int:
         """Check the next events of the walk; return how many, 0 between two walks."""
@@ -97,7 +97,7 @@ class Backfill:
         rows = await _page_after(self._events, self._last, PROJECTION, limit)
         if repairs := [repair for row in rows for repair in _repairs(row)]:
             await self._events.bulk_write(repairs, ordered=False)
-            self._pause = FIRST_PAUSE
+            self._pause = INITIAL_BACKOFF
         if len(rows) < limit:
             self._last, self._due = "", self._clock() + self._pause
             self._pause = min(BACKOFF_FACTOR * self._pause, MAX_PAUSE)

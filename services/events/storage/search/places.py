@@ -13,7 +13,7 @@ from pymongo import ASCENDING, GEOSPHERE, IndexModel, UpdateOne
 
 from services.events.domain.distance import Position, metres
 from services.events.storage.search.known_keys import KnownKeys
-from services.events.storage.search.term_index import COUNTED_FOR, FRESH, KEPT
+from services.events.storage.search.term_index import COUNTED_FOR, REFRESH_INTERVAL, RETENTION
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
@@ -50,7 +50,7 @@ class Places:
         now = self._clock()
         named = {name(point): point for point in points}
         wanted = dict.fromkeys(named, ())
-        fresh = await self._known_keys.missing(self._places, wanted, now - FRESH)
+        fresh = await self._known_keys.missing(self._places, wanted, now - REFRESH_INTERVAL)
         if fresh:
             changes = [_upsert(named[place], now) for place in fresh]
             await self._places.bulk_write(changes, ordered=False)
@@ -91,7 +91,7 @@ class Places:
 
     async def _recount(self, row: Document, now: datetime) -> int:
         used = await self._events.find_one({"spot": row["_id"]}, {"_id": 1}) is not None
-        if not used and row["seenAt"] < now - KEPT:
+        if not used and row["seenAt"] < now - RETENTION:
             await self._places.delete_one(row)
         else:
             await self._places.update_one(row, {"$set": {"countedAt": now}})

@@ -38,8 +38,8 @@ FREQUENT, MAX_RARE_WORDS = 2_000, 5_000
 MAX_TYPO_CANDIDATES: Final = 1_000
 MIN_HALF: Final = 3
 MAX_COUNTED: Final = 5_000
-# A save relies on words seen since FRESH, and none is deleted that was seen since KEPT.
-FRESH, KEPT = timedelta(hours=6), timedelta(hours=12)
+# A save relies on words seen within the first, and none is deleted that was seen within the second.
+REFRESH_INTERVAL, RETENTION = timedelta(hours=6), timedelta(hours=12)
 COUNTED_FOR = timedelta(hours=3)
 STATISTICS_FOR = timedelta(minutes=1)
 PROJECTION: Final = {"spots": 1, "events": 1}
@@ -78,7 +78,7 @@ class TermIndex:
         for field, _, word in (term.partition(":") for term in terms):
             fields[word].add(field)
         now = self._clock()
-        missing = await self._known_keys.missing(self._words, fields, now - FRESH)
+        missing = await self._known_keys.missing(self._words, fields, now - REFRESH_INTERVAL)
         if missing:
             changes = [_upsert(word, fields[word], now) for word in missing]
             await self._words.bulk_write(changes, ordered=False)
@@ -182,7 +182,7 @@ class TermIndex:
         terms = [f"{field}:{row['_id']}" for field in row["spots"]]
         count = await self._events.count_documents({"terms": {"$in": terms}}, limit=MAX_COUNTED)
         same = {"_id": row["_id"], "seenAt": row["seenAt"]}
-        if count == 0 and row["seenAt"] < now - KEPT:
+        if count == 0 and row["seenAt"] < now - RETENTION:
             await self._words.delete_one(same)
         else:
             await self._words.update_one(same, {"$set": {"events": count, "countedAt": now}})

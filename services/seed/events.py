@@ -62,18 +62,18 @@ THEMES: tuple[tuple[str, str, tuple[str, ...]], ...] = (
 )
 
 # Days from today; tonight and the weekend are full, the months after it thin out.
-AHEAD = (0, 0, 1, 1, 2, 2, 3, 4, 5, 5, 6, 6, 8, 9, 12, 13, 19, 20, 26, 27, 40, 55, 75, 100)
+DAYS_AHEAD = (0, 0, 1, 1, 2, 2, 3, 4, 5, 5, 6, 6, 8, 9, 12, 13, 19, 20, 26, 27, 40, 55, 75, 100)
 DRAFT_EVERY, CANCEL_EVERY, COMPLETE_EVERY, OVER_EVERY, TOGETHER_EVERY = 11, 13, 18, 25, 9
 COUNT = 68
 COMPLETE_SECONDS = 30
 # Of a night that is over at once, so that somebody who was there can be asked for a review.
 SHORTEST = timedelta(minutes=1)
-# Fates of nights that begin while the demo comes in.
+# Final statuses of nights that begin while the demo comes in.
 BEGUN = frozenset({"completed", "over"})
 
 
 @dataclass(frozen=True)
-class Night:
+class DemoEvent:
     """A demo event."""
 
     title: str
@@ -82,56 +82,56 @@ class Night:
     place: Place
     date: datetime
     tags: tuple[str, ...]
-    fate: str = "published"
+    final_status: str = "published"
     end: datetime | None = None
     collaborators: tuple[str, ...] = field(default=())
 
 
-def nights(now: datetime) -> list[Night]:
+def demo_events(now: datetime) -> list[DemoEvent]:
     """Return the demo nights of a day; ``now`` is naive UTC.
 
-    Those with the fate ``completed`` or ``over`` lie a few seconds ahead, so that the platform
+    Those to be ``completed`` or ``over`` lie a few seconds ahead, so that the platform
     completes them by itself: nothing can be published in the past. Only the latter end soon, too.
     """
     return [_night(index, now) for index in range(COUNT)]
 
 
-def _night(index: int, now: datetime) -> Night:
+def _night(index: int, now: datetime) -> DemoEvent:
     name, description, tags = THEMES[index % len(THEMES)]
     place = PLACES[(index * 5) % len(PLACES)]
     organizer = ORGANIZATIONS[index % len(ORGANIZATIONS)]
-    fate = _fate(index)
-    date = _date(index, now, fate)
+    final_status = _final_status(index)
+    date = _date(index, now, final_status)
     partner = ORGANIZATIONS[(index + 3) % len(ORGANIZATIONS)].username
-    return Night(
+    return DemoEvent(
         title=f"{name}, {place.city} {index // len(THEMES) + 1}",
         description=description,
         organizer=organizer.username,
         place=place,
         date=date,
         tags=tags,
-        fate=fate,
-        end=date + SHORTEST if fate == "over" else None,
+        final_status=final_status,
+        end=date + SHORTEST if final_status == "over" else None,
         collaborators=(partner,) if index % TOGETHER_EVERY == 0 else (),
     )
 
 
-def _fate(index: int) -> str:
-    for every, fate in (
+def _final_status(index: int) -> str:
+    for every, final_status in (
         (DRAFT_EVERY, "draft"),
         (CANCEL_EVERY, "cancelled"),
         (COMPLETE_EVERY, "completed"),
         (OVER_EVERY, "over"),
     ):
         if index % every == every - 1:
-            return fate
+            return final_status
     return "published"
 
 
-def _date(index: int, now: datetime, fate: str) -> datetime:
-    if fate in BEGUN:
+def _date(index: int, now: datetime, final_status: str) -> datetime:
+    if final_status in BEGUN:
         return now.replace(microsecond=0) + timedelta(seconds=COMPLETE_SECONDS)
-    day = (now + timedelta(days=AHEAD[index % len(AHEAD)])).replace(
+    day = (now + timedelta(days=DAYS_AHEAD[index % len(DAYS_AHEAD)])).replace(
         hour=20 + index % 4, minute=0, second=0, microsecond=0
     )
     return day if day > now + timedelta(minutes=10) else day + timedelta(days=1)
