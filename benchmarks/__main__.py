@@ -7,9 +7,9 @@ import sys
 import time
 
 from benchmarks import ROOT
-from benchmarks.measuring import figures
-from benchmarks.measuring.figures import Figure
-from benchmarks.measuring.stand import standing
+from benchmarks.measuring import results
+from benchmarks.measuring.environment import running_environment
+from benchmarks.measuring.results import Figure
 
 NAMES = (
     "idle",
@@ -36,13 +36,13 @@ RESULTS = ROOT / ".cache" / "benchmarks"
 async def run(names: list[str]) -> list[Figure]:
     """Run benchmarks on one set of servers and show what they find."""
     every: list[Figure] = []
-    async with standing() as stand:
+    async with running_environment() as env:
         for name in names:
             module = importlib.import_module(f"benchmarks.{name}")
             started = time.monotonic()
-            found: list[Figure] = await module.measure(stand)
-            figures.show(f"{name}, {time.monotonic() - started:.0f} s", found)
-            figures.store(RESULTS / f"{name}.json", found)
+            found: list[Figure] = await module.measure(env)
+            results.show(f"{name}, {time.monotonic() - started:.0f} s", found)
+            results.store(RESULTS / f"{name}.json", found)
             every += found
     return every
 

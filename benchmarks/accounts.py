@@ -3,22 +3,22 @@
 from collections.abc import Awaitable, Callable
 from functools import partial
 
-from benchmarks.measuring import processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring import interleave, processes
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.results import Bar, Figure
 
 REQUESTS, ROUNDS = 20, 5
 BARS = {"registration": Bar("at most", 45), "sign-in": Bar("at most", 15)}
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return the processor time of each, one at a time."""
-    cost = partial(_milliseconds, stand.pid("users"))
+    cost = partial(_milliseconds, env.pid("users"))
     sides = {
-        "registration": partial(cost, stand.client.register),
-        "sign-in": partial(cost, stand.sign_in),
+        "registration": partial(cost, env.client.register),
+        "sign-in": partial(cost, env.sign_in),
     }
-    costs = await rounds.interleaved(sides, ROUNDS)
+    costs = await interleave.interleaved(sides, ROUNDS)
     return [Figure(f"{name}, processor time", costs[name], "ms", BARS[name]) for name in sides]
 
 

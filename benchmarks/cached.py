@@ -10,9 +10,9 @@ import uuid
 from collections.abc import Mapping
 from functools import partial
 
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.results import Bar, Figure
 from client import Person, eventually
 from local import ports
 from local.processes import memory
@@ -33,10 +33,10 @@ PAGES = {
 }
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return each read's processor time as a share of the plain route's."""
-    made = [await stand.client.create_event(stand.organizer) for _ in range(EVENTS)]
-    member = await stand.client.register("member")
+    made = [await env.client.create_event(env.organizer) for _ in range(EVENTS)]
+    member = await env.client.register("member")
     reads = {
         "a trivial route, with a token": ("/tags", member.auth, TRIVIAL),
         "event by id, with a token": (f"/{made[0]}", member.auth, EVENT),
@@ -45,7 +45,7 @@ async def measure(stand: Stand) -> list[Figure]:
     bodies = {}
     for number, (path, headers, _) in enumerate(reads.values()):
         asked = http_client.request("GET", path, headers)
-        bodies[f"/{number}"] = (await http_client.once(stand.port("events"), asked, 200)).decode()
+        bodies[f"/{number}"] = (await http_client.once(env.port("events"), asked, 200)).decode()
     port = ports.free_ports()["events"]
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump(bodies, file)
@@ -53,32 +53,32 @@ async def measure(stand: Stand) -> list[Figure]:
         settings = {"PORT": str(port), "BODIES": file.name}
         async with processes.program("benchmarks.floors.plain_server", settings) as plain:
             await http_client.until_open(port)
-            processes.pin(stand.pid("events"), processes.SERVER_CORE)
-            found = await _figures(stand, reads, port, plain.pid)
-    return [*found, await _seen(stand, member), await _kept(stand, f"/{made[0]}")]
+            processes.pin(env.pid("events"), processes.SERVER_CORE)
+            found = await _figures(env, reads, port, plain.pid)
+    return [*found, await _seen(env, member), await _kept(env, f"/{made[0]}")]
 
 
 async def _figures(
-    stand: Stand, reads: Mapping[str, tuple[str, dict[str, str], Bar]], port: int, plain: int
+    env: Environment, reads: Mapping[str, tuple[str, dict[str, str], Bar]], port: int, plain: int
 ) -> list[Figure]:
     found = []
     for number, (name, (path, headers, bar)) in enumerate(reads.items()):
         asked = http_client.request("GET", path, headers)
         # The trivial one asks no database, which is busy with other things of its own.
-        asks = [] if bar is TRIVIAL else [stand.pid("mongod")]
+        asks = [] if bar is TRIVIAL else [env.pid("mongod")]
         cost = partial(http_client.processor_time, count=REQUESTS, lines=LINES)
-        product = partial(cost, stand.port("events"), asked, [stand.pid("events"), *asks])
+        product = partial(cost, env.port("events"), asked, [env.pid("events"), *asks])
         floor = partial(cost, port, http_client.request("GET", f"/{number}", {}), [plain])
-        costs = await rounds.interleaved({"product": product, "plain": floor}, 5)
-        ratios = figures.ratios(costs["product"], costs["plain"])
+        costs = await interleave.interleaved({"product": product, "plain": floor}, 5)
+        ratios = results.ratios(costs["product"], costs["plain"])
         found += [
             Figure(f"{name}, product / plain route", ratios, bar=bar),
             *(Figure(f"{name}, {side}", cost, "µs") for side, cost in costs.items()),
         ]
     path, headers, _ = reads["event by id, with a token"]
-    product = partial(_late, stand.port("events"), http_client.request("GET", path, headers))
+    product = partial(_late, env.port("events"), http_client.request("GET", path, headers))
     floor = partial(_late, port, http_client.request("GET", "/1", {}))
-    waits = await rounds.interleaved({"product": product, "plain": floor}, 5)
+    waits = await interleave.interleaved({"product": product, "plain": floor}, 5)
     name = f"event by id, p99 at {http_client.CALM_PER_SECOND:g}/s"
     return [
         *found,
@@ -89,29 +89,29 @@ async def _figures(
 
 async def _late(port: int, asked: bytes) -> float:
     """Return how many milliseconds 99 % wait at most while there is little to do."""
-    return 1_000 * figures.quantile(await http_client.calm_waits(port, asked), 0.99)
+    return 1_000 * results.quantile(await http_client.calm_waits(port, asked), 0.99)
 
 
-async def _seen(stand: Stand, member: Person) -> Figure:
+async def _seen(env: Environment, member: Person) -> Figure:
     """Return how long after a profile's change was answered another replica still had the old."""
     look, late = http_client.request("GET", f"/{member.id}", {}), []
-    async with stand.replica("users") as port, http_client.connections(port, 1) as (guest,):
+    async with env.replica("users") as port, http_client.connections(port, 1) as (guest,):
         for _ in range(5):
             waits = []
             for _ in range(CHANGES):
-                name = await _renamed(stand, member)
+                name = await _renamed(env, member)
                 started = time.perf_counter()
                 await eventually(partial(_shows, guest, look, name), every=0.002)
                 waits.append(1_000 * (time.perf_counter() - started))
-            late.append(figures.quantile(waits, 0.99))
+            late.append(results.quantile(waits, 0.99))
     return Figure("a change is seen by another replica's guests, p99", late, "ms", SEEN)
 
 
-async def _kept(stand: Stand, short: str) -> Figure:
+async def _kept(env: Environment, short: str) -> Figure:
     """Return by how much a fresh replica grows that is asked for more than it keeps."""
     paths = {"short": f"{short}?", "long": f"{PAGES['newest']}&"}
     async with (
-        stand.process("events", 0) as (port, pid),
+        env.process("events", 0) as (port, pid),
         http_client.connections(port, LINES) as lines,
     ):
         before, most = memory(pid), 0
@@ -126,10 +126,10 @@ async def _shows(guest: http_client.Connection, look: bytes, name: bytes) -> boo
     return name in await guest.ask(look, 200)
 
 
-async def _renamed(stand: Stand, member: Person) -> bytes:
+async def _renamed(env: Environment, member: Person) -> bytes:
     """Give somebody a name that they never had, and return it."""
     name = uuid.uuid4().hex
     body = {"accountDTO": {"darkMode": False, "language": "it"}, "profileDTO": {"name": name}}
-    answer = await stand.client.users("PUT", f"/{member.id}", json=body, headers=member.auth)
+    answer = await env.client.users("PUT", f"/{member.id}", json=body, headers=member.auth)
     answer.raise_for_status()
     return name.encode()

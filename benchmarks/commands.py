@@ -5,10 +5,10 @@ import time
 
 import uvloop
 
-from benchmarks.measuring import figures, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import interleave, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from services.kit.storage.mongo import Collection, Mongo
 
 COUNT = 800
@@ -16,9 +16,9 @@ COUNT = 800
 BAR = Bar("at most", 0.9)
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return the ratio for commands one at a time and sixteen at a time, on the services' loop."""
-    url = f"{await stand.servers.mongodb()}/commands?authSource=admin&replicaSet=rs0"
+    url = f"{await env.servers.mongodb()}/commands?authSource=admin&replicaSet=rs0"
     return [await asyncio.to_thread(uvloop.run, _figure(url, at_once)) for at_once in (1, 16)]
 
 
@@ -33,10 +33,10 @@ async def _figure(url: str, at_once: int) -> Figure:
         with raw_driver():
             return await patched()
 
-    costs = await rounds.interleaved({"kit": patched, "raw": raw})
+    costs = await interleave.interleaved({"kit": patched, "raw": raw})
     await database.close()
     name = f"find by id, {at_once} at a time, kit / raw driver"
-    return Figure(name, figures.ratios(*costs.values()), bar=BAR)
+    return Figure(name, results.ratios(*costs.values()), bar=BAR)
 
 
 async def _seconds(rows: Collection, at_once: int) -> float:

@@ -12,10 +12,10 @@ from typing import Any, Final
 
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus, Night
-from benchmarks.measuring import figures, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import interleave, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from services.contracts.roles import MEMBER
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, Tie, TieKind
@@ -39,9 +39,9 @@ CALLER: Final = Identity("s", USER, frozenset({MEMBER}), "web", 0.0)
 Ask = Callable[[], Awaitable[Any]]
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return how long pages of a feed take, and making one."""
-    database = Mongo(stand.url("events", "MONGO_URL"), service="bench")
+    database = Mongo(env.url("events", "MONGO_URL"), service="bench")
     nights = list(Corpus(utc_now().replace(tzinfo=None)).nights(EVENTS))
     try:
         await fill(database, nights)
@@ -55,7 +55,7 @@ async def measure(stand: Stand) -> list[Figure]:
             Cursors(lambda: "secret"),
         )
         sides = {name: partial(_turn, ask) for name, ask in _asked(database, feed).items()}
-        return _figures(await rounds.interleaved(sides))
+        return _figures(await interleave.interleaved(sides))
     finally:
         for name in (FEEDS, TIES, MUTED):
             await database[name].drop()
@@ -102,12 +102,12 @@ async def _turn(ask: Ask) -> float:
         started = time.perf_counter()
         await ask()
         waits.append((time.perf_counter() - started) * 1000)
-    return figures.quantile(waits, LATE)
+    return results.quantile(waits, LATE)
 
 
 def _figures(found: Mapping[str, Sequence[float]]) -> list[Figure]:
-    ratio = figures.ratios(found["page"], found["find"])
-    made = figures.ratios(found["made"], found["find"])
+    ratio = results.ratios(found["page"], found["find"])
+    made = results.ratios(found["made"], found["find"])
     return [
         Figure("feed, page of 20, p95, page / driver's find", ratio, bar=WAIT_BAR),
         Figure("feed, p95, page of a feed that is made anew / driver's find", made),

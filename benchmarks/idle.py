@@ -3,8 +3,8 @@
 from prometheus_client.parser import text_string_to_metric_families
 
 from benchmarks.measuring import http_client
-from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.results import Bar, Figure
 from services.catalogue import SERVICES
 
 SCRAPE = http_client.request("GET", "/metrics", {})
@@ -13,13 +13,13 @@ SCRAPES, ROUNDS = 40, 3
 MEMORY, SERIES, SHARE = Bar("at most", 75), Bar("at most", 2_000), Bar("at most", 1)
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return the figures of all services; it has to run before they are put under load."""
-    return [figure for name in SERVICES for figure in await _figures(stand, name)]
+    return [figure for name in SERVICES for figure in await _figures(env, name)]
 
 
-async def _figures(stand: Stand, name: str) -> list[Figure]:
-    port, pids = stand.port(name), [stand.pid(name)]
+async def _figures(env: Environment, name: str) -> list[Figure]:
+    port, pids = env.port(name), [env.pid(name)]
     families = text_string_to_metric_families((await http_client.once(port, SCRAPE, 200)).decode())
     samples = [sample for family in families for sample in family.samples]
     memory = [one.value / 2**20 for one in samples if one.name == "process_resident_memory_bytes"]

@@ -5,11 +5,11 @@ import dataclasses
 import time
 from collections.abc import Sequence
 
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.interleave import ROUNDS
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.rounds import ROUNDS
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from client import Person, eventually
 from local.processes import memory
 from phone import Phone, phone
@@ -25,26 +25,26 @@ TYPICAL_BAR, LATE_BAR, COMMITS_BAR = Bar("at most", 10), Bar("at most", 50), Bar
 STORED_BAR, MEANWHILE_BAR = Bar("at most", 120), Bar("at most", 1_000)
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return how long messages take, and notifications of 100,000 followers."""
-    members = [await stand.client.register() for _ in range(2 * LINES)]
-    ids = [await stand.client.converse(one, stand.organizer) for one in members]
+    members = [await env.client.register() for _ in range(2 * LINES)]
+    ids = [await env.client.converse(one, env.organizer) for one in members]
     paths = [
         f"/users/{one.id}/conversations/{key}/messages"
         for one, key in zip(members, ids, strict=True)
     ]
-    url = await _copied(stand)
+    url = await _copied(env)
     async with processes.program("benchmarks.floors.bare_chatter", {"MONGO_URL": url}) as bare:
-        found = await _latency(stand, members[0], paths[0], bare)
-        found += await _commits(stand, members, paths, bare)
-    await stand.calm()
-    return [*found, *await _publication(stand, members[0])]
+        found = await _latency(env, members[0], paths[0], bare)
+        found += await _commits(env, members, paths, bare)
+    await env.calm()
+    return [*found, *await _publication(env, members[0])]
 
 
-async def _copied(stand: Stand) -> str:
+async def _copied(env: Environment) -> str:
     """Make the driver's database of copies of chat's rows, and return its address."""
-    url = f"{await stand.servers.mongodb()}/bare_chat?authSource=admin&replicaSet=rs0"
-    database, bare = (Mongo(one, service="bench") for one in (stand.url("chat", "MONGO_URL"), url))
+    url = f"{await env.servers.mongodb()}/bare_chat?authSource=admin&replicaSet=rs0"
+    database, bare = (Mongo(one, service="bench") for one in (env.url("chat", "MONGO_URL"), url))
     await bare.ensure_indexes(
         {**database_context.INDEXES, **conversations.INDEXES, **messages.INDEXES}
     )
@@ -55,38 +55,38 @@ async def _copied(stand: Stand) -> str:
     return url
 
 
-async def _latency(stand: Stand, member: Person, path: str, bare: Program) -> list[Figure]:
+async def _latency(env: Environment, member: Person, path: str, bare: Program) -> list[Figure]:
     """Measure it beside two of the driver's commits: one stores a message, one numbers its push."""
     typical, late, floor = [], [], []
-    await stand.calm()
-    async with phone(stand.servers.url("notifications"), token=await _token(stand)) as theirs:
+    await env.calm()
+    async with phone(env.servers.url("notifications"), token=await _token(env)) as theirs:
         for _ in range(ROUNDS + 1):
-            found = [await _sent(stand, member, path, theirs) for _ in range(MESSAGES)]
-            typical.append(figures.quantile(found, 0.5))
-            late.append(figures.quantile(found, 0.99))
+            found = [await _sent(env, member, path, theirs) for _ in range(MESSAGES)]
+            typical.append(results.quantile(found, 0.5))
+            late.append(results.quantile(found, 0.99))
             pairs = [1_000 * float(await bare.ask("2 1")) for _ in range(MESSAGES)]
-            floor.append(figures.quantile(pairs, 0.5))
+            floor.append(results.quantile(pairs, 0.5))
     what = "from POST of a message to the other's socket"
     return [
         Figure(f"{what}, p50", typical[1:], "ms", TYPICAL_BAR),
         Figure(f"{what}, p99", late[1:], "ms", LATE_BAR),
         Figure("two such commits by the driver alone, p50", floor[1:], "ms"),
-        Figure(f"{what} / two commits", figures.ratios(typical, floor)[1:]),
+        Figure(f"{what} / two commits", results.ratios(typical, floor)[1:]),
     ]
 
 
-async def _sent(stand: Stand, member: Person, path: str, theirs: Phone) -> float:
+async def _sent(env: Environment, member: Person, path: str, theirs: Phone) -> float:
     """Return after how many milliseconds a message was heard."""
     count = len(theirs.events("message")) + 1
     started = time.perf_counter()
-    answer = await stand.client.chat("POST", path, json={"content": "Ciao"}, headers=member.auth)
+    answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=member.auth)
     answer.raise_for_status()
     await theirs.has_heard("message", count)
     return 1_000 * (theirs.heard_at - started)
 
 
 async def _commits(
-    stand: Stand, members: Sequence[Person], paths: Sequence[str], bare: Program
+    env: Environment, members: Sequence[Person], paths: Sequence[str], bare: Program
 ) -> list[Figure]:
     kind, body = {"Content-Type": "application/json"}, b'{"content": "Ciao"}'
     asked = [
@@ -95,37 +95,37 @@ async def _commits(
     ] * (COMMITS // len(members))
 
     async def product() -> float:
-        async with http_client.connections(stand.port("chat"), LINES) as lines:
+        async with http_client.connections(env.port("chat"), LINES) as lines:
             return COMMITS / await http_client.as_fast_as_it_goes(lines, asked, 201)
 
     async def driver() -> float:
         return COMMITS / float(await bare.ask(f"{COMMITS} {LINES}"))
 
-    processes.pin(stand.pid("chat"), processes.SERVER_CORE)
+    processes.pin(env.pid("chat"), processes.SERVER_CORE)
     # It would work on the same two cores.
-    with processes.held(stand.pid("notifications")):
-        speeds = await rounds.interleaved({"product": product, "driver": driver}, 5)
-    what, ratio = f"POST message, {LINES} at a time, commits", figures.ratios(*speeds.values())
+    with processes.held(env.pid("notifications")):
+        speeds = await interleave.interleaved({"product": product, "driver": driver}, 5)
+    what, ratio = f"POST message, {LINES} at a time, commits", results.ratios(*speeds.values())
     return [
         Figure(f"{what}, product / driver", ratio, bar=COMMITS_BAR),
         *(Figure(f"{what}, {name}", one, "per s") for name, one in speeds.items()),
     ]
 
 
-async def _publication(stand: Stand, member: Person) -> list[Figure]:
+async def _publication(env: Environment, member: Person) -> list[Figure]:
     """Tell 100,000 followers of an event, while somebody likes other ones."""
-    organizer = dataclasses.replace(stand.organizer, access=await _token(stand))
-    others = [await stand.client.create_event(organizer) for _ in range(LIKES)]
-    await stand.calm()
-    database = Mongo(stand.url("notifications", "MONGO_URL"), service="bench")
+    organizer = dataclasses.replace(env.organizer, access=await _token(env))
+    others = [await env.client.create_event(organizer) for _ in range(LIKES)]
+    await env.calm()
+    database = Mongo(env.url("notifications", "MONGO_URL"), service="bench")
     for start in range(0, FOLLOWERS, BATCH):
         rows = [_follow(f"f{n:06}", organizer.id) for n in range(start, start + BATCH)]
         await database["interests"].insert_many(rows)
-    pid = stand.pid("notifications")
+    pid = env.pid("notifications")
     started, before = time.monotonic(), memory(pid)
-    event_id = await stand.client.create_event(organizer)
-    async with phone(stand.servers.url("notifications"), token=organizer.access) as theirs:
-        waits = [await _liked(stand, member, one, theirs) for one in others]
+    event_id = await env.client.create_event(organizer)
+    async with phone(env.servers.url("notifications"), token=organizer.access) as theirs:
+        waits = [await _liked(env, member, one, theirs) for one in others]
 
     async def stored() -> bool:
         return await database["notifications"].count_documents({"about": event_id}) == FOLLOWERS
@@ -137,26 +137,26 @@ async def _publication(stand: Stand, member: Person) -> list[Figure]:
     return [
         Figure(what, [seconds], "s", STORED_BAR),
         Figure(
-            f"{what}: a like is heard, p95", [figures.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
+            f"{what}: a like is heard, p95", [results.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
         ),
         Figure(f"{what}: more memory", [(memory(pid) - before) / 2**20], "MiB"),
     ]
 
 
-async def _liked(stand: Stand, member: Person, event_id: str, theirs: Phone) -> float:
+async def _liked(env: Environment, member: Person, event_id: str, theirs: Phone) -> float:
     """Return after how many milliseconds a like was heard; the next one waits a moment."""
     count = len(theirs.events("like")) + 1
     started = time.perf_counter()
     request = http_client.request("POST", f"/events/{event_id}/likes", member.auth)
-    await http_client.once(stand.port("interactions"), request, 201)
+    await http_client.once(env.port("interactions"), request, 201)
     await theirs.has_heard("like", count)
     waited = 1_000 * (theirs.heard_at - started)
     await asyncio.sleep(LIKE_SECONDS)
     return waited
 
 
-async def _token(stand: Stand) -> str:
-    return (await stand.sign_in())["Authorization"].removeprefix("Bearer ")
+async def _token(env: Environment) -> str:
+    return (await env.sign_in())["Authorization"].removeprefix("Bearer ")
 
 
 def _follow(follower_id: str, followed_id: str) -> dict[str, object]:

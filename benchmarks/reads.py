@@ -3,10 +3,10 @@
 import json
 from functools import partial
 
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from local import ports
 
 REQUESTS = 2_500
@@ -17,16 +17,16 @@ CPU_BAR = Bar("at most", 2.5)
 Place = tuple[int, int]
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return processor time per request, and how long single requests take when it is calm."""
-    event = await stand.client.create_event(stand.organizer)
-    asked = http_client.request("GET", f"/{event}", await stand.sign_in())
+    event = await env.client.create_event(env.organizer)
+    asked = http_client.request("GET", f"/{event}", await env.sign_in())
     port = ports.free_ports()["events"]
-    settings = {"PORT": str(port), "MONGO_URL": stand.url("events", "MONGO_URL")}
+    settings = {"PORT": str(port), "MONGO_URL": env.url("events", "MONGO_URL")}
     async with processes.program("benchmarks.floors.bare_server", settings) as bare:
         await http_client.until_open(port)
-        processes.pin(stand.pid("events"), processes.SERVER_CORE)
-        places = {"product": (stand.port("events"), stand.pid("events")), "bare": (port, bare.pid)}
+        processes.pin(env.pid("events"), processes.SERVER_CORE)
+        places = {"product": (env.port("events"), env.pid("events")), "bare": (port, bare.pid)}
         await _check_same_answer(asked, *(place[0] for place in places.values()))
         return [*await _costs(places, asked), *await _waits(places, asked)]
 
@@ -42,8 +42,8 @@ async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
         name: partial(http_client.processor_time, port, asked, [pid], count=REQUESTS, lines=LINES)
         for name, (port, pid) in places.items()
     }
-    costs = await rounds.interleaved(sides)
-    ratios = figures.ratios(costs["product"], costs["bare"])
+    costs = await interleave.interleaved(sides)
+    ratios = results.ratios(costs["product"], costs["bare"])
     return [
         Figure("GET event, processor time, product / bare", ratios, bar=CPU_BAR),
         *(Figure(f"GET event, processor time, {name}", cost, "µs") for name, cost in costs.items()),
@@ -54,11 +54,11 @@ async def _waits(places: dict[str, Place], asked: bytes) -> list[Figure]:
     sides = {
         name: partial(http_client.calm_waits, port, asked) for name, (port, _) in places.items()
     }
-    waits = await rounds.interleaved(sides, CALM_ROUNDS)
+    waits = await interleave.interleaved(sides, CALM_ROUNDS)
     return [
         Figure(
             f"GET event, p{percent} at {http_client.CALM_PER_SECOND:g}/s, {name}",
-            [figures.quantile(one, percent / 100) * 1000 for one in found],
+            [results.quantile(one, percent / 100) * 1000 for one in found],
             "ms",
         )
         for name, found in waits.items()

@@ -16,11 +16,11 @@ from collections.abc import Sequence
 from contextlib import AsyncExitStack
 from typing import NamedTuple
 
-from benchmarks.measuring import figures, http_client, processes
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import Connection
-from benchmarks.measuring.rounds import ROUNDS
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.interleave import ROUNDS
+from benchmarks.measuring.results import Bar, Figure
 from benchmarks.sales import OTHERS, Sale
 from servers import free_port
 from services.kit.identity.session_check import ALIVE_SECONDS
@@ -58,14 +58,14 @@ class Rush(NamedTuple):
     browsing: float
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return how buyers fare who get no ticket, and those who only look."""
-    processes.pin(stand.pid("ticketing"), processes.SERVER_CORE, processes.other_core())
+    processes.pin(env.pid("ticketing"), processes.SERVER_CORE, processes.other_core())
     async with AsyncExitStack() as running:
-        more = [await running.enter_async_context(stand.replica("ticketing")) for _ in range(2)]
-        ports = [stand.port("ticketing"), *more]
+        more = [await running.enter_async_context(env.replica("ticketing")) for _ in range(2)]
+        ports = [env.port("ticketing"), *more]
         plain = [await _refuser(running) for _ in ports]
-        return [figure for kind in KINDS for figure in await _figures(stand, ports, plain, kind)]
+        return [figure for kind in KINDS for figure in await _figures(env, ports, plain, kind)]
 
 
 async def _refuser(running: AsyncExitStack) -> int:
@@ -79,10 +79,10 @@ async def _refuser(running: AsyncExitStack) -> int:
 
 
 async def _figures(
-    stand: Stand, ports: Sequence[int], plain: Sequence[int], kind: Kind
+    env: Environment, ports: Sequence[int], plain: Sequence[int], kind: Kind
 ) -> list[Figure]:
-    event_id = await stand.client.create_event(stand.organizer)
-    sale = Sale(stand, event_id)
+    event_id = await env.client.create_event(env.organizer)
+    sale = Sale(env, event_id)
     look = http_client.request("GET", f"/events/{event_id}/ticket-types", {})
     await (sale.invite(BUYERS) if kind.own_sessions else sale.invite())
     rushes: list[Rush] = []
@@ -93,8 +93,8 @@ async def _figures(
             ports = [*ports[1:], ports[0]]
             await asyncio.sleep(ALIVE_SECONDS / (len(ports) if rushes else 1))
         purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
-        await stand.calm()
-        with processes.held(*map(stand.pid, kind.held)):
+        await env.calm()
+        with processes.held(*map(env.pid, kind.held)):
             floors.append((await _rush(plain, purchases, look)).losers)
             rushes.append(await _rush(ports, purchases, look))
     # In the first one, the replicas open their connections to the database.
@@ -103,7 +103,7 @@ async def _figures(
         Figure(f"{kind.name}: wrong answers", [sum(one.wrong for one in rushes)], "count", EXACT),
         Figure(f"{kind.name}: losers told, p95", losers, "ms", LOSERS_BAR),
         Figure(f"{kind.name}: the same by plain routes", floors[1:], "ms"),
-        Figure(f"{kind.name}: losers / plain routes", figures.ratios(losers, floors[1:])),
+        Figure(f"{kind.name}: losers / plain routes", results.ratios(losers, floors[1:])),
         Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", BROWSE_BAR),
     ]
 
@@ -125,7 +125,7 @@ async def _rush(ports: Sequence[int], purchases: Sequence[bytes], look: bytes) -
         )
         seen, _ = await asyncio.gather(looks, asyncio.gather(*map(buy, buyers, purchases)))
     wrong = abs(len(waits[BOUGHT]) - PLACES) + BUYERS - len(waits[BOUGHT]) - len(waits[SOLD_OUT])
-    return Rush(wrong, *(1_000 * figures.quantile(one, LATE) for one in (waits[SOLD_OUT], seen)))
+    return Rush(wrong, *(1_000 * results.quantile(one, LATE) for one in (waits[SOLD_OUT], seen)))
 
 
 async def _connect(opened: AsyncExitStack, ports: Sequence[int], count: int) -> list[Connection]:

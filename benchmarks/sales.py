@@ -8,11 +8,11 @@ import uuid
 from functools import partial
 from urllib.parse import urlsplit
 
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from client import Person, eventually
 from services.kit import database_context
 from services.kit.storage.mongo import Mongo
@@ -31,12 +31,12 @@ class Sale:
     """Purchases of one organization's tickets, as requests.
 
     Args:
-        stand: the product.
+        env: the product.
         event_id: of the organization's event.
     """
 
-    def __init__(self, stand: Stand, event_id: str) -> None:
-        self._stand = stand
+    def __init__(self, env: Environment, event_id: str) -> None:
+        self._stand = env
         self._event_id = event_id
         self._names = itertools.count()
         self._buyers: list[Person] = []
@@ -69,27 +69,27 @@ class Sale:
         return http_client.request("POST", "/checkout-sessions", headers, json.dumps(body).encode())
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return how fast tickets are sold."""
-    database = Mongo(stand.url("ticketing", "MONGO_URL"), service="bench")
+    database = Mongo(env.url("ticketing", "MONGO_URL"), service="bench")
     try:
-        processes.pin(stand.pid("ticketing"), processes.SERVER_CORE)
-        processes.pin(stand.pid("payments"), processes.other_core())
-        sale = Sale(stand, await stand.client.create_event(stand.organizer))
+        processes.pin(env.pid("ticketing"), processes.SERVER_CORE)
+        processes.pin(env.pid("payments"), processes.other_core())
+        sale = Sale(env, await env.client.create_event(env.organizer))
         await sale.invite()
         return [
-            *await _beside_the_driver(stand, database, sale),
-            *await _paid(stand, database, sale),
+            *await _beside_the_driver(env, database, sale),
+            *await _paid(env, database, sale),
         ]
     finally:
         await database.close()
 
 
-async def _beside_the_driver(stand: Stand, database: Mongo, sale: Sale) -> list[Figure]:
+async def _beside_the_driver(env: Environment, database: Mongo, sale: Sale) -> list[Figure]:
     type_id = await sale.sell(0)
     (first,) = sale.purchases(type_id, 1)
-    await http_client.once(stand.port("ticketing"), first, 201)
-    url = f"{await stand.servers.mongodb()}/bare_sales?authSource=admin&replicaSet=rs0"
+    await http_client.once(env.port("ticketing"), first, 201)
+    url = f"{await env.servers.mongodb()}/bare_sales?authSource=admin&replicaSet=rs0"
     bare = Mongo(url, service="bench")
     await bare.ensure_indexes({**database_context.INDEXES, **INDEXES})
     query = {"tickets.typeId": type_id}
@@ -100,12 +100,12 @@ async def _beside_the_driver(stand: Stand, database: Mongo, sale: Sale) -> list[
     await bare.close()
     async with processes.program("benchmarks.floors.bare_seller", {"MONGO_URL": url}) as program:
         sides = {
-            "product": partial(_purchases, stand, sale, type_id),
+            "product": partial(_purchases, env, sale, type_id),
             "driver": partial(_driver, program),
         }
-        found = await rounds.interleaved(sides, TURNS)
+        found = await interleave.interleaved(sides, TURNS)
     speeds = {name: [COUNT / seconds for seconds in one] for name, one in found.items()}
-    ratio = figures.ratios(speeds["product"], speeds["driver"])
+    ratio = results.ratios(speeds["product"], speeds["driver"])
     what = f"free tickets of one type, {LINES} at a time"
     return [
         Figure(f"{what}, product / driver", ratio, bar=DRIVER_BAR),
@@ -113,9 +113,9 @@ async def _beside_the_driver(stand: Stand, database: Mongo, sale: Sale) -> list[
     ]
 
 
-async def _purchases(stand: Stand, sale: Sale, type_id: str) -> float:
+async def _purchases(env: Environment, sale: Sale, type_id: str) -> float:
     asked = sale.purchases(type_id, COUNT)
-    async with http_client.connections(stand.port("ticketing"), LINES) as lines:
+    async with http_client.connections(env.port("ticketing"), LINES) as lines:
         return await http_client.as_fast_as_it_goes(lines, asked, 201)
 
 
@@ -123,27 +123,27 @@ async def _driver(program: Program) -> float:
     return float(await program.ask(f"{COUNT} {LINES}"))
 
 
-async def _paid(stand: Stand, database: Mongo, sale: Sale) -> list[Figure]:
+async def _paid(env: Environment, database: Mongo, sale: Sale) -> list[Figure]:
     """Return how many holds, and how many whole sales, there are in a second.
 
     The services that only hear of orders stand still meanwhile: these two cores are for ticketing,
     its stores and the provider.
     """
     await sale.invite()
-    with processes.held(*(stand.pid(name) for name in OTHERS)):
-        return await _paid_alone(stand, database, sale)
+    with processes.held(*(env.pid(name) for name in OTHERS)):
+        return await _paid_alone(env, database, sale)
 
 
-async def _paid_alone(stand: Stand, database: Mongo, sale: Sale) -> list[Figure]:
+async def _paid_alone(env: Environment, database: Mongo, sale: Sale) -> list[Figure]:
     holds, whole = [], []
     for _ in range(TURNS):
         type_id = await sale.sell(15)
         started = time.perf_counter()
-        await _held(stand, sale, type_id)
+        await _held(env, sale, type_id)
         holds.append(SALES / (time.perf_counter() - started))
         type_id = await sale.sell(15)
         started = time.perf_counter()
-        await _sold(stand, sale, type_id)
+        await _sold(env, sale, type_id)
         rows, good = database["ticket_types"], {"_id": type_id, "sold": SALES}
 
         async def settled() -> object:
@@ -157,13 +157,13 @@ async def _paid_alone(stand: Stand, database: Mongo, sale: Sale) -> list[Figure]
     ]
 
 
-async def _held(stand: Stand, sale: Sale, type_id: str) -> None:
+async def _held(env: Environment, sale: Sale, type_id: str) -> None:
     """Have so many buyers hold a ticket."""
-    async with http_client.connections(stand.port("ticketing"), LINES) as lines:
+    async with http_client.connections(env.port("ticketing"), LINES) as lines:
         await http_client.as_fast_as_it_goes(lines, sale.purchases(type_id, SALES), 201)
 
 
-async def _sold(stand: Stand, sale: Sale, type_id: str) -> None:
+async def _sold(env: Environment, sale: Sale, type_id: str) -> None:
     """Have so many buyers hold a ticket and pay it at once."""
     left = iter(sale.purchases(type_id, SALES))
 
@@ -174,7 +174,7 @@ async def _sold(stand: Stand, sale: Sale, type_id: str) -> None:
             await page.ask(http_client.request("POST", path, FORM, b"do=pay"), 303)
 
     async with (
-        http_client.connections(stand.port("ticketing"), LINES) as lines,
-        http_client.connections(stand.port("payments"), LINES) as pages,
+        http_client.connections(env.port("ticketing"), LINES) as lines,
+        http_client.connections(env.port("payments"), LINES) as pages,
     ):
         await asyncio.gather(*map(work, lines, pages))

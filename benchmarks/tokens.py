@@ -7,10 +7,10 @@ from functools import partial
 
 import httpx
 
-from benchmarks.measuring import figures, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import interleave, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
@@ -32,19 +32,19 @@ class Desk:
         return TokenVerifier(self._keys, issuer=self._issuer, audience=self._audience)
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return processor time per verification both ways, and what a remembered verdict saves."""
-    token = (await stand.sign_in())["Authorization"].removeprefix("Bearer ")
-    realm = f"{stand.url('events', 'KEYCLOAK_URL')}/realms/eventonight"
+    token = (await env.sign_in())["Authorization"].removeprefix("Bearer ")
+    realm = f"{env.url('events', 'KEYCLOAK_URL')}/realms/eventonight"
     names = ("TOKEN_ISSUER", "TOKEN_AUDIENCE")
     async with httpx.AsyncClient() as client:
-        desk = Desk(SigningKeys(realm, client), *(stand.url("events", name) for name in names))
+        desk = Desk(SigningKeys(realm, client), *(env.url("events", name) for name in names))
         known = desk.verifier()
-        await _check_same_verdict(desk, known, token, stand.organizer.id)
+        await _check_same_verdict(desk, known, token, env.organizer.id)
         sides = {"remembered": partial(_again, known, token), "anew": partial(_anew, desk, token)}
-        costs = await rounds.interleaved(sides)
+        costs = await interleave.interleaved(sides)
     saved = [new - old for new, old in zip(costs["anew"], costs["remembered"], strict=True)]
-    ratios = figures.ratios(costs["anew"], costs["remembered"])
+    ratios = results.ratios(costs["anew"], costs["remembered"])
     return [
         Figure("token, processor time that a remembered verdict saves", saved, "µs", SAVED_BAR),
         Figure("token, processor time, anew / remembered", ratios),

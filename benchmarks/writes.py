@@ -13,11 +13,11 @@ from functools import partial
 import msgspec
 
 from benchmarks.data.corpus import Corpus
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from client import local_date
 from services.events.application import outgoing_messages
 from services.events.domain.event import Event
@@ -35,39 +35,41 @@ BAR, STALL_BAR = Bar("at least", 0.6), Bar("at most", 4)
 Measured = tuple[float, float]
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return commits per second of both, and their ratio."""
-    auth = await stand.sign_in()
-    asked = _forms(stand.organizer.id, auth)
-    made = json.loads(await http_client.once(stand.port("events"), asked[0], 201))
-    url = await _copy(stand, made["eventId"])
-    processes.pin(stand.pid("events"), processes.SERVER_CORE)
+    auth = await env.sign_in()
+    asked = _forms(env.organizer.id, auth)
+    made = json.loads(await http_client.once(env.port("events"), asked[0], 201))
+    url = await _copy(env, made["eventId"])
+    processes.pin(env.pid("events"), processes.SERVER_CORE)
     async with processes.program("benchmarks.floors.bare_writer", {"MONGO_URL": url}) as bare:
-        with processes.held(*map(stand.pid, LISTENERS)):
-            found = [one for lines in LINES for one in await _compare(stand, asked, bare, lines)]
-    await stand.calm()
-    stalls = [await _stall(stand, asked) for _ in range(rounds.ROUNDS)]
+        with processes.held(*map(env.pid, LISTENERS)):
+            found = [one for lines in LINES for one in await _compare(env, asked, bare, lines)]
+    await env.calm()
+    stalls = [await _stall(env, asked) for _ in range(interleave.ROUNDS)]
     return [*found, Figure("POST event, alone, p99 / p50", stalls, bar=STALL_BAR)]
 
 
-async def _stall(stand: Stand, asked: Sequence[bytes]) -> float:
+async def _stall(env: Environment, asked: Sequence[bytes]) -> float:
     """Return how many times as long as the usual one a late request takes, one after the other."""
-    async with http_client.connections(stand.port("events"), 1) as lines:
+    async with http_client.connections(env.port("events"), 1) as lines:
         waits = [await http_client.as_fast_as_it_goes(lines, [one], 201) for one in asked]
-    return figures.quantile(waits, 0.99) / figures.quantile(waits, 0.5)
+    return results.quantile(waits, 0.99) / results.quantile(waits, 0.5)
 
 
-async def _compare(stand: Stand, asked: Sequence[bytes], bare: Program, lines: int) -> list[Figure]:
+async def _compare(
+    env: Environment, asked: Sequence[bytes], bare: Program, lines: int
+) -> list[Figure]:
     """Return the figures of so many requests at a time."""
-    found = await rounds.interleaved(
+    found = await interleave.interleaved(
         {
-            "product": partial(_product, stand, asked, lines),
+            "product": partial(_product, env, asked, lines),
             "driver": partial(_driver, bare, lines),
         }
     )
     speeds = {name: [COMMITS / seconds for seconds, _ in one] for name, one in found.items()}
     costs = {name: [cpu / COMMITS * 1e6 for _, cpu in one] for name, one in found.items()}
-    ratios = figures.ratios(speeds["product"], speeds["driver"])
+    ratios = results.ratios(speeds["product"], speeds["driver"])
     what = f"POST event, {lines} at a time"
     return [
         Figure(f"{what}, commits, product / driver", ratios, bar=BAR),
@@ -99,10 +101,10 @@ def _form(night: Event, creator_id: str, auth: dict[str, str]) -> bytes:
     return http_client.request("POST", "/", {**auth, **kind}, body.encode())
 
 
-async def _copy(stand: Stand, event_id: str) -> str:
+async def _copy(env: Environment, event_id: str) -> str:
     """Store an event and its news once more, in a database of their own with all indexes."""
-    url = f"{await stand.servers.mongodb()}/bare?authSource=admin&replicaSet=rs0"
-    source, target = Mongo(stand.url("events", "MONGO_URL"), service="b"), Mongo(url, service="b")
+    url = f"{await env.servers.mongodb()}/bare?authSource=admin&replicaSet=rs0"
+    source, target = Mongo(env.url("events", "MONGO_URL"), service="b"), Mongo(url, service="b")
     try:
         await target.ensure_indexes({**database_context.INDEXES, **INDEXES})
         row = await source["events"].find_one({"_id": event_id})
@@ -118,9 +120,9 @@ async def _copy(stand: Stand, event_id: str) -> str:
     return url
 
 
-async def _product(stand: Stand, asked: Sequence[bytes], count: int) -> Measured:
-    pid = stand.pid("events")
-    async with http_client.connections(stand.port("events"), count) as lines:
+async def _product(env: Environment, asked: Sequence[bytes], count: int) -> Measured:
+    pid = env.pid("events")
+    async with http_client.connections(env.port("events"), count) as lines:
         before = processes.cpu_seconds(pid)
         seconds = await http_client.as_fast_as_it_goes(lines, asked, 201)
         return seconds, processes.cpu_seconds(pid) - before

@@ -19,7 +19,7 @@ from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
 from local import environment, fetch, map_source, ports, processes, running
 from local import logs as log_files
-from local.configuration import ROOT, STATE, Setup
+from local.configuration import ROOT, STATE, StackConfig
 from local.monitoring import prometheus
 from local.payments import provider
 from local.portal import tonight
@@ -62,7 +62,7 @@ def up(given: argparse.Namespace) -> int:
             return 130
 
 
-def _await_end(setup: Setup) -> None:
+def _await_end(setup: StackConfig) -> None:
     """Wait for a stack that is just ending: the next one may have other ports."""
     deadline = time.monotonic() + DOWN_SECONDS
     while _state(setup).get("phase") == "stopping" and running.supervisor():
@@ -71,7 +71,7 @@ def _await_end(setup: Setup) -> None:
         time.sleep(POLL_SECONDS)
 
 
-def _is_up(setup: Setup) -> bool:
+def _is_up(setup: StackConfig) -> bool:
     if _state(setup).get("phase") == "running" and running.supervisor():
         console.print("Everything is running already.")
         if unready := asyncio.run(_unready(setup, _state(setup)["parts"])):
@@ -82,7 +82,7 @@ def _is_up(setup: Setup) -> bool:
     return False
 
 
-def _start(setup: Setup, started: float) -> bool:
+def _start(setup: StackConfig, started: float) -> bool:
     """Start the supervisor, unless an earlier `up` that died has, and follow it until all runs."""
     if running.supervisor():
         console.print("It is starting already; following that.")
@@ -194,7 +194,7 @@ def show_sale(_: argparse.Namespace) -> int:
     return 0 if found["state"] == "green" else 1
 
 
-async def _unready(setup: Setup, rows: dict[str, Any]) -> list[str]:
+async def _unready(setup: StackConfig, rows: dict[str, Any]) -> list[str]:
     """Return which of the parts that run do not answer now, or cannot work."""
     parts = infrastructure(setup) if rows else []
     if len(rows) > len(parts):  # services have no secrets to read before they are provisioned
@@ -240,7 +240,7 @@ def show_diff(_: argparse.Namespace) -> int:
     return 1 if faults or lines else 0
 
 
-def _outdated(setup: Setup) -> list[str]:
+def _outdated(setup: StackConfig) -> list[str]:
     """Return what tells of parts of the resource that changed since the stack was started."""
     before = _state(setup).get("startedWith", {})
     return [
@@ -273,7 +273,7 @@ def statement(given: argparse.Namespace) -> int:
     ).returncode
 
 
-def _provisioned() -> Setup:
+def _provisioned() -> StackConfig:
     """Return the setup of a stack that is past its own provisioning.
 
     Raises:
@@ -334,7 +334,7 @@ def _fetch_missing() -> None:
     fetch.fetch_all(lambda words: console.print(f"  {words}"))
 
 
-def _start_daemon(setup: Setup) -> subprocess.Popen[bytes]:
+def _start_daemon(setup: StackConfig) -> subprocess.Popen[bytes]:
     state_file(setup).unlink(missing_ok=True)
     log = (setup.site.folder("logs") / "supervisor.log").open("ab")
     with log:
@@ -348,7 +348,7 @@ def _start_daemon(setup: Setup) -> subprocess.Popen[bytes]:
         )
 
 
-def _print_progress(setup: Setup, alive: Callable[[], bool], started: float) -> bool:
+def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: float) -> bool:
     """Print progress until the stack runs; ``False`` if it does not."""
     console.print("Starting (a first start takes about 2 minutes, mostly Keycloak's tables).")
     seen: set[str] = set()
@@ -372,7 +372,7 @@ def _print_progress(setup: Setup, alive: Callable[[], bool], started: float) -> 
     return False
 
 
-def _why_ended(setup: Setup, state: dict[str, Any]) -> str:
+def _why_ended(setup: StackConfig, state: dict[str, Any]) -> str:
     if state.get("phase") == "stopped":
         return "The stack was stopped before it was up, by `make down` or a signal."
     return f"The stack did not start; see {setup.site.state / 'logs'}"
@@ -393,7 +393,7 @@ def _progress_lines(state: dict[str, Any]) -> list[str]:
     return [*parts, *troubles, *state.get("notes", []), *phase]
 
 
-def _seed_and_greet(setup: Setup, given: argparse.Namespace) -> int:
+def _seed_and_greet(setup: StackConfig, given: argparse.Namespace) -> int:
     marker = setup.site.state / "seeded"
     base = f"http://{setup.site.host}"
     if not given.no_seed and not marker.exists():
@@ -418,7 +418,7 @@ def _seed_and_greet(setup: Setup, given: argparse.Namespace) -> int:
     return 0
 
 
-def _stop(setup: Setup) -> None:
+def _stop(setup: StackConfig) -> None:
     deadline = time.monotonic() + DOWN_SECONDS
     if pid := running.supervisor():
         os.kill(pid, signal.SIGTERM)
@@ -427,7 +427,7 @@ def _stop(setup: Setup) -> None:
     _end_orphans(setup)
 
 
-def _end_orphans(setup: Setup) -> None:
+def _end_orphans(setup: StackConfig) -> None:
     """End what an earlier stack here left behind, however that one ended, and wait until it has.
 
     Raises:
@@ -443,7 +443,7 @@ def _end_orphans(setup: Setup) -> None:
     (setup.site.postgres_folder / "postmaster.pid").unlink(missing_ok=True)
 
 
-def _await_ports(setup: Setup) -> None:
+def _await_ports(setup: StackConfig) -> None:
     """Check that the ports are free; what a start that died left behind gets time to end.
 
     A process that is being ended holds its sockets for a while after the kernel has forgotten whose
@@ -465,7 +465,7 @@ def _await_ports(setup: Setup) -> None:
             return
 
 
-def _state(setup: Setup) -> dict[str, Any]:
+def _state(setup: StackConfig) -> dict[str, Any]:
     try:
         found: dict[str, Any] = json.loads(state_file(setup).read_text())
     except (OSError, ValueError):

@@ -13,7 +13,7 @@ from eventonight_operator.spec import EvenToNight
 from local import map_source
 from local import ports as port_table
 from local.monitoring import prometheus
-from local.parts.site import Site
+from local.parts.stack_paths import StackPaths
 from local.payments import provider as payments
 from local.ports import Ports
 
@@ -23,14 +23,16 @@ STATE = Path(os.environ.get("ETN_STATE") or ROOT / ".local")
 
 
 @dataclass(frozen=True)
-class Setup:
+class StackConfig:
     """A resource and the place where it is run."""
 
     resource: EvenToNight
-    site: Site
+    site: StackPaths
 
 
-def load(*, ports: Ports | None = None, state: Path = STATE, manifest: Path = MANIFEST) -> Setup:
+def load(
+    *, ports: Ports | None = None, state: Path = STATE, manifest: Path = MANIFEST
+) -> StackConfig:
     """Return the setup of a stack.
 
     Raises:
@@ -43,7 +45,9 @@ def load(*, ports: Ports | None = None, state: Path = STATE, manifest: Path = MA
     # First as it is, so that what is missing is named before its port is looked for.
     spec.decode(document)
     resource = spec.decode(with_local_ports(document, used))
-    return Setup(resource, Site(state=state, ports=used, host=resource.spec.gateway.host))
+    return StackConfig(
+        resource, StackPaths(state=state, ports=used, host=resource.spec.gateway.host)
+    )
 
 
 def with_local_ports(document: Mapping[str, Any], ports: Ports) -> Mapping[str, Any]:

@@ -4,11 +4,11 @@ import os
 
 from eventonight_operator.engine import environment
 from eventonight_operator.spec import ServiceSpec
-from local.configuration import Setup
-from local.parts.part import LOOPBACK
+from local.configuration import StackConfig
+from local.parts.managed_process import LOOPBACK
 
 
-def of_service(setup: Setup, name: str) -> dict[str, str]:
+def of_service(setup: StackConfig, name: str) -> dict[str, str]:
     """Return the environment of a service; what is said of tracing to us is handed on."""
     # Nothing has a namespace here, which Prometheus is asked for, too.
     spec = setup.resource.spec

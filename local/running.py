@@ -15,7 +15,7 @@ from typing import Any
 
 from local import configuration
 from local import ports as port_table
-from local.configuration import STATE, Setup
+from local.configuration import STATE, StackConfig
 from local.ports import Ports
 
 POLL_SECONDS = 0.2
@@ -34,7 +34,7 @@ def _kept_ports(state: Path) -> Path:
 
 
 @contextlib.contextmanager
-def announced(setup: Setup) -> Iterator[None]:
+def announced(setup: StackConfig) -> Iterator[None]:
     """Tell others, for the length of a block, that this process supervises the stack, and where.
 
     Raises:
@@ -79,12 +79,12 @@ def ports(state: Path = STATE) -> Ports | None:
     return found and port_table.completed(found)
 
 
-def setup() -> Setup:
+def setup() -> StackConfig:
     """Return the setup of the stack that runs, or ran last, else the one that would be started."""
     return configuration.load(ports=ports() or _last_ports(STATE))
 
 
-def to_start() -> Setup:
+def to_start() -> StackConfig:
     """Return the setup of the stack that runs, else the one to start.
 
     Its ports are those that the environment asks for, else those of the last time.
@@ -107,7 +107,7 @@ def _last_ports(state: Path) -> Ports | None:
         return None
 
 
-def needed() -> Setup:
+def needed() -> StackConfig:
     """Return the setup of the stack that runs.
 
     Raises:

@@ -14,12 +14,12 @@ import msgspec
 from eventonight_operator.reconcile import Outcome, reconcile
 from eventonight_operator.status import losses
 from local import environment, fetch
-from local.configuration import ROOT, Setup
+from local.configuration import ROOT, StackConfig
 from local.gateway import traefik
 from local.monitoring import prometheus
 from local.parts import broker, databases, keycloak, object_store, probes
-from local.parts.part import LOOPBACK, Part
-from local.parts.site import PRIVATE
+from local.parts.managed_process import LOOPBACK, ManagedProcess
+from local.parts.stack_paths import PRIVATE
 from local.supervisor import PartFailedError, Supervisor
 
 BUCKET_SECONDS = 30
@@ -30,13 +30,13 @@ ENDED = frozenset({"stopped", "failed"})
 
 
 class Stack:
-    """One running stack, whose standing is kept in a file for others to read.
+    """One running stack, whose state is kept in a file for others to read.
 
     Args:
         setup: what to run and where.
     """
 
-    def __init__(self, setup: Setup) -> None:
+    def __init__(self, setup: StackConfig) -> None:
         self.setup = setup
         site = setup.site
         site.folder().chmod(PRIVATE)  # configurations have passwords, caught mails their links
@@ -113,8 +113,8 @@ class Stack:
             "written": time.time(),
             "startedWith": self._started_with,
             "parts": {
-                name: {**vars(standing), "port": self.supervisor.parts[name].port}
-                for name, standing in self.supervisor.standing.items()
+                name: {**vars(status), "port": self.supervisor.parts[name].port}
+                for name, status in self.supervisor.states.items()
             },
         }
         fresh = path.with_suffix(".new")
@@ -122,18 +122,18 @@ class Stack:
         fresh.replace(path)
 
 
-def read_at_start(setup: Setup) -> dict[str, Any]:
+def read_at_start(setup: StackConfig) -> dict[str, Any]:
     """Return the parts of the resource that processes read as they start, and never again."""
     spec: dict[str, Any] = msgspec.to_builtins(setup.resource.spec)
     return {name: part for name, part in spec.items() if name not in PROVISIONED}
 
 
-def state_file(setup: Setup) -> Path:
-    """Return the file that a stack's standing is kept in."""
+def state_file(setup: StackConfig) -> Path:
+    """Return the file that a stack's state is kept in."""
     return setup.site.folder() / "state.json"
 
 
-def infrastructure(setup: Setup) -> list[Part]:
+def infrastructure(setup: StackConfig) -> list[ManagedProcess]:
     """Return the parts that services stand on."""
     site = setup.site
     made = (
@@ -151,10 +151,10 @@ def infrastructure(setup: Setup) -> list[Part]:
     return [*(make(site) for make in made), *pages]
 
 
-def portal(setup: Setup) -> Part:
+def portal(setup: StackConfig) -> ManagedProcess:
     """The page about this machine, that of caught mail, and the catcher behind it."""
     ports = setup.site.ports
-    return Part(
+    return ManagedProcess(
         name="portal",
         command=(
             sys.executable,
@@ -180,10 +180,10 @@ def portal(setup: Setup) -> Part:
     )
 
 
-def payments(setup: Setup) -> Part:
+def payments(setup: StackConfig) -> ManagedProcess:
     """The simulated payment provider."""
     ports, keys = setup.site.ports, setup.site.secret("payments")
-    return Part(
+    return ManagedProcess(
         name="payments",
         command=(
             *(sys.executable, "-m", "local", "payments"),
@@ -202,10 +202,10 @@ def payments(setup: Setup) -> Part:
     )
 
 
-def services(setup: Setup) -> list[Part]:
+def services(setup: StackConfig) -> list[ManagedProcess]:
     """Return the product's services, the gateway before them, and who watches all."""
     found = [
-        Part(
+        ManagedProcess(
             name=one.name,
             command=(sys.executable, "-m", "services", "run", one.name),
             environment=environment.of_service(setup, one.name),
@@ -219,7 +219,7 @@ def services(setup: Setup) -> list[Part]:
     return [*found, gateway_part(setup), *watchers]
 
 
-def gateway_part(setup: Setup) -> Part:
+def gateway_part(setup: StackConfig) -> ManagedProcess:
     """Traefik with the generated configuration."""
     site, wanted = setup.site, setup.resource.spec
     path, provider = site.state / "gateway.yaml", wanted.payments.url
@@ -241,7 +241,7 @@ def gateway_part(setup: Setup) -> Part:
         identity=traefik.Identity(wanted.identity.realm.name, wanted.gateway.identity_admin),
     )
     port = site.ports["gateway"]
-    return Part(
+    return ManagedProcess(
         name="gateway",
         command=(
             *(sys.executable, "-m", "local.gateway.listening", traefik.ENTRY_POINT),
@@ -258,7 +258,7 @@ def gateway_part(setup: Setup) -> Part:
     )
 
 
-async def provision(setup: Setup, warn: Callable[[str], None]) -> list[Outcome]:
+async def provision(setup: StackConfig, warn: Callable[[str], None]) -> list[Outcome]:
     """Bring databases, broker and realm to what the resource says; warn of data that were gone."""
     site = setup.site
     own = await site.inventory.entries()
@@ -270,7 +270,7 @@ async def provision(setup: Setup, warn: Callable[[str], None]) -> list[Outcome]:
     return outcomes
 
 
-async def make_bucket(setup: Setup) -> None:
+async def make_bucket(setup: StackConfig) -> None:
     """Make the object store's bucket unless it is there.
 
     Raises:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.parts.part import Part
+from local.parts.managed_process import ManagedProcess
 from local.parts.probes import NotReadyError
 
 STATE_VARIABLE = "EVENTONIGHT_STATE"
@@ -53,10 +53,10 @@ class Supervisor:
     """
 
     def __init__(
-        self, parts: Sequence[Part], *, logs: Path, mark: str, changed: Callable[[], None]
+        self, parts: Sequence[ManagedProcess], *, logs: Path, mark: str, changed: Callable[[], None]
     ) -> None:
         self.parts = {part.name: part for part in parts}
-        self.standing = {part.name: Standing() for part in parts}
+        self.states = {part.name: Standing() for part in parts}
         self._logs = logs
         self._mark = mark
         self._changed = changed
@@ -64,10 +64,10 @@ class Supervisor:
         self._healthy = {part.name: asyncio.Event() for part in parts}
         self._keepers: dict[str, asyncio.Task[None]] = {}
 
-    def add(self, part: Part) -> None:
+    def add(self, part: ManagedProcess) -> None:
         """Take one more part under supervision."""
         self.parts[part.name] = part
-        self.standing[part.name] = Standing()
+        self.states[part.name] = Standing()
         self._healthy[part.name] = asyncio.Event()
 
     async def start(self, names: Sequence[str]) -> None:
@@ -91,18 +91,18 @@ class Supervisor:
         part = self.parts[name]
         for needed in part.after:
             await self._healthy[needed].wait()
-        standing = self.standing[name]
+        status = self.states[name]
         deadline = time.monotonic() + part.start_timeout
         while not self._healthy[name].is_set():
-            if time.monotonic() > deadline or standing.restarts >= MAX_RESTARTS:
+            if time.monotonic() > deadline or status.restarts >= MAX_RESTARTS:
                 raise PartFailedError(
-                    f"{name} does not become healthy ({standing.note})\n{self.tail(name)}"
+                    f"{name} does not become healthy ({status.note})\n{self.tail(name)}"
                 )
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(POLL_SECONDS):
                     await self._healthy[name].wait()
 
-    async def _keep(self, part: Part) -> None:
+    async def _keep(self, part: ManagedProcess) -> None:
         for needed in part.after:
             await self._healthy[needed].wait()
         pause = INITIAL_BACKOFF
@@ -111,7 +111,7 @@ class Supervisor:
             try:
                 process = await self._launch(part)
             except (OSError, subprocess.SubprocessError, NotReadyError) as error:
-                self.standing[part.name].restarts += 1
+                self.states[part.name].restarts += 1
                 self._note(part, "failing", str(error)[-300:])
                 await asyncio.sleep(pause)
                 pause = min(pause * 2, MAX_BACKOFF)
@@ -122,13 +122,13 @@ class Supervisor:
             self._healthy[part.name].clear()
             if time.monotonic() - started > STEADY_SECONDS:
                 pause = INITIAL_BACKOFF
-            self.standing[part.name].restarts += 1
+            self.states[part.name].restarts += 1
             self._note(part, "restarting", f"ended with {_ending(code)}")
             _signal_group(process.pid, signal.SIGKILL)
             await asyncio.sleep(pause)
             pause = min(pause * 2, MAX_BACKOFF)
 
-    async def _launch(self, part: Part) -> asyncio.subprocess.Process:
+    async def _launch(self, part: ManagedProcess) -> asyncio.subprocess.Process:
         await asyncio.to_thread(part.prepare)
         environment = {
             "PATH": os.environ.get("PATH", os.defpath),
@@ -154,26 +154,26 @@ class Supervisor:
                 preexec_fn=_die_with_parent,
             )
         self._processes[part.name] = process
-        standing = self.standing[part.name]
-        standing.pid, standing.since = process.pid, time.time()
-        self._note(part, "starting", standing.note if standing.restarts else "")
+        status = self.states[part.name]
+        status.pid, status.since = process.pid, time.time()
+        self._note(part, "starting", status.note if status.restarts else "")
         return process
 
-    async def _watch(self, part: Part) -> None:
+    async def _watch(self, part: ManagedProcess) -> None:
         while True:
             try:
                 await part.ready()
             except Exception as error:  # noqa: BLE001 - whatever the probe meets, it is not healthy yet
-                self.standing[part.name].note = f"{type(error).__name__}: {error}"[:160]
+                self.states[part.name].note = f"{type(error).__name__}: {error}"[:160]
                 await asyncio.sleep(POLL_SECONDS)
             else:
-                self._note(part, "running", _restarts(self.standing[part.name].restarts))
+                self._note(part, "running", _restarts(self.states[part.name].restarts))
                 self._healthy[part.name].set()
                 return
 
-    def _note(self, part: Part, state: str, note: str) -> None:
-        self.standing[part.name].state = state
-        self.standing[part.name].note = note
+    def _note(self, part: ManagedProcess, state: str, note: str) -> None:
+        self.states[part.name].state = state
+        self.states[part.name].note = note
         self._changed()
 
     def tail(self, name: str, lines: int = 15) -> str:
@@ -202,10 +202,10 @@ class Supervisor:
                 async with asyncio.timeout(self.parts[name].stop_timeout):
                     await process.wait()
             except TimeoutError:
-                self.standing[name].note = "had to be killed"
+                self.states[name].note = "had to be killed"
         _signal_group(process.pid, signal.SIGKILL)
         await process.wait()
-        self._note(self.parts[name], "stopped", self.standing[name].note)
+        self._note(self.parts[name], "stopped", self.states[name].note)
 
 
 def orphans(mark: str) -> list[int]:
@@ -224,7 +224,7 @@ def orphans(mark: str) -> list[int]:
     return found
 
 
-def _layers(parts: Mapping[str, Part], order: Sequence[str] | None) -> list[list[str]]:
+def _layers(parts: Mapping[str, ManagedProcess], order: Sequence[str] | None) -> list[list[str]]:
     if order is not None:
         return [[name] for name in order]
     layers: list[list[str]] = []

@@ -1858,7 +1858,7 @@ spec:
                       minimum: 0
                     wanted:
                       format: int64
-                      description: Wished pods.
+                      description: Desired pods.
                       type: integer
                       minimum: 0
                   required:

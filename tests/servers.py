@@ -11,8 +11,8 @@ import httpx
 from eventonight_operator.reconcile import reconcile
 from eventonight_operator.runtime import authorities
 from local import configuration, environment, fetch, ports, stack
-from local.configuration import Setup
-from local.parts.part import Part
+from local.configuration import StackConfig
+from local.parts.managed_process import ManagedProcess
 from local.supervisor import Supervisor
 
 OPTIONS = {
@@ -40,7 +40,7 @@ class Servers:
     def __init__(self) -> None:
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-"))
-        self.setup: Setup = configuration.load(ports=ports.free_ports(), state=self.folder)
+        self.setup: StackConfig = configuration.load(ports=ports.free_ports(), state=self.folder)
         site = self.setup.site
         site.bootstrap_secrets()
         self.supervisor = Supervisor(
@@ -116,5 +116,5 @@ class Servers:
         shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
 
 
-def _for_tests(part: Part) -> Part:
+def _for_tests(part: ManagedProcess) -> ManagedProcess:
     return dataclasses.replace(part, command=(*part.command, *OPTIONS.get(part.name, ())))

@@ -12,11 +12,11 @@ from typing import Any, Final
 
 import pymongo
 
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.processes import Program
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from client import Person, eventually
 from services.contracts.messages import LikeCreated
 from services.interactions.application.ports import Scope
@@ -45,32 +45,32 @@ CONVERGED_BAR = Bar("at most", 2)
 Ask = Callable[[], Awaitable[Any]]
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return what likes cost, whether a storm is counted exactly, and how long lists take."""
-    database = Mongo(stand.url("interactions", "MONGO_URL"), service="bench")
+    database = Mongo(env.url("interactions", "MONGO_URL"), service="bench")
     try:
-        counted = [*await _commits(stand, database), *await _storm(stand, database)]
+        counted = [*await _commits(env, database), *await _storm(env, database)]
         return [*counted, *await _lists(database)]
     finally:
         await database.close()
 
 
-async def _commits(stand: Stand, database: Mongo) -> list[Figure]:
-    auth = await stand.sign_in()
-    await stand.client.known(stand.organizer)
-    url = f"{await stand.servers.mongodb()}/bare_likes?authSource=admin&replicaSet=rs0"
-    await _like_once(stand, database, url, auth)
-    processes.pin(stand.pid("interactions"), processes.SERVER_CORE)
+async def _commits(env: Environment, database: Mongo) -> list[Figure]:
+    auth = await env.sign_in()
+    await env.client.known(env.organizer)
+    url = f"{await env.servers.mongodb()}/bare_likes?authSource=admin&replicaSet=rs0"
+    await _like_once(env, database, url, auth)
+    processes.pin(env.pid("interactions"), processes.SERVER_CORE)
     async with processes.program("benchmarks.floors.bare_liker", {"MONGO_URL": url}) as bare:
         sides = {
-            "product": partial(_product, stand, database, auth),
+            "product": partial(_product, env, database, auth),
             "driver": partial(_driver, bare),
         }
         # Who hears of the likes would work on the same two cores.
-        with processes.held(*map(stand.pid, LISTENERS)):
-            found = await rounds.interleaved(sides)
+        with processes.held(*map(env.pid, LISTENERS)):
+            found = await interleave.interleaved(sides)
     speeds = {name: [COMMITS / seconds for seconds in one] for name, one in found.items()}
-    ratio = figures.ratios(speeds["product"], speeds["driver"])
+    ratio = results.ratios(speeds["product"], speeds["driver"])
     what = f"POST like, {LINES} at a time, commits"
     return [
         Figure(f"{what}, product / driver", ratio, bar=COMMITS_BAR),
@@ -83,12 +83,12 @@ def _events(count: int) -> list[Document]:
     return [{"_id": uuid.uuid4().hex, "version": 1, **made} for _ in range(count)]
 
 
-async def _like_once(stand: Stand, database: Mongo, url: str, auth: dict[str, str]) -> None:
+async def _like_once(env: Environment, database: Mongo, url: str, auth: dict[str, str]) -> None:
     """Make the driver's database, with a copy of a like's message in it."""
     (event,) = _events(1)
     await database["events"].insert_one(event)
     request = http_client.request("POST", f"/events/{event['_id']}/likes", auth)
-    await http_client.once(stand.port("interactions"), request, 201)
+    await http_client.once(env.port("interactions"), request, 201)
     bare = Mongo(url, service="bench")
     try:
         await bare.ensure_indexes(
@@ -101,12 +101,12 @@ async def _like_once(stand: Stand, database: Mongo, url: str, auth: dict[str, st
         await bare.close()
 
 
-async def _product(stand: Stand, database: Mongo, auth: dict[str, str]) -> float:
+async def _product(env: Environment, database: Mongo, auth: dict[str, str]) -> float:
     """Return the seconds of as many likes, each of an event of its own."""
     events = _events(COMMITS)
     await database["events"].insert_many(events)
     asked = [http_client.request("POST", f"/events/{one['_id']}/likes", auth) for one in events]
-    async with http_client.connections(stand.port("interactions"), LINES) as lines:
+    async with http_client.connections(env.port("interactions"), LINES) as lines:
         return await http_client.as_fast_as_it_goes(lines, asked, 201)
 
 
@@ -114,14 +114,14 @@ async def _driver(bare: Program) -> float:
     return float(await bare.ask(f"{COMMITS} {LINES}"))
 
 
-async def _storm(stand: Stand, database: Mongo) -> list[Figure]:
+async def _storm(env: Environment, database: Mongo) -> list[Figure]:
     """Have many users toggle their like of one event, each on one of two replicas."""
-    members = [await stand.client.register() for _ in range(MEMBERS)]
-    event_id = await stand.client.create_event(stand.organizer)
+    members = [await env.client.register() for _ in range(MEMBERS)]
+    event_id = await env.client.create_event(env.organizer)
     likes = f"/events/{event_id}/likes"
-    await stand.calm()
-    async with stand.replica("interactions") as second:
-        ports = [stand.port("interactions"), second]
+    await env.calm()
+    async with env.replica("interactions") as second:
+        ports = [env.port("interactions"), second]
         started, since = time.monotonic(), datetime.now(UTC)
         await asyncio.gather(*map(partial(_toggle, likes), members, itertools.cycle(ports)))
         ended = time.monotonic()
@@ -132,7 +132,7 @@ async def _storm(stand: Stand, database: Mongo) -> list[Figure]:
         {**LIKE, "createdAt": {"$gte": since}}, {"key": 1, "messageId": 1}
     )
     last = list({row["key"]: row["messageId"] async for row in rows.sort("version")}.values())
-    heard = await asyncio.gather(*(_heard_at(stand, one, last) for one in LISTENERS))
+    heard = await asyncio.gather(*(_heard_at(env, one, last) for one in LISTENERS))
     what = f"{MEMBERS} users toggle a like {TOGGLES} times"
     return [
         Figure(what, [ended - started], "s"),
@@ -153,9 +153,9 @@ async def _toggle(likes: str, member: Person, port: int) -> None:
             await line.ask(*asked)
 
 
-async def _heard_at(stand: Stand, service: str, message_ids: list[str]) -> float:
+async def _heard_at(env: Environment, service: str, message_ids: list[str]) -> float:
     """Return when all of some messages have had their effect in a service, by `time.monotonic`."""
-    database = Mongo(stand.url(service, "MONGO_URL"), service="bench")
+    database = Mongo(env.url(service, "MONGO_URL"), service="bench")
 
     async def has_all() -> bool:
         query = {"_id": {"$in": message_ids}}
@@ -185,11 +185,11 @@ async def _lists(database: Mongo) -> list[Figure]:
         "likes of a user": partial(likes.ties, "u7", PAGE),
         "statistics of an organization": partial(stored.ratings, makers),
     }
-    found = await rounds.interleaved({name: partial(_turn, ask) for name, ask in sides.items()})
+    found = await interleave.interleaved({name: partial(_turn, ask) for name, ask in sides.items()})
     return [
         Figure(
             f"{name}, among {LIKES:,}, p95 / driver's find",
-            figures.ratios(one, found["find"]),
+            results.ratios(one, found["find"]),
             bar=WAIT_BAR,
         )
         for name, one in found.items()
@@ -221,4 +221,4 @@ async def _turn(ask: Ask) -> float:
         started = time.perf_counter()
         await ask()
         waits.append((time.perf_counter() - started) * 1000)
-    return figures.quantile(waits, LATE)
+    return results.quantile(waits, LATE)

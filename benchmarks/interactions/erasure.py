@@ -6,8 +6,8 @@ from contextlib import suppress
 
 import pymongo
 
-from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.results import Bar, Figure
 from services.interactions.storage import relations, reviews
 from services.kit.erasure import ROWS_PER_PASS
 from services.kit.runtime import write_budget
@@ -18,9 +18,9 @@ from services.kit.storage.mongo import Mongo
 ROWS, CLUB, FILL_SECONDS = 100_000, "club", 300.0
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return what each way leaves of the rows, and how long passes take."""
-    url = f"{await stand.servers.mongodb()}/erased?authSource=admin&replicaSet=rs0"
+    url = f"{await env.servers.mongodb()}/erased?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="bench")
     follows = relations.MongoRelation(database, "follows", of="users", counter="followers")
 
@@ -32,7 +32,7 @@ async def measure(stand: Stand) -> list[Figure]:
     with suppress(*mongo.FAILURES):
         await database.transaction(erase)
     at_once = await _left(database)
-    await stand.calm()
+    await env.calm()
     seconds = await _passes(database, erase)
     in_passes = await _left(database)
     await database.close()

@@ -20,12 +20,12 @@ import pymongo.monitoring
 
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus, Night
-from benchmarks.measuring import figures, http_client, rounds
+from benchmarks.measuring import http_client, interleave, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
-from benchmarks.measuring.figures import Bar, Figure
 from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from search import corpus
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
@@ -128,11 +128,11 @@ class Town:
             return await rows.limit(PAGE.limit + 1).to_list()
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return what was checked and how long pages take."""
     recorder = CommandRecorder()
     pymongo.monitoring.register(recorder)
-    database = Mongo(stand.url("events", "MONGO_URL"), service="bench")
+    database = Mongo(env.url("events", "MONGO_URL"), service="bench")
     now = utc_now()
     nights = [*Corpus(now.replace(tzinfo=None)).nights(EVENTS), *corpus.realistic(now)]
     started = time.monotonic()
@@ -142,7 +142,7 @@ async def measure(stand: Stand) -> list[Figure]:
         filled = Figure("storing 100,000 events and their words", [time.monotonic() - started], "s")
         town = Town(database, nights, now)
         checked = [*await _plans(town, recorder), *await _answers(town)]
-        return [filled, *checked, *await _waits(town, stand)]
+        return [filled, *checked, *await _waits(town, env)]
     finally:
         await fill(database, [])
         await database.close()
@@ -228,10 +228,10 @@ async def _near_is_right(town: Town, here: tuple[float, float]) -> bool:
     return found == corpus.nearest(town.coming, here, PAGE.limit)
 
 
-async def _waits(town: Town, stand: Stand) -> list[Figure]:
-    async with http_client.connections(stand.port("events"), 1) as (line,):
+async def _waits(town: Town, env: Environment) -> list[Figure]:
+    async with http_client.connections(env.port("events"), 1) as (line,):
         sides = {kind: partial(_turn, town, line, asked) for kind, asked in pairs(town.now).items()}
-        found = await rounds.interleaved(sides)
+        found = await interleave.interleaved(sides)
     return [one for kind, turns in found.items() for one in _figures(kind, turns)]
 
 
@@ -255,18 +255,18 @@ async def _turn(town: Town, line: Connection, asked: Sequence[Pair]) -> dict[str
 
 def _figures(kind: str, turns: Sequence[Mapping[str, Sequence[float]]]) -> list[Figure]:
     late = {
-        name: [figures.quantile(turn[name], LATE) * 1000 for turn in turns] for name in turns[0]
+        name: [results.quantile(turn[name], LATE) * 1000 for turn in turns] for name in turns[0]
     }
     percent = f"p{LATE * 100:.0f}"
     return [
         Figure(
             f"{kind}, page of 20, {percent}, search / driver's find",
-            figures.ratios(late["search"], late["find"]),
+            results.ratios(late["search"], late["find"]),
             bar=WAIT_BAR,
         ),
         Figure(
             f"{kind}, {percent}, whole request / driver's find",
-            figures.ratios(late["request"], late["find"]),
+            results.ratios(late["request"], late["find"]),
         ),
         *(Figure(f"{kind}, {percent}, {name}", values, "ms") for name, values in late.items()),
         Figure(f"{kind}, search / driver's find, each query by itself", _each(kind, turns)),

@@ -19,11 +19,11 @@ import pymongo
 
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus
-from benchmarks.measuring import figures, http_client, processes, rounds
-from benchmarks.measuring.figures import Bar, Figure
+from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
 from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring.results import Bar, Figure
 from benchmarks.search import OF_THE_DRIVER, PAGE, PRICES, SPOTS, TYPED
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Collection, Document, Mongo
@@ -45,11 +45,11 @@ class Served(NamedTuple):
     pid: int
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return each kind's cost beside its floor, and how it grows with the events."""
-    async with _served(stand, FEW) as few, _served(stand, MANY) as many:
-        await stand.calm(few.pid, many.pid)
-        database = stand.pid("mongod")
+    async with _served(env, FEW) as few, _served(env, MANY) as many:
+        await env.calm(few.pid, many.pid)
+        database = env.pid("mongod")
         return [
             figure
             for kind, queries in _queries().items()
@@ -72,14 +72,14 @@ def _queries() -> dict[str, list[Query]]:
 
 
 @asynccontextmanager
-async def _served(stand: Stand, count: int) -> AsyncIterator[Served]:
-    url = f"{await stand.servers.mongodb()}/nights_{count}?authSource=admin&replicaSet=rs0"
+async def _served(env: Environment, count: int) -> AsyncIterator[Served]:
+    url = f"{await env.servers.mongodb()}/nights_{count}?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="bench")
     try:
         await fill(database, Corpus(utc_now().replace(tzinfo=None)).nights(count))
         by_place = pymongo.IndexModel([("geo", pymongo.GEOSPHERE)], name=OF_THE_DRIVER)
         await database.ensure_indexes({"events": [by_place]})
-        async with stand.process("events", 0, MONGO_URL=url) as (port, pid):
+        async with env.process("events", 0, MONGO_URL=url) as (port, pid):
             processes.pin(pid, processes.SERVER_CORE)
             yield Served(database["events"], port, pid)
     finally:
@@ -94,14 +94,14 @@ async def _figures(
         floors = [await _floor(served, query) for query in queries]
         sides[f"{count:,}, product"] = partial(_product, served, queries, database)
         sides[f"{count:,}, floor"] = partial(_driver, floors, database)
-    costs = await rounds.interleaved(sides, ROUNDS)
+    costs = await interleave.interleaved(sides, ROUNDS)
     few, under_few, many, under_many = costs.values()
     return [
-        Figure(f"{kind}, {FEW:,}, product / floor", figures.ratios(few, under_few), bar=FLOOR_BAR),
+        Figure(f"{kind}, {FEW:,}, product / floor", results.ratios(few, under_few), bar=FLOOR_BAR),
         Figure(
-            f"{kind}, {MANY:,}, product / floor", figures.ratios(many, under_many), bar=FLOOR_BAR
+            f"{kind}, {MANY:,}, product / floor", results.ratios(many, under_many), bar=FLOOR_BAR
         ),
-        Figure(f"{kind}, {MANY:,} / {FEW:,}", figures.ratios(many, few), bar=GROWTH_BAR),
+        Figure(f"{kind}, {MANY:,} / {FEW:,}", results.ratios(many, few), bar=GROWTH_BAR),
         *(Figure(f"{kind}, {side}", cost, "µs") for side, cost in costs.items()),
     ]
 

@@ -12,9 +12,9 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from http import HTTPStatus
 from typing import NamedTuple
 
-from benchmarks.measuring import figures, http_client, processes
-from benchmarks.measuring.figures import Bar, Figure
-from benchmarks.measuring.stand import Stand
+from benchmarks.measuring import http_client, processes, results
+from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.results import Bar, Figure
 from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from client import Person, eventually
 from local.processes import memory
@@ -51,24 +51,24 @@ class Sent(NamedTuple):
 Crowd = Sequence[Sequence[SocketClient]]
 
 
-async def measure(stand: Stand) -> list[Figure]:
+async def measure(env: Environment) -> list[Figure]:
     """Return whether everybody hears everything once, and how soon."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    readers = [await _reader(stand) for _ in range(PEOPLE)]
-    visitors = [await stand.client.register() for _ in range(VISITORS)]
-    await stand.calm()
+    readers = [await _reader(env) for _ in range(PEOPLE)]
+    visitors = [await env.client.register() for _ in range(VISITORS)]
+    await env.calm()
     return [
-        *await _on_one_replica(stand, readers, visitors, AT_ONCE),
-        *await _on_one_replica(stand, readers, visitors, OLDER),
-        *await _rolled(stand, readers, AT_ONCE),
-        *await _rolled(stand, readers, OLDER),
+        *await _on_one_replica(env, readers, visitors, AT_ONCE),
+        *await _on_one_replica(env, readers, visitors, OLDER),
+        *await _rolled(env, readers, AT_ONCE),
+        *await _rolled(env, readers, OLDER),
     ]
 
 
-async def _reader(stand: Stand) -> Reader:
-    person, writer = await stand.client.register(), stand.organizer
-    conversation_id = await stand.client.converse(person, writer)
+async def _reader(env: Environment) -> Reader:
+    person, writer = await env.client.register(), env.organizer
+    conversation_id = await env.client.converse(person, writer)
     return Reader(person, f"/users/{writer.id}/conversations/{conversation_id}/messages")
 
 
@@ -115,14 +115,14 @@ async def _visited(visitors: Sequence[Person], port: int) -> AsyncIterator[None]
 
 
 @asynccontextmanager
-async def _writing(stand: Stand, readers: Sequence[Reader]) -> AsyncIterator[list[Sent]]:
+async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator[list[Sent]]:
     """Write to the readers in turn for a block's length; then wait for what comes late or twice."""
     sent: list[Sent] = []
-    auth, done = await stand.sign_in(), asyncio.Event()
+    auth, done = await env.sign_in(), asyncio.Event()
 
     async def write(place: int) -> None:
         at, path = time.perf_counter(), readers[place].path
-        answer = await stand.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
+        answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
         sent.append(Sent(answer.raise_for_status().json()["id"], place, at))
 
     async def keep_writing() -> None:
@@ -150,24 +150,24 @@ def _heard(what: str, crowd: Crowd, sent: Sequence[Sent], bar: Bar | None) -> li
     return [
         Figure(f"{what}: lost of {counts.total()}", [counts[0]], "count", EXACT),
         Figure(f"{what}: doubled", [counts[2]], "count", EXACT),
-        Figure(f"{what}: from POST to socket, p95", [figures.quantile(waits, 0.95)], "ms", bar),
+        Figure(f"{what}: from POST to socket, p95", [results.quantile(waits, 0.95)], "ms", bar),
     ]
 
 
 async def _on_one_replica(
-    stand: Stand, readers: Sequence[Reader], visitors: Sequence[Person], manners: Manners
+    env: Environment, readers: Sequence[Reader], visitors: Sequence[Person], manners: Manners
 ) -> list[Figure]:
-    port, pid, count = stand.port(SERVICE), stand.pid(SERVICE), len(readers) * MAX_SOCKETS
+    port, pid, count = env.port(SERVICE), env.pid(SERVICE), len(readers) * MAX_SOCKETS
     what, before = f"{count:,} sockets on one replica, {manners.name}", memory(pid)
     async with _crowd(readers, [port], MAX_SOCKETS, manners) as crowd:
-        async with _writing(stand, readers) as sent, _visited(visitors, port):
+        async with _writing(env, readers) as sent, _visited(visitors, port):
             await asyncio.sleep(WRITING_SECONDS)
         each = (memory(pid) - before) / 1_024 / count
         async with http_client.connections(port, 1) as (line,):
             status = await line.status(http_client.request("GET", "/health/ready", {}))
         found = _heard(what, crowd, sent, LATE_BAR)
         ended = await _end(pid)
-    await _started_anew(stand)
+    await _started_anew(env)
     return [
         *found,
         Figure(f"{what}: probes refused", [status != HTTPStatus.OK], "count", EXACT),
@@ -188,24 +188,24 @@ async def _end(pid: int) -> float:
     return time.perf_counter() - started
 
 
-async def _started_anew(stand: Stand) -> None:
-    await http_client.until_ready(stand.port(SERVICE))
-    processes.pin(stand.pid(SERVICE), processes.SERVER_CORE, processes.other_core())
+async def _started_anew(env: Environment) -> None:
+    await http_client.until_ready(env.port(SERVICE))
+    processes.pin(env.pid(SERVICE), processes.SERVER_CORE, processes.other_core())
 
 
-async def _rolled(stand: Stand, readers: Sequence[Reader], manners: Manners) -> list[Figure]:
+async def _rolled(env: Environment, readers: Sequence[Reader], manners: Manners) -> list[Figure]:
     """Replace each of two replicas, the second once the first is ready again and all are back."""
     async with AsyncExitStack() as second:
-        ports = [stand.port(SERVICE), await second.enter_async_context(stand.replica(SERVICE))]
+        ports = [env.port(SERVICE), await second.enter_async_context(env.replica(SERVICE))]
         async with (
             _crowd(readers, ports, ROLLED_EACH, manners) as crowd,
-            _writing(stand, readers) as sent,
+            _writing(env, readers) as sent,
         ):
-            ended = await _end(stand.pid(SERVICE))
-            await _started_anew(stand)
+            ended = await _end(env.pid(SERVICE))
+            await _started_anew(env)
             await _connected(crowd)
             await second.aclose()
-            await second.enter_async_context(stand.replica(SERVICE, ports[1]))
+            await second.enter_async_context(env.replica(SERVICE, ports[1]))
             await _connected(crowd)
     what = f"{len(readers) * ROLLED_EACH:,} sockets rolled, {manners.name}"
     longest = max(seconds for one in itertools.chain(*crowd) for seconds in one.absences)

@@ -11,8 +11,8 @@ from typing import Any
 
 from local import fetch
 from local.parts import probes
-from local.parts.part import LOOPBACK, Part
-from local.parts.site import Site
+from local.parts.managed_process import LOOPBACK, ManagedProcess
+from local.parts.stack_paths import StackPaths
 from local.ports import Ports
 
 RULES = Path(__file__).parents[2] / "charts" / "eventonight" / "files" / "rules"
@@ -61,7 +61,7 @@ def _file(state: Path) -> Path:
     return state / "monitoring"
 
 
-def gateway_arguments(site: Site) -> Sequence[str]:
+def gateway_arguments(site: StackPaths) -> Sequence[str]:
     """Return what has the gateway tell its metrics."""
     if not is_wanted(site.state):
         return ()
@@ -72,7 +72,7 @@ def gateway_arguments(site: Site) -> Sequence[str]:
     )
 
 
-def parts(site: Site, services: Sequence[str]) -> list[Part]:
+def parts(site: StackPaths, services: Sequence[str]) -> list[ManagedProcess]:
     """Return both programs, none where they are not wanted.
 
     Args:
@@ -84,7 +84,7 @@ def parts(site: Site, services: Sequence[str]) -> list[Part]:
     return [_alertmanager(site), _prometheus(site, services)]
 
 
-def _prometheus(site: Site, services: Sequence[str]) -> Part:
+def _prometheus(site: StackPaths, services: Sequence[str]) -> ManagedProcess:
     port, folder = site.ports["prometheus"], site.state / "prometheus"
     path = folder / "prometheus.json"
 
@@ -94,7 +94,7 @@ def _prometheus(site: Site, services: Sequence[str]) -> Part:
             (rules / rule.name).write_text(_with_pages(rule.read_text(encoding="utf-8"), site.host))
         path.write_text(json.dumps(_configuration(site, services), indent=1))
 
-    return Part(
+    return ManagedProcess(
         name="prometheus",
         command=(
             shutil.which("prometheus") or "prometheus",
@@ -116,7 +116,7 @@ def _with_pages(rules: str, host: str) -> str:
     return rules.replace("runbook_url: docs/", f"runbook_url: http://{host}{PAGES}docs/")
 
 
-def _configuration(site: Site, services: Sequence[str]) -> dict[str, Any]:
+def _configuration(site: StackPaths, services: Sequence[str]) -> dict[str, Any]:
     """Return Prometheus' configuration; JSON is YAML, too."""
     targets = {name: name for name in services} | {
         "gateway": "gateway_metrics",
@@ -139,7 +139,7 @@ def _configuration(site: Site, services: Sequence[str]) -> dict[str, Any]:
     }
 
 
-def _mailing(site: Site) -> dict[str, Any]:
+def _mailing(site: StackPaths) -> dict[str, Any]:
     """Return Alertmanager's configuration: mails like the chart's, which the portal catches."""
     mail = {
         "to": ON_CALL,
@@ -158,7 +158,7 @@ def _mailing(site: Site) -> dict[str, Any]:
     }
 
 
-def _alertmanager(site: Site) -> Part:
+def _alertmanager(site: StackPaths) -> ManagedProcess:
     port, folder = site.ports["alertmanager"], site.state / "alertmanager"
     path = folder / "alertmanager.json"
 
@@ -166,7 +166,7 @@ def _alertmanager(site: Site) -> Part:
         site.folder("alertmanager")
         path.write_text(json.dumps(_mailing(site), indent=1))
 
-    return Part(
+    return ManagedProcess(
         name="alertmanager",
         command=(
             shutil.which(ALERTMANAGER) or ALERTMANAGER,

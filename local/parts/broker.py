@@ -6,14 +6,14 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
-from local.parts.part import LOOPBACK, Part
-from local.parts.site import Site
+from local.parts.managed_process import LOOPBACK, ManagedProcess
+from local.parts.stack_paths import StackPaths
 
 
-def epmd(site: Site) -> Part:
+def epmd(site: StackPaths) -> ManagedProcess:
     """Erlang's port mapper, our own, so that no other broker's is touched."""
     port = site.ports["epmd"]
-    return Part(
+    return ManagedProcess(
         name="epmd",
         command=(shutil.which("epmd") or "epmd", "-port", str(port), "-address", LOOPBACK),
         ready=probes.tcp(port),
@@ -21,7 +21,7 @@ def epmd(site: Site) -> Part:
     )
 
 
-def rabbitmq(site: Site) -> Part:
+def rabbitmq(site: StackPaths) -> ManagedProcess:
     """One RabbitMQ node with management, metrics and consistent-hash exchanges."""
     folder = site.state / "rabbitmq"
     admin = site.secret("rabbitmq-admin")
@@ -38,7 +38,7 @@ def rabbitmq(site: Site) -> Part:
         (folder / "enabled_plugins").write_text(f"[{plugins}].\n")
         (folder / "rabbitmq.conf").write_text(_rabbitmq_conf(site, admin))
 
-    return Part(
+    return ManagedProcess(
         name="rabbitmq",
         command=(str((fetch.rabbitmq_bin() or Path("/usr/lib/rabbitmq/bin")) / "rabbitmq-server"),),
         environment=_rabbitmq_environment(site, folder),
@@ -56,7 +56,7 @@ def rabbitmq(site: Site) -> Part:
     )
 
 
-def _rabbitmq_environment(site: Site, folder: Path) -> dict[str, str]:
+def _rabbitmq_environment(site: StackPaths, folder: Path) -> dict[str, str]:
     return {
         "HOME": str(folder),
         "RABBITMQ_ALLOW_INPUT": "true",
@@ -76,7 +76,7 @@ def _rabbitmq_environment(site: Site, folder: Path) -> dict[str, str]:
     }
 
 
-def _rabbitmq_conf(site: Site, admin: Mapping[str, str]) -> str:
+def _rabbitmq_conf(site: StackPaths, admin: Mapping[str, str]) -> str:
     lines = {
         "listeners.tcp.local": f"{LOOPBACK}:{site.ports['rabbitmq']}",
         "management.tcp.ip": LOOPBACK,

@@ -10,15 +10,15 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
-from local.parts.part import LOOPBACK, Part, words
-from local.parts.site import PRIVATE, Site
+from local.parts.managed_process import LOOPBACK, ManagedProcess, words
+from local.parts.stack_paths import PRIVATE, StackPaths
 
 # What a killed process was changing in a transaction stays locked until the server gives that
 # transaction up: after a minute by default, here after seconds, since ours take milliseconds.
 TRANSACTION_SECONDS = 6
 
 
-def mongod(site: Site) -> Part:
+def mongod(site: StackPaths) -> ManagedProcess:
     """A one-member replica set with authentication; initiated by provisioning."""
     keyfile = site.state / "mongod.key"
     port = site.ports["mongod"]
@@ -30,7 +30,7 @@ def mongod(site: Site) -> Part:
         keyfile.write_text(site.secret("mongodb-keyfile")["key"])
         keyfile.chmod(0o400)
 
-    return Part(
+    return ManagedProcess(
         name="mongod",
         command=(str(fetch.program("mongod")), *_mongod_arguments(site, keyfile)),
         ready=probes.mongodb(port),
@@ -39,7 +39,7 @@ def mongod(site: Site) -> Part:
     )
 
 
-def _mongod_arguments(site: Site, keyfile: Path) -> tuple[str, ...]:
+def _mongod_arguments(site: StackPaths, keyfile: Path) -> tuple[str, ...]:
     options = {
         "--dbpath": str(site.state / "mongod"),
         "--port": str(site.ports["mongod"]),
@@ -57,7 +57,7 @@ def _mongod_arguments(site: Site, keyfile: Path) -> tuple[str, ...]:
     return ("--auth", "--nounixsocket", *words(options), *chain(*settings))
 
 
-def redis(site: Site) -> Part:
+def redis(site: StackPaths) -> ManagedProcess:
     """Redis, append-only, on loopback; its password is in a file, as all may read arguments."""
     port = site.ports["redis"]
     password = site.secret("redis")["password"]
@@ -77,7 +77,7 @@ def redis(site: Site) -> Part:
             "--daemonize": "no",
         }
     )
-    return Part(
+    return ManagedProcess(
         name="redis",
         command=(shutil.which("redis-server") or "redis-server", str(configuration), *options),
         ready=probes.tcp(port, say=f"AUTH {password}\r\nPING\r\n".encode(), hear=b"PONG"),
@@ -86,7 +86,7 @@ def redis(site: Site) -> Part:
     )
 
 
-def postgres(site: Site) -> Part:
+def postgres(site: StackPaths) -> ManagedProcess:
     """Keycloak's database; it refuses to run as root, so it may live outside the state folder."""
     programs = fetch.postgres_bin() or Path("/usr/bin")
     user = "postgres" if os.geteuid() == 0 else None
@@ -108,7 +108,7 @@ def postgres(site: Site) -> Part:
         "-k": "",
         "-c": "shared_buffers=64MB",
     }
-    return Part(
+    return ManagedProcess(
         name="postgres",
         command=(str(programs / "postgres"), *words(options)),
         ready=probes.command(programs / "pg_isready", "-q", "-h", LOOPBACK, "-p", str(port)),

@@ -5,19 +5,19 @@ from pathlib import Path
 from local import fetch
 from local.parts import probes
 from local.parts.keycloak_tables import Database
-from local.parts.part import LOOPBACK, Part
-from local.parts.site import Site
+from local.parts.managed_process import LOOPBACK, ManagedProcess
+from local.parts.stack_paths import StackPaths
 
 # Those of the chart, so that Keycloak's pages look alike in both worlds.
 THEMES = Path(__file__).parents[2] / "charts" / "eventonight" / "files" / "themes"
 
 
-def keycloak(site: Site) -> Part:
+def keycloak(site: StackPaths) -> ManagedProcess:
     """Keycloak, built for PostgreSQL, answering as ``auth.HOST`` to the world."""
     database = Database(port=site.ports["postgres"], **site.secret("postgres-keycloak"))
     admin = site.secret("keycloak-admin")
     management = site.ports["keycloak_management"]
-    return Part(
+    return ManagedProcess(
         name="keycloak",
         command=(
             str(fetch.keycloak_home() / "bin" / "kc.sh"),
@@ -43,7 +43,7 @@ def keycloak(site: Site) -> Part:
     )
 
 
-def _keycloak_options(site: Site, database: Database) -> dict[str, str]:
+def _keycloak_options(site: StackPaths, database: Database) -> dict[str, str]:
     return {
         "http-enabled": "true",
         "http-host": LOOPBACK,

@@ -5,11 +5,11 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
-from local.parts.part import LOOPBACK, Part
-from local.parts.site import Site
+from local.parts.managed_process import LOOPBACK, ManagedProcess
+from local.parts.stack_paths import StackPaths
 
 
-def s3(site: Site) -> Part:
+def s3(site: StackPaths) -> ManagedProcess:
     """SeaweedFS with one volume server and an S3 door that asks for keys."""
     keys = site.secret("object-store")
     config, port = site.state / "s3.json", site.ports["s3"]
@@ -24,7 +24,7 @@ def s3(site: Site) -> Part:
         config.touch(mode=0o600)
         config.write_text(json.dumps({"identities": [identity]}))
 
-    return Part(
+    return ManagedProcess(
         name="s3",
         command=(
             str(fetch.program("weed")),
@@ -43,7 +43,7 @@ def s3(site: Site) -> Part:
     )
 
 
-def _s3_options(site: Site, config: Path) -> dict[str, str | int]:
+def _s3_options(site: StackPaths, config: Path) -> dict[str, str | int]:
     ports = site.ports
     return {
         "dir": str(site.state / "s3"),

@@ -38,10 +38,10 @@ def build(settings: Settings) -> Service:
     journal, cache = stored["notifications"], open_cache(settings.redis_url, settings.redis_ca_file)
     key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)
     sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache, key)
-    use_cases = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
-    announcements, data = AnnouncementUseCases(**vars(use_cases)), UserData(**vars(use_cases))
+    news = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
+    announcements, data = AnnouncementUseCases(**vars(news)), UserData(**vars(news))
     mails = MailUseCases(
-        **vars(use_cases),
+        **vars(news),
         app=f"{settings.public_scheme}://{settings.host}/",
         recipients=MongoRecipients(database, "mail"),
         contacts=HttpContacts(settings.users_url, context.tokens, context.client),
@@ -49,17 +49,14 @@ def build(settings: Settings) -> Service:
         unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), key),
     )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
-    web_push = WebPushUseCases(**vars(use_cases), recipients=pushed, push_service=push)
-    likes, erasure = (
-        LikeUseCases(**vars(use_cases)),
-        context.erasure(data, announcements.event_deleted),
-    )
-    handled = messaging.UseCases(use_cases, announcements, likes, erasure)
+    web_push = WebPushUseCases(**vars(news), recipients=pushed, push_service=push)
+    likes, erasure = LikeUseCases(**vars(news)), context.erasure(data, announcements.event_deleted)
+    handled = messaging.UseCases(news, announcements, likes, erasure)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled),
         export=data.export,
-        dependencies={"notifications": use_cases, "mails": mails, "web_push": web_push},
+        dependencies={"notifications": news, "mails": mails, "web_push": web_push},
         prepare=[key.prepare],
         jobs={**announcements.jobs, "mails": mails.run, "web push": web_push.run},
         close=[outside.aclose],

@@ -22,8 +22,8 @@ from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.runtime import timestamps
 from eventonight_operator.spec.status import Condition
 from local.monitoring import prometheus
-from local.parts.part import Part
-from local.parts.site import Site
+from local.parts.managed_process import ManagedProcess
+from local.parts.stack_paths import StackPaths
 from local.supervisor import Supervisor
 from servers import free_port
 from services import catalogue
@@ -83,7 +83,7 @@ def be_the_operator() -> int:
     return port
 
 
-def watching_the_operator(part: Part, folder: Path, port: int) -> Part:
+def watching_the_operator(part: ManagedProcess, folder: Path, port: int) -> ManagedProcess:
     """Return Prometheus that looks at the operator's metrics in this process, too."""
 
     def prepare() -> None:
@@ -108,7 +108,7 @@ async def prometheus_url(
     """The address of a Prometheus that watches the product."""
     monkeypatch.setattr(prometheus, "INTERVAL", INTERVAL)
     running = product.servers.setup.site
-    site = Site(state=tmp_path, ports=running.ports, host=running.host)
+    site = StackPaths(state=tmp_path, ports=running.ports, host=running.host)
     prometheus.choose(tmp_path, wanted=True)
     *_, part = prometheus.parts(site, catalogue.SERVICES)
     part = watching_the_operator(part, tmp_path, be_the_operator())

@@ -23,7 +23,7 @@ from eventonight_operator.spec.service_rules import TAKEN_NAMES
 from local import charts
 from local.gateway import traefik
 from local.parts.databases import TRANSACTION_SECONDS
-from local.parts.site import Site
+from local.parts.stack_paths import StackPaths
 
 pytestmark = pytest.mark.charts
 
@@ -334,7 +334,7 @@ def test_limits_count_clients_behind_trusted_proxies() -> None:
 
 
 def test_secrets_have_the_names_and_keys_they_have_on_one_machine(tmp_path: Path) -> None:
-    site = Site(state=tmp_path, ports={}, host="x")
+    site = StackPaths(state=tmp_path, ports={}, host="x")
     site.bootstrap_secrets()
     names = {path.stem for path in (tmp_path / "secrets").iterdir()}
     objects = helm.render("dev", redis__enabled=True)

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.contracts import texts
 
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.contracts.errors import InvalidError
 from services.events.domain import event
 from services.events.domain.event import Draft, Event, Location, Status

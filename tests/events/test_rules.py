@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.events.domain import event
 from services.events.domain.event import Draft, Event, Location, Status
 

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from msgspec.structs import asdict
 
-from refusals import refusal
+from error_assertions import refusal
 from services.contracts import texts
 from services.events.domain import times
 from services.events.domain.event import Draft, Event, Location, Status

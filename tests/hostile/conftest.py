@@ -27,13 +27,13 @@ def forget_peak(pid: int) -> None:
 
 @pytest.fixture(scope="module", autouse=True)
 async def bounded(product: Client, request: pytest.FixtureRequest) -> AsyncIterator[None]:
-    standing = product.servers.supervisor.standing
-    pids = {name: standing[name].pid for name in catalogue.CONTEXTS}
+    listening = product.servers.supervisor.states
+    pids = {name: listening[name].pid for name in catalogue.CONTEXTS}
     before = {name: memory(pid, "VmRSS") for name, pid in pids.items()}
     for pid in pids.values():
         forget_peak(pid)
     yield
-    assert {name: standing[name].pid for name in catalogue.CONTEXTS} == pids, "a service ended"
+    assert {name: listening[name].pid for name in catalogue.CONTEXTS} == pids, "a service ended"
     for name, pid in pids.items():
         peak, after = memory(pid, "VmHWM"), memory(pid, "VmRSS")
         figures = f"{before[name] >> 10} -> {peak >> 10} -> {after >> 10}"

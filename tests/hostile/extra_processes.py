@@ -66,7 +66,7 @@ class TcpGate:
         return f"http://127.0.0.1:{self.port}"
 
     @contextlib.asynccontextmanager
-    async def standing(self) -> AsyncIterator["TcpGate"]:
+    async def listening(self) -> AsyncIterator["TcpGate"]:
         server = await asyncio.start_server(self._serve, "127.0.0.1", self.port)
         async with server:
             yield self

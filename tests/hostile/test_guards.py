@@ -320,7 +320,7 @@ async def test_without_its_limit_a_flood_of_key_ids_reaches_keycloak(
     folder = without(limit, tmp_path)
     gate = TcpGate(product.servers.setup.site.ports["keycloak"])
     async with (
-        gate.standing(),
+        gate.listening(),
         extra_processes.service(
             product, "media", folder=folder, told={"KEYCLOAK_URL": gate.url}
         ) as url,

@@ -219,7 +219,7 @@ async def test_a_flood_of_key_ids_costs_keycloak_no_fetch_of_its_own(
     gate = TcpGate(product.servers.setup.site.ports["keycloak"])
     gate.mode = mode
     async with (
-        gate.standing(),
+        gate.listening(),
         extra_processes.service(product, "media", told={"KEYCLOAK_URL": gate.url}) as url,
     ):
         ask = asker(product, url)
@@ -240,7 +240,7 @@ async def test_after_a_silence_keycloak_is_asked_again(product: Client, member: 
     gate = TcpGate(product.servers.setup.site.ports["keycloak"])
     gate.mode = "silent"
     async with (
-        gate.standing(),
+        gate.listening(),
         extra_processes.service(product, "media", told={"KEYCLOAK_URL": gate.url}) as url,
     ):
         ask = asker(product, url)

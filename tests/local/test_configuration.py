@@ -10,7 +10,7 @@ import yaml
 from local import configuration
 
 
-def without(field: str, folder: Path) -> configuration.Setup:
+def without(field: str, folder: Path) -> configuration.StackConfig:
     document = yaml.safe_load(configuration.MANIFEST.read_text())
     *parents, name = field.split(".")
     del functools.reduce(operator.getitem, parents, document["spec"])[name]

@@ -8,12 +8,12 @@ import yaml
 from eventonight_operator.engine.environment import variables_for
 from local import configuration, ports
 from local.monitoring import prometheus
-from local.parts.site import Site
+from local.parts.stack_paths import StackPaths
 from services import catalogue
 
 
 def test_nothing_watches_unless_it_is_wished(tmp_path: Path) -> None:
-    site = Site(state=tmp_path, ports=ports.DEFAULTS, host="x")
+    site = StackPaths(state=tmp_path, ports=ports.DEFAULTS, host="x")
     prometheus.choose(tmp_path, wanted=False)
     assert prometheus.parts(site, catalogue.SERVICES) == []
     assert prometheus.gateway_arguments(site) == ()
@@ -23,7 +23,7 @@ def test_nothing_watches_unless_it_is_wished(tmp_path: Path) -> None:
 
 
 def test_every_service_is_measured_and_every_rule_is_there(tmp_path: Path) -> None:
-    site = Site(state=tmp_path, ports=ports.DEFAULTS, host="x")
+    site = StackPaths(state=tmp_path, ports=ports.DEFAULTS, host="x")
     prometheus.choose(tmp_path, wanted=True)
     watcher = prometheus.parts(site, catalogue.SERVICES)[-1]
     watcher.prepare()

@@ -6,17 +6,17 @@ from pathlib import Path
 
 import pytest
 
-from local.parts.site import Site
+from local.parts.stack_paths import StackPaths
 
 
 @pytest.fixture
-def site(tmp_path: Path) -> Iterator[Site]:
-    found = Site(state=tmp_path / "state", ports={}, host="x")
+def site(tmp_path: Path) -> Iterator[StackPaths]:
+    found = StackPaths(state=tmp_path / "state", ports={}, host="x")
     yield found
     shutil.rmtree(found.postgres_folder.parent, ignore_errors=True)
 
 
-def test_a_new_stack_does_not_take_over_a_database_that_no_password_opens(site: Site) -> None:
+def test_a_new_stack_does_not_take_over_a_database_that_no_password_opens(site: StackPaths) -> None:
     version = site.postgres_folder / "PG_VERSION"
 
     def leave() -> None:

@@ -4,7 +4,7 @@ import hashlib
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.media import domain
 from services.media.domain import ImageEncoding, Owner
 

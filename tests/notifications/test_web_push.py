@@ -12,9 +12,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from joserfc import jwt
 from joserfc.jwk import ECKey
 
+from error_assertions import refusal
 from fakes import Clock
 from notifications.fakes import Sockets
-from refusals import refusal
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.kit.storage.mongo import Mongo

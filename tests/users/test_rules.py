@@ -2,7 +2,7 @@
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.users import domain
 from services.users.domain import Profile
 

@@ -655,7 +655,7 @@ async def test_who_is_deleted_by_an_operator_loses_the_account_at_keycloak_too(
     caller = await context.register()
     if gone:
         await context.keycloak.remove(caller.subject)
-    receipt_id = await context.deletion.leave(id_of(caller))
+    receipt_id = await context.deletion.delete_profile(id_of(caller))
     await context.sweep()
     assert (context.keycloak.accounts, context.intents.open_kinds) == ({}, [])
     assert (await context.receipts.get(receipt_id)).waiting_for == ["media"]

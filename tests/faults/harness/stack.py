@@ -20,7 +20,7 @@ from eventonight_operator.runtime import authorities
 from faults.harness.options import SHORT
 from local import configuration, stack, supervisor
 from local.parts import probes
-from local.parts.part import Part
+from local.parts.managed_process import ManagedProcess
 from servers import Servers, free_port
 from services import catalogue
 from services.kit.runtime.cancellation import cancel_and_wait
@@ -64,7 +64,7 @@ class FaultStack(Servers):
                     self.supervisor.add(self._replica(part, name))
         await self.supervisor.start([one for names in self.replicas.values() for one in names])
 
-    def _replica(self, part: Part, name: str) -> Part:
+    def _replica(self, part: ManagedProcess, name: str) -> ManagedProcess:
         port = self._ports.get(name, part.port)
         environment = {
             **part.environment,
@@ -89,10 +89,10 @@ class FaultStack(Servers):
         return f"http://127.0.0.1:{self.supervisor.parts[replica].port}"
 
     def pid(self, name: str) -> int:
-        return self.supervisor.standing[name].pid
+        return self.supervisor.states[name].pid
 
     def restarts(self, name: str) -> int:
-        return self.supervisor.standing[name].restarts
+        return self.supervisor.states[name].restarts
 
     async def kill(self, name: str) -> float:
         """Kill a part with SIGKILL, wait for its return, and return when that was."""
@@ -121,7 +121,7 @@ class FaultStack(Servers):
 
     async def release(self, name: str) -> float:
         """Let a held part return, and return when that was."""
-        self.supervisor.standing[name] = supervisor.Standing()
+        self.supervisor.states[name] = supervisor.Standing()
         await self.supervisor.start([name])
         return time.monotonic()
 
@@ -138,7 +138,7 @@ class FaultStack(Servers):
         """Run a replica as the product does."""
         await self._swap(name, self._replica(self._service(name), name))
 
-    def _service(self, replica: str) -> Part:
+    def _service(self, replica: str) -> ManagedProcess:
         service = replica.partition("-")[0]
         return next(one for one in stack.services(self.setup) if one.name == service)
 
@@ -157,7 +157,7 @@ class FaultStack(Servers):
             self.replicas[service] = before
             await self.hold(name)
 
-    async def _swap(self, name: str, part: Part) -> None:
+    async def _swap(self, name: str, part: ManagedProcess) -> None:
         await self.hold(name)
         self.supervisor.parts[name] = part
         await self.release(name)

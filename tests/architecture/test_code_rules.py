@@ -15,6 +15,7 @@ MAX_FUNCTION_LINES = 40
 MAX_MODULE_LINES = 500
 MAX_WIRING_LINES = 65
 MAX_FOLDER_FILES = 15
+MAX_KIT_MODULES = 12
 
 
 def tracked(*patterns: str) -> list[Path]:
@@ -88,9 +89,19 @@ def test_the_wiring_of_a_context_is_seen_at_one_look() -> None:
 
 
 def test_folders_are_seen_at_one_look() -> None:
-    paths = [*sources(), *tracked("web/*.ts", "web/*.vue")]
+    paths = [*sources(), *tracked("web/*.ts", "web/*.vue", "tests/*.py", "e2e/*.py")]
     folders = Counter(str(path.parent.relative_to(ROOT)) for path in paths)
     assert {folder for folder, count in folders.items() if count > MAX_FOLDER_FILES} == set()
+
+
+def test_groups_of_the_kit_stay_small() -> None:
+    groups = Counter(one.parent for one in tracked("services/kit/*.py") if one.stem != "__init__")
+    assert max(groups.values()) <= MAX_KIT_MODULES, groups
+
+
+def test_limits_are_called_max_and_min() -> None:
+    other = re.compile(r"(?m)^(?:MOST|LEAST|LONGEST|SHORTEST)\w*(?:: Final)? = \d")
+    assert [path for path in sources() if other.search(path.read_text())] == []
 
 
 def test_outside_calls_are_not_made_without_a_timeout() -> None:

@@ -5,7 +5,7 @@ from math import inf
 
 import pytest
 
-from refusals import refusal
+from error_assertions import refusal
 from services.events.domain.event import Status
 from services.events.domain.search import criteria, facets, lists
 from services.events.domain.search.criteria import Criteria

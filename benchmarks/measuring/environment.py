@@ -21,7 +21,7 @@ CALM_SECONDS = 600
 
 
 @dataclass(frozen=True)
-class Stand:
+class Environment:
     """Real servers, and somebody who may write."""
 
     servers: Servers
@@ -40,7 +40,7 @@ class Stand:
 
     def pid(self, name: str) -> int:
         """Return the process of a part."""
-        return self.servers.supervisor.standing[name].pid
+        return self.servers.supervisor.states[name].pid
 
     def url(self, service: str, setting: str) -> str:
         """Return an address that a service is told, like its ``MONGO_URL``."""
@@ -83,7 +83,7 @@ class Stand:
 
 
 @asynccontextmanager
-async def standing() -> AsyncIterator[Stand]:
+async def running_environment() -> AsyncIterator[Environment]:
     """Run the product: stores and load on one core, the service that is measured on the other."""
     servers = Servers()
     try:
@@ -92,8 +92,8 @@ async def standing() -> AsyncIterator[Stand]:
         gc.freeze()
         os.sched_setaffinity(0, {processes.other_core()})
         for name in STORES:
-            processes.pin(servers.supervisor.standing[name].pid, processes.other_core())
+            processes.pin(servers.supervisor.states[name].pid, processes.other_core())
         async with Client(servers) as client:
-            yield Stand(servers, client, await client.register("organization"))
+            yield Environment(servers, client, await client.register("organization"))
     finally:
         await servers.stop()

@@ -14,7 +14,7 @@ PRIVATE = 0o700
 
 
 @dataclass(frozen=True, kw_only=True)
-class Site:
+class StackPaths:
     """Where a stack lives.
 
     Args:

@@ -10,7 +10,7 @@ LOOPBACK = "127.0.0.1"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Part:
+class ManagedProcess:
     """One supervised process.
 
     Args:

@@ -1,0 +1,44 @@
+from prometheus_client import REGISTRY
+
+from services.contracts.errors import UnavailableError
+from services.kit.runtime.health import Health
+
+
+async def test_a_process_joins_when_all_is_there_and_stays_when_something_goes() -> None:
+    away = True
+
+    async def part() -> None:
+        if away:
+            raise OSError("gone")
+
+    health = Health("t", {"part": part})
+    health.prepared = True
+    assert not await health.serving()
+    away, health._checked_at = False, float("-inf")
+    assert await health.serving()
+    away, health._checked_at = True, float("-inf")
+    assert await health.serving()
+    up = REGISTRY.get_sample_value(
+        "eventonight_dependency_up", {"service": "t", "dependency": "part"}
+    )
+    assert up == 0
+    health.draining = True
+    assert not await health.serving()
+
+
+async def test_health_names_each_part() -> None:
+    async def good() -> None:
+        return
+
+    async def bad() -> None:
+        raise OSError("gone")
+
+    async def told() -> None:
+        raise UnavailableError("pictures are away")
+
+    found = await Health("t", {"good": good, "bad": bad, "told": told}).dependencies()
+    assert found == {
+        "good": None,
+        "bad": "does not answer as it should",
+        "told": "pictures are away",
+    }
