@@ -4,7 +4,7 @@ import os
 import signal
 import uuid
 from collections.abc import AsyncIterator
-from contextlib import suppress
+from contextlib import asynccontextmanager, nullcontext, suppress
 
 import pytest
 from hypothesis import HealthCheck, settings
@@ -58,9 +58,8 @@ async def servers() -> AsyncIterator[Servers]:
     await running.stop()
 
 
-@pytest.fixture
-async def mongo_url(servers: Servers) -> AsyncIterator[str]:
-    """A database of the test's own."""
+@asynccontextmanager
+async def _new_database(servers: Servers) -> AsyncIterator[str]:
     base = await servers.mongodb()
     name = f"t_{uuid.uuid4().hex[:12]}"
     url = f"{base}/{name}?authSource=admin&replicaSet=rs0"
@@ -76,6 +75,28 @@ async def mongo_url(servers: Servers) -> AsyncIterator[str]:
 
     await eventually(dropped, seconds=60)
     await cleaner.close()
+
+
+@pytest.fixture(scope="module")
+async def module_mongo_url(request: pytest.FixtureRequest, servers: Servers) -> AsyncIterator[str]:
+    """The one database of a module that is marked `shared_database`, else nothing."""
+    is_shared = request.node.get_closest_marker("shared_database")
+    async with _new_database(servers) if is_shared else nullcontext("") as url:
+        yield url
+
+
+@pytest.fixture
+async def mongo_url(servers: Servers, module_mongo_url: str) -> AsyncIterator[str]:
+    """An empty database: the test's own, or its module's, which has its indexes already."""
+    if not module_mongo_url:
+        async with _new_database(servers) as url:
+            yield url
+        return
+    cleaner = Mongo(module_mongo_url, service="cleaner")
+    for name in await cleaner.database.list_collection_names():
+        await cleaner[name].delete_many({})
+    await cleaner.close()
+    yield module_mongo_url
 
 
 @pytest.fixture

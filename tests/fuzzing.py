@@ -3,9 +3,11 @@
 import asyncio
 import sys
 from pathlib import Path
+from urllib.parse import urlsplit
 
-from client import Person, from_elsewhere
-from scene import Scene
+from client import Client, from_elsewhere
+from contracts.tables import allowed
+from scene import Asked, Scene, request_of
 
 CHECKS = (
     "not_a_server_error",
@@ -18,18 +20,19 @@ CHECKS = (
 
 
 # How often an id in an address is that of something there is, rather than made up.
-KNOWN_SHARE = 0.5
+KNOWN_SHARE = 0.8
 
 
 async def fuzz(
-    scene: Scene, service: str, folder: Path, *, phases: str, examples: int, seconds: float
+    product: Client, service: str, folder: Path, *, phases: str, examples: int, seconds: float
 ) -> None:
-    """Run phases against a service as an organization of its own; fail with what was found.
+    """Run phases against a service as the owner of a new scene; fail with what was found.
 
     The fuzzer learns ids from answers: it may delete the account that it is signed in with.
     """
-    url, caller = scene.client.servers.url(service), await scene.client.register("organization")
-    (folder / "schemathesis.toml").write_text(await _known_ids(scene, caller))
+    scene = await Scene.of(product)
+    url, caller = product.servers.url(service), scene.owner
+    (folder / "schemathesis.toml").write_text(await _known_ids(scene, service))
     process = await asyncio.create_subprocess_exec(
         str(Path(sys.executable).with_name("st")),
         "run",
@@ -51,15 +54,19 @@ async def fuzz(
     assert process.returncode == 0, said.decode()
 
 
-async def _known_ids(scene: Scene, caller: Person) -> str:
-    """Return the part of the fuzzer's settings that tells it ids of what there is."""
-    known = {
-        "user_id": scene.people["member"].id,
-        "event_id": await scene.client.create_event(caller, title="Notte", status="DRAFT"),
-    }
-    dictionaries = [f'{name}.values = ["{value}"]' for name, value in known.items()]
-    parameters = [
-        f'"path.{name}" = {{ dictionary = "{name}", probability = {KNOWN_SHARE} }}'
-        for name in known
-    ]
-    return "\n".join(["[dictionaries]", *dictionaries, "[parameters]", *parameters, ""])
+async def _known_ids(scene: Scene, service: str) -> str:
+    """Return the fuzzer's settings: for each route, the ids that its registered request has."""
+    dictionaries, operations = ["[dictionaries]"], []
+    for route, (caller, case) in allowed().items():
+        context, method, path = route.split(" ")
+        if (context, caller) != (service, "owner") or "{" not in path:
+            continue
+        call = await request_of(route, scene, Asked(path, caller, case, allowed=True))
+        operations += ["[[operations]]", f'include-name = "{method} {path}"']
+        for step, value in zip(path.split("/"), urlsplit(call.path).path.split("/"), strict=False):
+            if step.startswith("{"):
+                name = f"ids{len(dictionaries)}"
+                dictionaries.append(f'{name}.values = ["{value}"]')
+                known = f'{{ dictionary = "{name}", probability = {KNOWN_SHARE} }}'
+                operations.append(f'parameters."path.{step.strip("{}")}" = {known}')
+    return "\n".join([*dictionaries, *operations, ""])

@@ -25,6 +25,8 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 ALL = Window(100, 0)
 RECORDER = CommandRecorder()
 pymongo.monitoring.register(RECORDER)

@@ -64,3 +64,13 @@ def rights() -> Iterator[Right]:
             every = line["context"] == EVERY_CONTEXT
             for service in catalogue.CONTEXTS if every else (line["context"],):
                 yield Right(service, *place, cells)
+
+
+def allowed() -> dict[str, tuple[str, str]]:
+    """Return by route who may call it, the owner or else a service, and for what of the owner's."""
+    return {
+        row.route: (caller, row.case)
+        for caller in ("service", "owner")
+        for row in reversed(list(rights()))
+        if row.cells[caller][0] in "23"
+    }

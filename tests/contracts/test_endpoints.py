@@ -8,7 +8,7 @@ import pytest
 
 import routes
 from client import Client
-from contracts.tables import Endpoint, endpoints, rights
+from contracts.tables import Endpoint, allowed, endpoints
 from scene import Asked, Scene, request_of
 from services import catalogue
 
@@ -19,13 +19,7 @@ API = Path(__file__).parents[2] / "docs" / "api"
 # A context by another name than the table's would leave its rows out; one that is new has none.
 MIN_BUILT = 91
 ROUTES = {route.shape: route for route in routes.everything()}
-# What the owner may do, else a service, and with what of the owner's.
-ALLOWED = {
-    row.route: (caller, row.case)
-    for caller in ("service", "owner")
-    for row in reversed(list(rights()))
-    if row.cells[caller][0] in "23"
-}
+ALLOWED = allowed()
 
 
 def route_of(row: Endpoint) -> routes.Route:

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from client import Client
 from fuzzing import fuzz
-from scene import Scene
 from services import catalogue
 from turns import turn
 
@@ -17,6 +17,6 @@ SERVICES = [
 
 @pytest.mark.parametrize("service", SERVICES)
 async def test_a_service_keeps_to_its_own_document(
-    scene: Scene, tmp_path: Path, service: str
+    product: Client, tmp_path: Path, service: str
 ) -> None:
-    await fuzz(scene, service, tmp_path, phases="coverage,fuzzing", examples=20, seconds=180)
+    await fuzz(product, service, tmp_path, phases="coverage,fuzzing", examples=20, seconds=180)

@@ -13,6 +13,8 @@ from services.events.storage.feeds import FEED_INDEXES, MAX_OF_EACH, MAX_PER_USE
 from services.events.storage.tastes import MAX_LIKED, TASTE_INDEXES, MongoTastes
 from services.kit.storage.mongo import Mongo
 
+pytestmark = pytest.mark.shared_database
+
 NOW = datetime.now(UTC).replace(microsecond=0)
 
 

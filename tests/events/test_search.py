@@ -25,6 +25,8 @@ from services.kit.messaging.broker import Broker
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)
 
 

@@ -22,7 +22,6 @@ from hypothesis.stateful import (
 
 from client import Client, Person, local_date, picture
 from fuzzing import fuzz
-from scene import Scene
 from services import catalogue
 
 pytestmark = pytest.mark.hostile
@@ -36,9 +35,9 @@ PHASES = "examples,coverage,fuzzing,stateful"
 @pytest.mark.long  # a short one is part of the default run
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
 async def test_a_service_keeps_to_its_document_call_after_call(
-    scene: Scene, tmp_path: Path, service: str
+    product: Client, tmp_path: Path, service: str
 ) -> None:
-    await fuzz(scene, service, tmp_path, phases=PHASES, examples=EXAMPLES, seconds=420)
+    await fuzz(product, service, tmp_path, phases=PHASES, examples=EXAMPLES, seconds=420)
 
 
 texts = st.text(max_size=220) | st.sampled_from(

@@ -41,6 +41,8 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoPeople, MongoReplica
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 ALL = Window(100, 0)
 PEOPLE = [f"u{number}" for number in range(24)]
 RECORDER = CommandRecorder()

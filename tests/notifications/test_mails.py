@@ -43,6 +43,8 @@ from services.notifications.storage.stores import INDEXES, stores
 from stand_ins.authority import Authority
 from stand_ins.mail_server import LOGIN, mail_server
 
+pytestmark = pytest.mark.shared_database
+
 ZONES = ("Europe/Rome", "Asia/Kolkata", "America/New_York", "UTC")
 LANGUAGES = ("en", "it", "de", "es", "fr")
 NIGHT = Event(

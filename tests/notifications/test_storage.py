@@ -41,6 +41,8 @@ from services.notifications.storage.channels import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import INDEXES, stores
 
+pytestmark = pytest.mark.shared_database
+
 RECORDER = CommandRecorder()
 pymongo.monitoring.register(RECORDER)
 ANNA = Identity("s", "anna", frozenset(), "web", 0.0)

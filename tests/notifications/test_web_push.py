@@ -28,6 +28,8 @@ from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import INDEXES, stores
 from services.notifications.storage.subscriptions import MAX_DEVICES
 
+pytestmark = pytest.mark.shared_database
+
 SERVICE = "https://fcm.googleapis.com/fcm/send/"
 # RFC 8291, section 5.
 DEVICE = Subscription(

@@ -22,6 +22,8 @@ from services.kit.storage.mongo import Mongo
 from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Page, Window
 
+pytestmark = pytest.mark.shared_database
+
 EXPLORED = frozenset({Status.PUBLISHED, Status.COMPLETED, Status.CANCELLED})
 MAX_WALK = 120
 

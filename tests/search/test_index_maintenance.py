@@ -22,6 +22,8 @@ from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 EVENT = Event(
     id="e1",
     creator_id="o",

@@ -15,6 +15,8 @@ from services.events.storage.search.places import Places
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 QUERIES = 300
 DICE = random.Random(20261124)  # noqa: S311 - not a secret
 

@@ -1,5 +1,7 @@
 """The bins of prices: the database and the service put a price into the same one."""
 
+import pytest
+
 from search.corpus import NOW, realistic
 from services.events.application.ports import TicketType
 from services.events.domain.search.criteria import Criteria
@@ -8,6 +10,8 @@ from services.events.storage.search.maintenance import INITIAL_BACKOFF, Backfill
 from services.events.storage.search.price_bins import EDGES
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
+
+pytestmark = pytest.mark.shared_database
 
 
 async def with_one_event(database: Mongo) -> tuple[MongoEvents, str]:

@@ -15,6 +15,8 @@ from services.events.storage.search import text_query
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 
+pytestmark = pytest.mark.shared_database
+
 QUERIES = table("queries.tsv")
 MIN_SHARE = 0.9
 LETTERS = "abcdefghilmnoprstuvz"

@@ -18,6 +18,8 @@ from services.events.storage.search.term_index import TermIndex
 from services.events.storage.search.term_pairs import FIELD, MAX_UNPAIRED, Statistics, Word
 from services.kit.storage.mongo import Mongo
 
+pytestmark = pytest.mark.shared_database
+
 PAIRED, UNPAIRED = Statistics(COUNT, 0), Statistics(COUNT, MAX_UNPAIRED)
 
 

@@ -41,6 +41,8 @@ from services.ticketing.storage.ticket_types import MongoTicketTypes
 from ticketing.fakes import Provider, signed_in
 from ticketing.test_use_cases import Back, Links, NewEvents
 
+pytestmark = pytest.mark.shared_database
+
 EVENT, URLS = "event", {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
 REPLICAS = 3
 
