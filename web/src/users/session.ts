@@ -17,7 +17,7 @@ export type Registration = components["schemas"]["RegistrationRequest"];
 export type Credentials = components["schemas"]["LoginRequest"];
 
 const RENEW_EARLIER_MS = 30_000;
-const PATIENCE_MS = 4_000;
+const TIMEOUT_MS = 4_000;
 const LAST = "session";
 // Says only that there may be a cookie, so that strangers' pages need not ask.
 const HINT = "signed-in";
@@ -67,7 +67,8 @@ export function renew(): Promise<string> {
 async function renewOnce(): Promise<string> {
   const { data, response } = await api.PUT("/session");
   if (data) return enter(data);
-  if (response.status < 500) leave();
+  // A queue at a door shares one address, and with it the gateway's limit.
+  if (response.status < 500 && ![408, 429].includes(response.status)) leave();
   return "";
 }
 
@@ -83,9 +84,9 @@ export function restore(): Promise<void> {
 }
 
 async function restoreOnce(): Promise<void> {
+  if (mayBeSignedIn() && localStorage.getItem(UNFINISHED)) leaveForGood();
   if (!mayBeSignedIn()) return void finishSignOut();
-  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-  await Promise.race([renew().catch(() => ""), late]);
+  await unlessLate(renew().catch(() => ""));
   if (mayBeSignedIn()) current.value ??= own<Session>(LAST);
 }
 
@@ -110,9 +111,14 @@ export async function register(registration: Registration): Promise<void> {
 /** Ends the session everywhere; without a connection, on this machine, and the rest once there is one. */
 export async function signOut(): Promise<void> {
   localStorage.setItem(UNFINISHED, "yes");
-  await finishSignOut();
+  await unlessLate(finishSignOut());
   leaveForGood();
   tabs.postMessage("left");
+}
+
+/** Waits for a request, but not on a connection that stalls. */
+function unlessLate(request: Promise<unknown>): Promise<unknown> {
+  return Promise.race([request, new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS))]);
 }
 
 /** Has the cookie and its session ended, if that is still to do; one request at a time. */

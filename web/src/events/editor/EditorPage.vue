@@ -33,6 +33,7 @@ function mayEdit({ event }: Start): boolean {
 
 watch(id, (next) => {
   if (next === made) return;
+  made = undefined;
   opened.value = next;
   openings.value += 1;
 });

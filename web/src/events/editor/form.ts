@@ -114,7 +114,13 @@ export function merged(current: Form, earlier: Form, typed: Form): Form {
   );
   const result: Form = { ...current, ...Object.fromEntries(changes) };
   if (result.tickets === current.tickets) return result;
-  const tickets = recognized(typed.tickets, current.tickets);
+  const tickets = recognized(typed.tickets, current.tickets).flatMap((ticket) => {
+    const [was, is] = [earlier, current].map((one) =>
+      one.tickets.find(({ id }) => id === ticket.id),
+    );
+    if (!isSame(ticket, was)) return [ticket];
+    return is ? [{ ...is, key: ticket.key }] : [];
+  });
   const known = new Set([...earlier.tickets, ...tickets].map(({ id }) => id));
   const others = current.tickets.filter(({ id }) => !known.has(id));
   return { ...result, tickets: [...tickets, ...others] };

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** How many of what, for whom, and what that costs. */
 import { useMutation } from "@pinia/colada";
-import { computed, nextTick, ref, useTemplateRef, watch } from "vue";
+import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
 import { Failure } from "@/api/failure";
 import { t } from "@/kit/language";
 import { money } from "@/kit/money";
@@ -42,6 +42,11 @@ const { mutate, error, isLoading } = useMutation({
 });
 
 watch(items, () => choose(eventId, items.value), { deep: true });
+// A type that was withdrawn has no field by which it could be taken out.
+watchEffect(() => {
+  const sold = items.value.filter((item) => types.some(({ id }) => id === item.ticketTypeId));
+  if (sold.length < items.value.length) items.value = sold;
+});
 
 /** One ticket, where there is only one kind to choose. */
 function first(): Item[] {

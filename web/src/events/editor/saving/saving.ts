@@ -99,8 +99,15 @@ export function useSaving({ event, types }: Start) {
     else if (!isMove && !content.isSame(before, after)) {
       await store.changeEvent(stored, sent, wanted);
     }
-    if (picture.value) await sendPicture(picture.value);
-    await sendTickets(sent);
+    try {
+      if (picture.value) await sendPicture(picture.value);
+      await sendTickets(sent);
+    } catch (error) {
+      // The event itself is saved: to type its old date again has to count as a change.
+      const { tickets, currency } = saved.value;
+      if (!isMove) saved.value = { ...sent, tickets, currency };
+      throw error;
+    }
     // Nothing is public before all of it is there.
     if (isMove) await store.changeEvent(stored ?? (await eventOf(id.value)), sent, wanted);
     status.value = wanted;
@@ -139,9 +146,11 @@ export function useSaving({ event, types }: Start) {
     if (isTicketLost) {
       const found = await store.readTickets(id.value);
       const tickets = found.map((type) => ticketOf(type, sent.when));
-      form.tickets = content.recognized(form.tickets, tickets);
-      sent.tickets = content.recognized(sent.tickets, tickets);
-      saved.value = { ...saved.value, tickets };
+      // What was added elsewhere has to be in the form: one that it lacks is withdrawn, and paid back.
+      const current = { ...saved.value, tickets };
+      form.tickets = copy(content.merged(current, saved.value, form).tickets);
+      sent.tickets = copy(content.merged(current, saved.value, sent).tickets);
+      saved.value = current;
     }
     isTicketLost = true;
     await store.changeTickets(id.value, content.ticketChanges(saved.value, sent), sent, ticketDone);
