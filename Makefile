@@ -112,8 +112,8 @@ test: lint web ## run every check and test, with real servers (about 20 minutes;
 	@$(BIN)/python -m local prometheus
 	@rm -f .coverage*
 	@echo "one half of the tests; the other half runs meanwhile and is shown after it"
-	@$(PYTEST) --half others > .cache/tests.log 2>&1 & others=$$!; \
-	$(PYTEST) --half product; failed=$$?; \
+	@$(PYTEST) --budgets --half others > .cache/tests.log 2>&1 & others=$$!; \
+	$(PYTEST) --budgets --half product; failed=$$?; \
 	wait $$others || failed=1; cat .cache/tests.log; exit $$failed
 	@$(if $(COVERAGE),$(BIN)/coverage combine --quiet && $(BIN)/coverage report)
 

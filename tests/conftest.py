@@ -15,6 +15,7 @@ from client import Client, eventually
 from scene import Scene
 from servers import Servers
 from services.kit.storage.mongo import Mongo
+from time_budgets import TimeBudgets
 from turns import pytest_runtest_setup
 
 __all__ = ["pytest_runtest_setup"]
@@ -34,6 +35,12 @@ settings.load_profile("house")
 def pytest_addoption(parser: pytest.Parser) -> None:
     words = "run only the tests of the running product, Keycloak and the broker, or only the others"
     parser.addoption("--half", choices=("product", "others"), help=words)
+    parser.addoption("--budgets", action="store_true", help="fail where a context takes too long")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--budgets"):
+        config.pluginmanager.register(TimeBudgets())
 
 
 @pytest.hookimpl(trylast=True)
