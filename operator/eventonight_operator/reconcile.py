@@ -260,6 +260,8 @@ class _Attempt:
             self.left = self._refusals.applied_to(self.system.removal(observed, made))
             if number + 1 == ROUNDS or not any(one.doable for one in self.left):
                 break
+            if self._is_unconfirmed(observed):
+                raise SystemFaultError("Progressing", "owner marks cannot be read at this address")
             await self._apply([one for one in self.left if one.doable])
         if not self.left:
             units = map(key_of, sorted(made.intersection(self.system.marks(observed))))
@@ -302,6 +304,9 @@ class _Attempt:
         self.health = system.health(observed)
         unmanaged = system.unmanaged(observed, held | rights.found)
         steps = system.plan(desired, observed, rights.made)
+        if self._is_unconfirmed(observed):
+            # What is made before its unit can be marked would be taken for somebody else's.
+            steps = [one for one in steps if self._can_be_marked(one, observed)]
         if system.marked:
             adoption.check(self._terms.policy, steps, unmanaged, system.owning_entry)
         else:
@@ -364,6 +369,16 @@ class _Attempt:
             if sees_all_marks(system, observed):
                 await self._terms.arrived(system.name)
         return held, adopted
+
+    def _is_unconfirmed(self, observed: Objects) -> bool:
+        """Tell whether some entries may still speak of another server."""
+        return self._terms.has_moved(self.system.name) and not sees_all_marks(self.system, observed)
+
+    def _can_be_marked(self, step: Action, observed: Objects) -> bool:
+        itself = entry(step.system, step.kind, step.name)
+        is_declared = itself in self.system.declared_entries()
+        owner = itself if is_declared else self.system.owning_entry(step)
+        return owner is None or self.system.unit(owner) in self.system.marks(observed)
 
     async def _own(self) -> frozenset[str]:
         return of_system(await self._inventory.entries(), self.system.name)

@@ -516,7 +516,10 @@ class Stopped(World):
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         start = Action(self.name, "update", "pods", "a")
-        return super().plan(desired, observed, owned) if self.is_started else [start]
+        return [*([] if self.is_started else [start]), *super().plan(desired, observed, owned)]
+
+    def owning_entry(self, action: Action) -> str | None:
+        return None if action.kind == "pods" else super().owning_entry(action)
 
     async def apply(self, action: Action) -> None:
         self.is_started = True
@@ -527,3 +530,19 @@ async def test_what_a_stopped_server_hid_is_not_taken_for_made() -> None:
     store = InMemoryInventory()
     assert (await attempt(cast("System", Stopped(boxed().objects)), after_a_move(store))).ready
     assert await store.adopted() == frozenset(CLAIMS)
+
+
+async def test_what_is_made_on_a_server_that_was_just_started_is_not_taken_for_found() -> None:
+    store = InMemoryInventory()
+    assert (await attempt(cast("System", Stopped()), after_a_move(store))).ready
+    assert (await store.entries(), await store.adopted()) == (frozenset(CLAIMS), frozenset())
+
+
+async def test_nothing_is_removed_at_a_new_address_while_its_marks_cannot_be_read(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    _, store = await tried(World(), owner())
+    theirs = boxed(FIRST)
+    monkeypatch.setattr(theirs, "marks", lambda _: {})
+    assert (await removal(cast("System", theirs), after_a_move(store), 5)).fault
+    assert theirs.objects == boxed(FIRST).objects

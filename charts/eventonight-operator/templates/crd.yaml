@@ -253,6 +253,7 @@ spec:
                         operator:
                           description: Whether the value has to be the same.
                           enum:
+                          - ''
                           - Equal
                           - Exists
                           default: Equal
@@ -263,11 +264,13 @@ spec:
                           maxLength: 63
                           default: ''
                         effect:
-                          description: Of the taint; by default any.
+                          description: Of the taint; empty for any.
                           enum:
+                          - ''
                           - NoExecute
                           - NoSchedule
                           - PreferNoSchedule
+                          default: ''
                           type: string
                         tolerationSeconds:
                           description: For how long NoExecute is borne.

@@ -61,7 +61,7 @@ def held(inventory: list[str]) -> frozenset[str]:
 
 
 def server(url: str, namespace: str) -> Servers:
-    """Return an address as host:port/path, the same however a cluster's Service is called."""
+    """Return host and port of an address, the same however a cluster's Service is called."""
     try:
         place = urlsplit(url)
         host, port = place.hostname or "", f":{place.port}" if place.port else ""
@@ -71,7 +71,7 @@ def server(url: str, namespace: str) -> Servers:
         host = host.removesuffix(suffix)
     if "." not in host and host != "localhost" and not _is_address(host):
         host = f"{host}.{namespace}"
-    return frozenset({f"{host}{port}{place.path.rstrip('/')}"})
+    return frozenset({f"{host}{port}"})
 
 
 def _is_address(host: str) -> bool:

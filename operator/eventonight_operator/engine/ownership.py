@@ -254,10 +254,11 @@ class Ownership:
         """
         marks = system.marks(observed)
         ours = {unit for unit, mark in marks.items() if mark and self._is_mine(mark)}
-        if not ours and sees_all_marks(system, observed):
-            return frozenset(), frozenset()
         unread = frozenset(one for one in held if system.unit(one) not in marks)
         marked = frozenset(one for one in held if system.unit(one) in ours)
+        if sees_all_marks(system, observed) and (not ours or unread | marked != held):
+            # No longer declared, so no mark is read: it may be on the server that is not ours.
+            unread = frozenset()
         found = {one for one in marked if not _was_made(one, system.unit(one), marks)}
         return unread | marked, (adopted & unread) | found
 

@@ -38,16 +38,13 @@ class Toleration(Camel, frozen=True, kw_only=True, rename="camel", omit_defaults
 
     key: Annotated[str, Meta(max_length=317, description="Of the taint; empty for any.")] = ""
     operator: Annotated[
-        Literal["Equal", "Exists"], Meta(description="Whether the value has to be the same.")
+        Literal["", "Equal", "Exists"], Meta(description="Whether the value has to be the same.")
     ] = "Equal"
     value: Annotated[str, Meta(max_length=63, description="Of the taint.")] = ""
-    effect: (
-        Annotated[
-            Literal["NoSchedule", "PreferNoSchedule", "NoExecute"],
-            Meta(description="Of the taint; by default any."),
-        ]
-        | None
-    ) = None
+    effect: Annotated[
+        Literal["", "NoSchedule", "PreferNoSchedule", "NoExecute"],
+        Meta(description="Of the taint; empty for any."),
+    ] = ""
     toleration_seconds: (
         Annotated[int, Meta(ge=0, le=2**31 - 1, description="For how long NoExecute is borne.")]
         | None
