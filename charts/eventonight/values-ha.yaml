@@ -35,3 +35,7 @@ keycloak:
 
 gateway:
   replicas: 2
+  # While the other is away, one has the sockets of both pods of notifications.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1536Mi}

@@ -209,7 +209,7 @@ gateway:
     annotations: {}
   resources:
     requests: {cpu: 100m, memory: 64Mi}
-    limits: {memory: 256Mi}
+    limits: {memory: 768Mi} # 120 KB for each open socket: 5,000 of them
 
 # Catches mail where no server is named.
 portal:

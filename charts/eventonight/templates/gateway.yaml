@@ -8,6 +8,7 @@
 {{- end }}
 {{- if not .Values.mail.showCaught }}
 {{- $_ := unset $http.routers "mail" }}
+{{- $_ := set $http.routers.icon "rule" (replace (printf " || Host(`mail.%s`)" (include "etn.hostname" .)) "" $http.routers.icon.rule) }}
 {{- $_ := unset $http.services "mail" }}
 {{- $_ := unset $http.middlewares "prefix-mail" }}
 {{- end }}
