@@ -191,7 +191,6 @@ def _service_routers(service: str, what: Service, name: str, on_main: str) -> Do
         front = ["cors-credentials", "limit"]
     else:
         front = ["cors", f"limit{kind}", f"at-once{kind}"]
-    chain, guarded = [*front, "retry"], [*front, f"breaker-{service}", "retry"]
     on_host = f"Host(`{service}.{name}`) && !PathRegexp(`(?i)^{private}`)"
     on_path = (
         f"{on_main} && PathRegexp(`^/api/{service}(/|$)`)"
@@ -200,10 +199,19 @@ def _service_routers(service: str, what: Service, name: str, on_main: str) -> Do
     # What pages read is text, often over a slow line; pictures are small already.
     strip = [*(["compress"] if not kind and not what.sockets else []), f"strip-{service}"]
     return {
-        service: _router(f"{on_host} && !{WITH_BODY}", service, guarded),
-        f"{service}-bodies": _router(f"{on_host} && {WITH_BODY}", service, chain),
-        f"api-{service}": _router(f"{on_path} && !{WITH_BODY}", service, [*guarded, *strip]),
-        f"api-{service}-bodies": _router(f"{on_path} && {WITH_BODY}", service, [*chain, *strip]),
+        **_with_breaker(service, on_host, service, front),
+        **_with_breaker(f"api-{service}", on_path, service, front, strip),
+    }
+
+
+def _with_breaker(
+    name: str, rule: str, service: str, before: Sequence[str], after: Sequence[str] = ()
+) -> Document:
+    """Return a router with the service's breaker, and one without it for requests with a body."""
+    guarded, plain = [*before, f"breaker-{service}", "retry", *after], [*before, "retry", *after]
+    return {
+        name: _router(f"{rule} && !{WITH_BODY}", service, guarded),
+        f"{name}-bodies": _router(f"{rule} && {WITH_BODY}", service, plain),
     }
 
 
@@ -227,11 +235,7 @@ def _site_routers(site: str, on_main: str, extra_hosts: Mapping[str, ExtraHost])
         if host.path
     }
     # A page is many files at once.
-    guarded, chain = ["limit-uploads", f"breaker-{site}", "retry"], ["limit-uploads", "retry"]
-    return beside | {
-        site: _router(f"{rule} && !{WITH_BODY}", site, guarded),
-        f"{site}-bodies": _router(f"{rule} && {WITH_BODY}", site, chain),
-    }
+    return beside | _with_breaker(site, rule, site, ["limit-uploads"])
 
 
 def _identity_routers(rule: str, sub: str, identity: Identity) -> Document:

@@ -174,20 +174,19 @@ async def attempt(
     """
     work = _Attempt(system, terms, writes=apply)
     run = work.run(skip)
-    return await _run_and_report(work, run, verdict=apply, seconds=seconds)
+    return await _run_and_report(work, run, seconds=seconds)
 
 
 async def removal(system: System, terms: Terms, seconds: float) -> Outcome:
     """Remove what we made of a system, as far as that may be done now; never raises."""
     work = _Attempt(system, terms, writes=True)
-    return await _run_and_report(work, work.remove(), verdict=True, seconds=seconds)
+    return await _run_and_report(work, work.remove(), seconds=seconds)
 
 
 async def _run_and_report(
     work: "_Attempt",
     run: Coroutine[None, None, None],
     *,
-    verdict: bool,
     seconds: float = SYSTEM_SECONDS,
 ) -> Outcome:
     reason: Reason
@@ -203,7 +202,7 @@ async def _run_and_report(
             work.left = []
     else:
         fault = False
-        reason, message = _verdict(work.left) if verdict else ("AllReady", "")
+        reason, message = _verdict(work.left) if work.writes else ("AllReady", "")
     return Outcome(
         work.system.name,
         tuple(work.done),
@@ -222,7 +221,7 @@ class _Attempt:
 
     def __init__(self, system: System, terms: Terms, *, writes: bool) -> None:
         self.system = system
-        self._writes = writes
+        self.writes = writes
         self._terms = terms
         self._inventory = terms.inventory
         self._ownership = terms.ownership
@@ -237,7 +236,7 @@ class _Attempt:
         """Look and apply in rounds: a step may show further ones, as a new realm its clients."""
         for number in range(ROUNDS):
             todo = [one for one in await self._look() if one.doable and not skip(one)]
-            if not self._writes:
+            if not self.writes:
                 await self._foresee(todo)
                 break
             if not todo and not self.adopted:
@@ -249,7 +248,7 @@ class _Attempt:
             # The last round only looks, so that the outcome tells what is there.
             if number + 1 < ROUNDS:
                 await self._apply(todo)
-        if self._writes and all(one.verb == "notice" for one in self.left):
+        if self.writes and all(one.verb == "notice" for one in self.left):
             await self._settle()
 
     async def remove(self) -> None:
@@ -364,7 +363,7 @@ class _Attempt:
         if not self._terms.has_moved(system.name):
             return held, adopted
         held, adopted = self._ownership.confirmed(system, observed, held, adopted)
-        if self._writes:
+        if self.writes:
             await self._write(held, adopted)
             if sees_all_marks(system, observed):
                 await self._terms.arrived(system.name)

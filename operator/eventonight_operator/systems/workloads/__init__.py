@@ -175,13 +175,13 @@ class Workloads:
     def _notices(self) -> Iterator[Action]:
         """Yield what holds nothing up, and people should know."""
         for name, service in self._strangers():
-            yield _notices("Pod", name, "is not declared", REACHED.format(service))
+            yield _notice("Pod", name, "is not declared", REACHED.format(service))
         for service, scaler in self._scalers.items():
-            yield _notices(SCALER, scaler, "is not declared", SCALES.format(service))
+            yield _notice(SCALER, scaler, "is not declared", SCALES.format(service))
         for service, words in self._untold.items():
-            yield _notices(SCALER, service, UNTOLD.format(service), words)
+            yield _notice(SCALER, service, UNTOLD.format(service), words)
         for field, host in self._unknown_hosts:
-            yield _notices("address", field, f"the host name {host} is not known")
+            yield _notice("address", field, f"the host name {host} is not known")
 
     def _strangers(self) -> Iterator[tuple[str, str]]:
         """Yield the pods of others that have a service's labels, each with the service."""
@@ -366,7 +366,7 @@ def _owns_replicas(live: Mapping[str, Any]) -> bool:
     )
 
 
-def _notices(kind: str, name: str, *words: str) -> Action:
+def _notice(kind: str, name: str, *words: str) -> Action:
     return Action(NAME, "notice", kind, name, words)
 
 
