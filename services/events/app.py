@@ -38,8 +38,8 @@ def build(settings: Settings) -> Service:
     feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
     background = BackgroundChanges(events, context.outbox, database.transaction)
     data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
-    erasure = context.erasure(data, feed.forget)
-    handled = messaging.UseCases(background, feed, erasure)
+    erasures = context.erasure(data), context.event_erasure(feed.forget)
+    handled = messaging.UseCases(background, feed, *erasures)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled, commits),

@@ -29,7 +29,7 @@ from services.contracts.messages import (
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, TicketType, Tie, TieKind
-from services.kit.erasure import Erasure
+from services.kit.erasure import Erasure, EventErasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
@@ -41,6 +41,7 @@ class UseCases(NamedTuple):
     background: BackgroundChanges
     feed: FeedUseCases
     erasure: Erasure
+    event_erasure: EventErasure
 
 
 # On busy processors one reader is hardly faster than what comes in, and a backlog would last.
@@ -142,4 +143,4 @@ async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> N
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.erasure.event_deleted(message.event_id)
+    await use_cases.event_erasure.event_deleted(message.event_id)

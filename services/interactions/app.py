@@ -45,8 +45,8 @@ def build(settings: Settings) -> Service:
     stores = vars(likes)
     attendance, data = AttendanceUseCases(**stores), UserData(**stores)
     insights = InsightUseCases(**stores)
-    erasure = context.erasure(data, data.erase_event)
-    handled = messaging.UseCases(likes.events, likes.users, attendance, insights, erasure)
+    erasures = context.erasure(data), context.event_erasure(data.erase_event)
+    handled = messaging.UseCases(likes.events, likes.users, attendance, insights, *erasures)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled, likes.group_commit),

@@ -6,7 +6,14 @@ from typing import TypedDict, TypeVar
 
 from services.kit.caching.response_cache import ResponseCache
 from services.kit.context import NOTHING, Context
-from services.kit.erasure import ERASURE, EVENT_ERASURE, EraseEvent, Erasure, PersonalData
+from services.kit.erasure import (
+    ERASURE,
+    EVENT_ERASURE,
+    EraseEvent,
+    Erasure,
+    EventErasure,
+    PersonalData,
+)
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
@@ -81,13 +88,16 @@ class DatabaseContext(Context):
             "transaction": self.database.transaction,
         }
 
-    def erasure(self, data: PersonalData, erase_event: EraseEvent | None = None) -> Erasure:
-        """Return what erases deleted users and events; the service finishes what it began."""
-        tombstones = Tombstones(self.database)
-        erasure = Erasure(
-            self.name, data, tombstones=tombstones, erase_event=erase_event, **self.ports
-        )
-        self._recovery_handlers |= {ERASURE: erasure.recover, EVENT_ERASURE: erasure.recover_event}
+    def erasure(self, data: PersonalData) -> Erasure:
+        """Return what erases deleted users; the service finishes what it began."""
+        erasure = Erasure(self.name, data, tombstones=Tombstones(self.database), **self.ports)
+        self._recovery_handlers[ERASURE] = erasure.recover
+        return erasure
+
+    def event_erasure(self, erase: EraseEvent) -> EventErasure:
+        """Return what erases deleted events; the service finishes what it began."""
+        erasure = EventErasure(erase, self.intents, self.database.transaction)
+        self._recovery_handlers[EVENT_ERASURE] = erasure.recover
         return erasure
 
     def consumers(

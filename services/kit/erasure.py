@@ -4,7 +4,7 @@ A context says what it keeps and how that is deleted (`PersonalData`); when, how
 of it is here. A request of the user may still be under way during the first erasure, so an intent
 has the sweeper erase once more, a grace period later. What is too much for one transaction is left
 to that, too: it goes pass by pass (`write_budget`), and the last pass reports.
-What people did about a deleted event goes in the same passes, without a report.
+What people did about a deleted event goes in such passes, without a report (`EventErasure`).
 """
 
 from collections import Counter
@@ -84,7 +84,6 @@ class Erasure:
         outbox: takes the report.
         intents: have the erasure done once more.
         transaction: in which that is done.
-        erase_event: deletes what is kept of an event, as `PersonalData.erase` does of a user.
     """
 
     service: str
@@ -93,7 +92,6 @@ class Erasure:
     outbox: Outbox
     intents: Intents
     transaction: Transaction
-    erase_event: EraseEvent | None = None
 
     async def user_deleted(self, user_id: str) -> None:
         """Erase a user's data, or the first of very much; inside the caller's transaction."""
@@ -117,21 +115,6 @@ class Erasure:
         while not progress.is_done:
             progress = await self.transaction(partial(work, progress))
 
-    async def event_deleted(self, event_id: str) -> bool:
-        """Do one pass over an event's data, in the caller's transaction; tell if it is done."""
-        with write_budget.limited(ROWS_PER_PASS) as budget:
-            if self.erase_event is not None:
-                await self.erase_event(event_id)
-        await self.intents.close(EVENT_ERASURE, event_id)
-        if budget.is_exceeded:
-            await self.intents.open(EVENT_ERASURE, event_id)
-        return not budget.is_exceeded
-
-    async def recover_event(self, event_id: str, _intent: Mapping[str, Any]) -> None:
-        """Erase what the first pass left of an event's data."""
-        while not await self.transaction(partial(self.event_deleted, event_id)):
-            pass
-
     async def _note(self, user_id: str, progress: _Progress) -> None:
         unreported = msgspec.to_builtins(progress.unreported)
         await self.intents.open(ERASURE, user_id, unreported=unreported)
@@ -149,3 +132,32 @@ class Erasure:
             )
             await self.outbox.append(report, key=user_id, version=1)
         return _Progress(None, is_done=True)
+
+
+@dataclass(frozen=True)
+class EventErasure:
+    """Erases one context's data of deleted events.
+
+    Args:
+        erase: deletes what is kept of an event, as `PersonalData.erase` does of a user.
+        intents: have what the first pass left done later.
+        transaction: in which that is done.
+    """
+
+    erase: EraseEvent
+    intents: Intents
+    transaction: Transaction
+
+    async def event_deleted(self, event_id: str) -> bool:
+        """Do one pass over an event's data, in the caller's transaction; tell if it is done."""
+        with write_budget.limited(ROWS_PER_PASS) as budget:
+            await self.erase(event_id)
+        await self.intents.close(EVENT_ERASURE, event_id)
+        if budget.is_exceeded:
+            await self.intents.open(EVENT_ERASURE, event_id)
+        return not budget.is_exceeded
+
+    async def recover(self, event_id: str, _intent: Mapping[str, Any]) -> None:
+        """Erase what the first pass left."""
+        while not await self.transaction(partial(self.event_deleted, event_id)):
+            pass

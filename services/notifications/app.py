@@ -50,8 +50,8 @@ def build(settings: Settings) -> Service:
     )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
     web_push = WebPushUseCases(**vars(news), recipients=pushed, push_service=push)
-    likes, erasure = LikeUseCases(**vars(news)), context.erasure(data, announcements.event_deleted)
-    handled = messaging.UseCases(news, announcements, likes, erasure)
+    erasures = context.erasure(data), context.event_erasure(announcements.event_deleted)
+    handled = messaging.UseCases(news, announcements, LikeUseCases(**vars(news)), *erasures)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled),

@@ -34,7 +34,7 @@ from services.contracts.messages import (
     ReviewDeleted,
     UserDeleted,
 )
-from services.kit.erasure import Erasure
+from services.kit.erasure import Erasure, EventErasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.notifications.application.announcements import AnnouncementUseCases
@@ -50,6 +50,7 @@ class UseCases(NamedTuple):
     announcements: AnnouncementUseCases
     likes: LikeUseCases
     erasure: Erasure
+    event_erasure: EventErasure
 
 
 subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notifications")
@@ -322,7 +323,7 @@ async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Del
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.erasure.event_deleted(message.event_id)
+    await use_cases.event_erasure.event_deleted(message.event_id)
 
 
 @subscriptions.on(UserDeleted)

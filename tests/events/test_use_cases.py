@@ -58,7 +58,7 @@ from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
 from services.events.domain.event import Draft, Event, Location, Status
 from services.events.domain.search.criteria import Criteria
-from services.kit.erasure import ERASURE, Erasure
+from services.kit.erasure import ERASURE, Erasure, EventErasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.web.cursors import Cursors
@@ -126,7 +126,6 @@ class Context:
             "events",
             self.user_data,
             tombstones=self.profiles,
-            erase_event=self.feed.forget,
             outbox=self.outbox,
             intents=self.intents,
             transaction=self.database.transaction,
@@ -156,7 +155,8 @@ class Context:
 
     async def handle(self, message: Message, version: int = 1, *, second: int = 0) -> None:
         """Handle a message as the consumer does, in one transaction."""
-        use_cases = messaging.UseCases(self.background, self.feed, self.erasure)
+        of_events = EventErasure(self.feed.forget, self.intents, self.database.transaction)
+        use_cases = messaging.UseCases(self.background, self.feed, self.erasure, of_events)
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
         delivery = Delivery("m", "k", version, f"2026-05-01T20:00:{second:02}Z")
         await self.database.transaction(lambda: handler(message, delivery))

@@ -167,7 +167,7 @@ async def test_who_follows_reviews_and_buys_at_once_shares_few_transactions(
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     await one["events"].put("next", event, 1)
     (consumer, *_) = messaging.subscriptions.consumers(
-        messaging.UseCases(one["events"], one["users"], attendance, insights, None),  # type: ignore[arg-type]
+        messaging.UseCases(one["events"], one["users"], attendance, insights, None, None),  # type: ignore[arg-type]
         None,  # type: ignore[arg-type]
         inbox=Inbox(database),
         transaction=database.transaction,

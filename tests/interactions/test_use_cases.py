@@ -42,7 +42,7 @@ from services.interactions.application.reviews import ReviewUseCases, Words
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Day, Event, User
 from services.interactions.http.parameters import days
-from services.kit.erasure import ERASURE, Erasure
+from services.kit.erasure import ERASURE, Erasure, EventErasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.web.paging import Window
@@ -96,13 +96,15 @@ class Context:
             "interactions",
             self.data,
             tombstones=users,
-            erase_event=self.data.erase_event,
             outbox=self.outbox,
             intents=self.intents,
             transaction=self.database.transaction,
         )
+        of_events = EventErasure(self.data.erase_event, self.intents, self.database.transaction)
         self._handlers = messaging.subscriptions.handlers(
-            messaging.UseCases(events, users, self.attendance, self.insights, self.erasure)
+            messaging.UseCases(
+                events, users, self.attendance, self.insights, self.erasure, of_events
+            )
         )
 
     async def told(self, message: Message, version: int = 1) -> None:

@@ -45,7 +45,7 @@ from services.contracts.messages import (
     UserErased,
 )
 from services.contracts.personal_data import Item
-from services.kit.erasure import Erasure
+from services.kit.erasure import Erasure, EventErasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.web.paging import Window
@@ -92,13 +92,17 @@ class Context:
             "notifications",
             self.data,
             tombstones=interests,
-            erase_event=self.announcements.event_deleted,
             outbox=self.outbox,
             intents=Intents(self.database),
             transaction=self.database.transaction,
         )
         likes = LikeUseCases(**vars(self.notifications))
-        handled = messaging.UseCases(self.notifications, self.announcements, likes, erasure)
+        of_events = EventErasure(
+            self.announcements.event_deleted, erasure.intents, erasure.transaction
+        )
+        handled = messaging.UseCases(
+            self.notifications, self.announcements, likes, erasure, of_events
+        )
         self._handlers = messaging.subscriptions.handlers(handled)
         self._version = 0
 

@@ -2,7 +2,8 @@
 
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
-from datetime import timedelta
+from datetime import date, timedelta
+from functools import partialmethod
 from typing import Any
 
 import pytest
@@ -15,6 +16,7 @@ from services.contracts.messages import UserErased, decode
 from services.events.application.ports import Tie, TieKind
 from services.events.domain.event import Status, first_popularity
 from services.interactions import domain as interactions
+from services.interactions.application.ports import Scope
 from services.kit import erasure as kit
 from services.kit.database_context import DatabaseContext
 from services.kit.erasure import ERASURE, Erased, Erasure
@@ -32,23 +34,22 @@ MANY, SOME = [f"m{n}" for n in range(50)], [f"s{n}" for n in range(5)]
 Fill = Callable[[Any], Awaitable[Mapping[str, int]]]
 
 
-async def of_interactions(data: Any) -> Mapping[str, int]:
-    async def review(event_id: str, user_id: str, *makers: str) -> None:
-        ids: dict[str, Any] = {"creator_id": makers[0], "collaborator_ids": makers[1:]}
-        await data.events.put(event_id, interactions.Event(**ids), 1)
-        ids |= {"id": f"{event_id}:{user_id}", "event_id": event_id, "user_id": user_id}
-        words: dict[str, Any] = {"rating": 5, "title": "t", "comment": None}
-        await data.reviews.insert(
-            interactions.Review(**ids, **words, created_at=NOW, updated_at=NOW)
-        )
+async def review(data: Any, event_id: str, user_id: str, *makers: str) -> None:
+    ids: dict[str, Any] = {"creator_id": makers[0], "collaborator_ids": makers[1:]}
+    await data.events.put(event_id, interactions.Event(**ids), 1)
+    ids |= {"id": f"{event_id}:{user_id}", "event_id": event_id, "user_id": user_id}
+    words: dict[str, Any] = {"rating": 5, "title": "t", "comment": None}
+    await data.reviews.insert(interactions.Review(**ids, **words, created_at=NOW, updated_at=NOW))
 
+
+async def of_interactions(data: Any) -> Mapping[str, int]:
     for one in MANY:
-        await review(one, "anna", GONE)
+        await review(data, one, "anna", GONE)
         await data.likes.add(one, GONE, NOW)
         await data.follows.add(GONE, one, NOW, early=True)
     for one in SOME:
-        await review(one, GONE, "club")
-        await review(f"helped {one}", "anna", "club", GONE)
+        await review(data, one, GONE, "club")
+        await review(data, f"helped {one}", "anna", "club", GONE)
     return {"likes": 50, "follows": 50, "reviews": 5, "kept reviews": 55}
 
 
@@ -96,24 +97,33 @@ FILLS: dict[str, Fill] = {
 }
 
 
+@pytest.fixture
+def wired(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
+    """What a context is given to erase with, by the name of the method that makes it."""
+    made = dict[str, Any]()
+
+    def noted(context: DatabaseContext, make: Callable[..., object], data: object) -> object:
+        return made.setdefault(make.__name__, make(context, data))
+
+    for make in (DatabaseContext.erasure, DatabaseContext.event_erasure):
+        monkeypatch.setattr(DatabaseContext, make.__name__, partialmethod(noted, make))
+    return made
+
+
 @pytest.fixture(params=FILLS)
 async def erasure(
-    request: pytest.FixtureRequest, mongo_url: str, monkeypatch: pytest.MonkeyPatch
+    request: pytest.FixtureRequest,
+    wired: dict[str, Any],
+    mongo_url: str,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> AsyncIterator[Erasure]:
     """That of a context as it is wired, on a real database."""
-    made, make = list[Erasure](), DatabaseContext.erasure
-
-    def noted(context: DatabaseContext, *arguments: Any) -> Erasure:
-        made.append(make(context, *arguments))
-        return made[0]
-
-    monkeypatch.setattr(DatabaseContext, "erasure", noted)
     monkeypatch.setattr(kit, "ROWS_PER_PASS", ROWS_PER_PASS)
     app = catalogue.app_module(request.param)
     service = app.build(
         load(app.Settings, catalogue.EXAMPLE_ENVIRONMENT | {"MONGO_URL": mongo_url})
     )
-    yield made[0]
+    yield wired["erasure"]
     for close in service.close:
         await close()
 
@@ -148,7 +158,10 @@ async def test_it_is_erased_whole_though_every_third_pass_fails(
 
 
 @pytest.mark.parametrize("erasure", ["interactions", "events", "notifications"], indirect=True)
-async def test_the_likes_of_a_deleted_event_go_in_passes(erasure: Erasure, database: Mongo) -> None:
+async def test_the_likes_of_a_deleted_event_go_in_passes(
+    erasure: Erasure, wired: dict[str, Any], database: Mongo
+) -> None:
+    of_events: kit.EventErasure = wired["event_erasure"]
     data: Any = erasure.data
     like: dict[str, Callable[[str], Awaitable[object]]] = {
         "interactions": lambda one: data.likes.add(GONE, one, NOW, early=True),
@@ -159,7 +172,28 @@ async def test_the_likes_of_a_deleted_event_go_in_passes(erasure: Erasure, datab
     }
     for number in range(2 * ROWS_PER_PASS + 1):
         await like[erasure.service](f"m{number}")
-    assert not await erasure.transaction(lambda: erasure.event_deleted(GONE))
-    await Sweeper(database, {kit.EVENT_ERASURE: erasure.recover_event}, grace=timedelta()).sweep()
+    assert not await erasure.transaction(lambda: of_events.event_deleted(GONE))
+    await Sweeper(database, {kit.EVENT_ERASURE: of_events.recover}, grace=timedelta()).sweep()
     for name in await database.database.list_collection_names():
         assert GONE not in repr(await database[name].find().to_list()), name
+
+
+@pytest.mark.parametrize("erasure", ["interactions"], indirect=True)
+async def test_reviews_of_a_deleted_event_are_taken_off_once_though_an_author_leaves_between_passes(
+    erasure: Erasure, wired: dict[str, Any], database: Mongo
+) -> None:
+    data: Any = erasure.data
+    for maker in ("club", "band"):
+        await data.users.put(maker, interactions.User(role="organization"), 1)
+    for one in MANY:
+        await review(data, GONE, one, "club", "band")
+    await review(data, "stays", "anna", "club", "band")
+    assert not await erasure.transaction(lambda: wired["event_erasure"].event_deleted(GONE))
+    author, *_ = await database["reviews"].distinct("userId", {"eventId": GONE})
+    await erasure.transaction(lambda: erasure.user_deleted(author))
+    await wired["event_erasure"].recover(GONE, {})
+    assert await database["reviews"].distinct("eventId") == ["stays"]
+    for maker in ("club", "band"):
+        assert (await data.reviews.ratings(Scope("organizations", maker)))["5"] == 1
+    (day,) = (await data.insights.days("club", date.min, date.max)).values()
+    assert day.ratings == {"5": 1}

@@ -14,12 +14,8 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
-# What is done about an event: the collection, its field with the event's id, and the counter.
-DONE = (
-    ("likes", "target", "likes"),
-    ("attendance", "target", "participants"),
-    ("reviews", "eventId", {"$concat": ["ratings.", {"$toString": "$rating"}]}),
-)
+# The counters of the collections whose rows name only the event; a review names its creator, too.
+COUNTERS = {"likes": "likes", "attendance": "participants"}
 
 
 class MongoInsights:
@@ -55,20 +51,20 @@ class MongoInsights:
             await self._count_event(event_id, creator_id, 1)
 
     async def forget_event(self, event_id: str) -> None:
-        """Take what was done about an event off the days; to be called before it is removed."""
+        """Take an event's likes and guests off the days; to be called before it is removed."""
         row = await self._events.find_one({"_id": event_id}, session=mongo.session())
         if row is not None:
             await self._count_event(event_id, row.get("creatorId"), -1)
 
     async def _count_event(self, event_id: str, creator_id: str | None, by: int) -> None:
         at = {"$dateTrunc": {"date": "$createdAt", "unit": "day"}}
-        for collection, field, counter in DONE:
-            group: Document = {"_id": {"at": at, "counter": counter}, "number": {"$sum": 1}}
+        group: Document = {"_id": at, "number": {"$sum": 1}}
+        for collection, counter in COUNTERS.items():
             rows = await self._database[collection].aggregate(
-                [{"$match": {field: event_id}}, {"$group": group}], session=mongo.session()
+                [{"$match": {"target": event_id}}, {"$group": group}], session=mongo.session()
             )
             changes = [
-                Change(creator_id, by=by * row["number"], **row["_id"]) async for row in rows
+                Change(creator_id, row["_id"], counter, by * row["number"]) async for row in rows
             ]
             await days.count(self._days, changes)
 

@@ -1,5 +1,6 @@
 """Reviews, and how many gave each rating, counted where it is read: at the event and its makers."""
 
+from collections import Counter
 from collections.abc import Collection, Sequence
 from typing import Any
 
@@ -81,13 +82,8 @@ class MongoReviews:
 
     async def _count_daily(self, review: Review, by: dict[int, int]) -> int:
         """Count ratings on the day of the review, too; return the event's revision."""
-        await days.count(
-            self._database[DAYS],
-            [
-                Change(review.creator_id, review.created_at, f"ratings.{rating}", number)
-                for rating, number in by.items()
-            ],
-        )
+        changes = [_daily(review, rating, number) for rating, number in by.items()]
+        await days.count(self._database[DAYS], changes)
         return await self._count(review, by)
 
     async def _count(self, review: Review, by: dict[int, int]) -> int:
@@ -126,15 +122,16 @@ class MongoReviews:
         return {row["eventId"] async for row in self._rows.find(query, {"eventId": 1})}
 
     async def forget_event(self, event_id: str) -> None:
-        """Remove the reviews of an event, and take their ratings off who made it."""
-        session = mongo.session()
-        row = await self._rows.find_one({"eventId": event_id}, session=session)
-        if row is None:
+        """Remove reviews of an event `within_budget`, and take their ratings off who made it."""
+        some = await mongo.within_budget(self._rows, {"eventId": event_id})
+        rows = self._rows.find(some, session=mongo.session())
+        found = [from_document(row, Review) async for row in rows]
+        if not found:
             return
-        event = await self._database[EVENTS].find_one({"_id": event_id}, session=session) or {}
-        by = {int(rating): -number for rating, number in event.get("ratings", {}).items()}
-        await self._count(from_document(row, Review), by)
-        await self._rows.delete_many({"eventId": event_id}, session=session)
+        await days.count(self._database[DAYS], [_daily(one, one.rating, -1) for one in found])
+        given = Counter(one.rating for one in found)
+        await self._count(found[0], {rating: -number for rating, number in given.items()})
+        await self._rows.delete_many(some, session=mongo.session())
 
     async def forget_user(self, user_id: str) -> int:
         """Remove the reviews that somebody wrote and return how many there were."""
@@ -158,6 +155,10 @@ class MongoReviews:
         await update(events, helped, {"$pull": helped})
         own = await update(self._rows, {"creatorId": user_id}, made | {"$pull": named})
         return own + await update(self._rows, helped, {"$pull": helped | named})
+
+
+def _daily(review: Review, rating: int, by: int) -> Change:
+    return Change(review.creator_id, review.created_at, f"ratings.{rating}", by)
 
 
 def _document(review: Review) -> Document:
