@@ -55,7 +55,8 @@ class Notes:
         async def note(request: Request[Any, Any, Any], name: FromPath[str]) -> dict[str, str]:
             return await self._note(request.headers.get("authorization", ""), name)
 
-        app = Litestar([note], openapi_config=None)
+        for_guests = get("/stock/{name:str}", middleware=[response_cache.cacheable_for_guests])
+        app = Litestar([note, for_guests(note.fn)], openapi_config=None)
         app.state.response_cache = self.cache
         transport = httpx.ASGITransport(app)  # type: ignore[arg-type]
         self.http = httpx.AsyncClient(transport=transport, base_url="http://notes")
@@ -87,6 +88,13 @@ async def test_what_was_answered_once_is_answered_without_the_route(notes: Notes
     answers = {await notes.text() for _ in range(3)} | {await notes.text(headers=OTHER)}
     assert answers == {'{"text":"first"}'}
     assert notes.asked == 1
+
+
+async def test_who_never_gets_a_guests_answer_has_the_route_asked_once(notes: Notes) -> None:
+    own = await notes.http.get("/stock/open", headers=OWNER)
+    assert ("secret" in own.text, "etag" in own.headers, notes.asked) == (True, True, 1)
+    assert {await notes.text("stock/open") for _ in range(2)} == {'{"text":"first"}'}
+    assert notes.asked == 2
 
 
 async def test_an_answer_ends_with_a_change_of_what_it_is_made_from(notes: Notes) -> None:

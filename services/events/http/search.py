@@ -1,5 +1,6 @@
 """The search: its parameters, and its pages on the wire."""
 
+import re
 from typing import Annotated
 
 from litestar import Controller, get
@@ -18,7 +19,7 @@ from services.events.http import schemas
 from services.events.http.controllers import DEFAULT_LIMIT, MediaAddress
 from services.events.http.public_responses import share_list
 from services.events.http.schemas import FacetValue, SearchPage
-from services.kit.caching.response_cache import cacheable
+from services.kit.caching.response_cache import cacheable_unless
 from services.kit.runtime.clock import local_text
 from services.kit.runtime.time_zones import zone_at
 from services.kit.web import paging
@@ -27,6 +28,11 @@ from services.kit.web.http import Visitor
 from services.kit.web.paging import Window
 
 MAX_PAGE_SIZE = 20
+# Parameters with which a page is not shared. One that is missing here costs time, nothing else.
+NEVER_KEPT = re.compile(
+    rb"\b(title|query|city|cities|location_name|startDate|endDate|near|price|cursor|facets)=[^&]"
+    rb"|\bwhen=now|DRAFT"
+)
 
 
 def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
@@ -80,7 +86,7 @@ class SearchController(Controller):
 
     @get(
         "/",
-        middleware=[cacheable],
+        middleware=[cacheable_unless(lambda scope: bool(NEVER_KEPT.search(scope["query_string"])))],
         responses=documented(400, 401, 403, 503),
         summary="Find events",
     )

@@ -23,7 +23,7 @@ from services.interactions.http.schemas import (
     ReviewList,
     Statistics,
 )
-from services.kit.caching.response_cache import Public, cacheable, mark_public, with_etag
+from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public, with_etag
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor
 
@@ -223,7 +223,7 @@ class OrganizationController(Controller):
 
     @get(
         "/reviews/statistics",
-        middleware=[cacheable],
+        middleware=[cacheable_for_guests],
         responses=documented(404, 503),
         summary="How an organization is rated",
     )

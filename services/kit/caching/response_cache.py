@@ -94,6 +94,29 @@ def cacheable(app: ASGIApp) -> ASGIApp:
     return serve
 
 
+def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., ASGIApp]:
+    """Return `cacheable` for a route that can tell beforehand when a guest's answer will not do.
+
+    Args:
+        is_personal: is asked of requests with a token; these would else be answered twice.
+    """
+
+    def middleware(app: ASGIApp) -> ASGIApp:
+        shared, own = cacheable(app), with_etag(app)
+
+        async def serve(scope: Scope, receive: Receive, send: Send) -> None:
+            asked = cast("HTTPScope", scope)
+            chosen = own if _header(asked, AUTHORIZATION) and is_personal(asked) else shared
+            await chosen(scope, receive, send)
+
+        return serve
+
+    return middleware
+
+
+cacheable_for_guests = cacheable_unless(lambda _: True)
+
+
 def with_etag(app: ASGIApp) -> ASGIApp:
     """Middleware of a route whose responses must not be kept, but need not be sent twice."""
 

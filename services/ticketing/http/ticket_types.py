@@ -8,7 +8,7 @@ from litestar import Controller, Request, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
-from services.kit.caching.response_cache import Public, cacheable, mark_public
+from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
 from services.kit.runtime.clock import utc_now
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor, check_names
@@ -124,7 +124,7 @@ class EventController(Controller):
 
     @get(
         "/{event_id:str}/ticket-types",
-        middleware=[cacheable],
+        middleware=[cacheable_for_guests],
         responses=documented(403, 404, 503),
         summary="What is sold for an event",
     )
