@@ -10,6 +10,8 @@ from services.kit.storage.mongo import Document
 
 # What is decided anew whenever an event is read: by its prices, and by the clock.
 COMPUTED = {"isFree", "ongoing"}
+# A cursor has to hold it, and folding makes up to 18 characters of one.
+MAX_TITLE_KEY = 200
 
 
 def new_document(event: Event, popularity: float, prices: Sequence[Document] = ()) -> Document:
@@ -35,7 +37,7 @@ def search_fields(event: Event) -> Document:
     at = point(event)
     terms = [f"{field}:{word}" for field, word in search_terms(event)]
     return {
-        "titleKey": tokenizer.fold(event.title or ""),
+        "titleKey": tokenizer.fold(event.title or "")[:MAX_TITLE_KEY],
         "cityKey": tokenizer.name_key(city or ""),
         "terms": [*terms, *shingles.of_title(event.title)],
         term_pairs.FIELD: term_pairs.of(terms),

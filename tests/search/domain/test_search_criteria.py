@@ -1,11 +1,13 @@
 """What a query asks for, what may be left out of it, and what narrows it down."""
 
+import time
 from datetime import datetime, timedelta
 from math import inf
 
 import pytest
 
 from error_assertions import refusal
+from services.contracts.errors import InvalidError
 from services.events.domain.event import Status
 from services.events.domain.search import criteria, facets, lists
 from services.events.domain.search.criteria import Criteria
@@ -287,3 +289,10 @@ def test_a_band_is_the_price_parameter_that_finds_it() -> None:
     texts = [facets.band_text(band) for band in facets.PRICE_BANDS]
     assert texts == ["0,0", "0,10", "10,20", "20,50", "50,Infinity"]
     assert [criteria.price(text) for text in texts] == list(facets.PRICE_BANDS)
+
+
+def test_a_long_row_of_digits_is_refused_at_once() -> None:
+    started = time.thread_time()
+    with pytest.raises(InvalidError, match="near"):
+        criteria.near("1" * 30_000 + "x,1")
+    assert time.thread_time() - started < 1  # it was half a minute

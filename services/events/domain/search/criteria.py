@@ -23,7 +23,8 @@ FIRST, LAST = "00:00", "23:59:59.999"
 _MOMENT = re.compile(
     r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)(Z|[ +-]\d\d:\d\d)?)?", re.ASCII
 )
-_NUMBER = re.compile(r"[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d{1,3})?", re.ASCII | re.IGNORECASE)
+# Digits can be matched in one way only: else a long row of them takes quadratic time to refuse.
+_NUMBER = re.compile(r"[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d{1,3})?", re.ASCII | re.IGNORECASE)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,6 +75,11 @@ class Criteria:
         """Whether many ask for the same, and time changes what they get at known moments only."""
         filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
         return not any(filters) and self.when != "now"
+
+    @property
+    def includes_drafts(self) -> bool:
+        """Whether drafts are among what is searched; then it names their organization."""
+        return self.statuses is None or Status.DRAFT in self.statuses
 
     def scope(self) -> bytes:
         """Return the search as bytes, the same for the same search in every process."""

@@ -11,7 +11,7 @@ from typing import Final
 from services.contracts.errors import InvalidError
 
 MAX_LENGTH: Final = 2_000
-_QUOTED: Final = re.compile(r'"((?:[^"]|"")*)"')
+_QUOTED: Final = re.compile(r'"([^"]*(?:""[^"]*)*)"')
 
 
 def parts(

@@ -26,6 +26,7 @@ WEIGHTS: Final[Mapping[MatchKind, Mapping[str, int]]] = {
 # The least weight of a match without typos.
 MIN_MATCH_WEIGHT: Final = 6
 TEXT_FIELDS: Final = "tnc"
+USUAL_ENDINGS: Final = "aeios"
 
 
 def _synonyms() -> dict[str, tuple[str, ...]]:
@@ -120,6 +121,15 @@ class QueryTerm:
         if self._add(self.typo_matches, indexed, fields, kind, self.typo_synonym_terms):
             self.events += events
             self.typo_events += events
+
+    def match_unindexed(self) -> None:
+        """Match words that are not indexed, too: its forms and synonyms, and all that contain it."""
+        self.too_many_matches, self.prefixes_listed = True, False
+        root = matching.stem(self.word)
+        for form in (self.word, root, *(root + ending for ending in USUAL_ENDINGS)):
+            self.add_match(form, self.fields, 0)
+        for term in self.synonym_terms:
+            self.add_match(term[2:], term[0], 0)
 
     def weight(self, term: str) -> int:
         """Return the weight of a term that matches without typos; 0 if it does not match."""

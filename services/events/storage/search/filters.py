@@ -12,6 +12,8 @@ from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
 
 PUBLISHED, COMPLETED = Status.PUBLISHED.value, Status.COMPLETED.value
+# As an expression, so that no index is tried for it.
+NO_DRAFT: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}
 EVERY: Final = frozenset(Status)
 # What of published events is past counts as completed, so these are all to come.
 COMING_ONLY: Final = frozenset({Status.PUBLISHED})

@@ -7,6 +7,7 @@ from typing import Final
 
 from pymongo import UpdateOne
 
+from services.events.domain.event import Status
 from services.events.domain.search import shingles
 from services.events.storage.search import price_bins, term_pairs
 from services.events.storage.search.places import Places
@@ -61,16 +62,17 @@ class IndexMaintenance:
         """Store the terms and places of events that are not there yet, before the events are.
 
         Args:
-            events: their documents, or of each the ``terms`` and ``geo``.
+            events: their documents, or of each the ``status``, ``terms`` and ``geo``.
         """
-        terms = (term for event in events for term in event["terms"])
+        public = (event for event in events if event["status"] != Status.DRAFT.value)
+        terms = (term for event in public for term in event["terms"])
         await self._term_index.add(one for one in terms if not one.startswith(shingles.PREFIX))
         points = (event["geo"] for event in events)
         await self._places.add(point for point in points if point is not None)
 
     async def _reindex(self) -> None:
         last = ""
-        while rows := await _page_after(self._events, last, ("terms", "geo"), BATCH):
+        while rows := await _page_after(self._events, last, ("status", "terms", "geo"), BATCH):
             await self.index(rows)
             last = rows[-1]["_id"]
 

@@ -39,22 +39,24 @@ class Position:
         stream: the one that the last page ended in.
         after: where in that stream.
         idf_weights: of the words, as they were on the first page.
+        with_typos: whether typos count, where a page has decided that.
     """
 
     as_of: datetime
     stream: StreamKey | None = None
     after: list[Any] | None = None
     idf_weights: tuple[int, ...] = ()
+    with_typos: bool | None = None
 
     @classmethod
     def decode(cls, position: bytes) -> "Position":
         """Return what `encode` wrote."""
-        as_of, stream, after, idf_weights = bson.decode(position, AWARE).values()
-        return cls(as_of, tuple(stream), after, tuple(idf_weights))
+        as_of, stream, after, idf_weights, *with_typos = bson.decode(position, AWARE).values()
+        return cls(as_of, tuple(stream), after, tuple(idf_weights), *with_typos)
 
     def encode(self) -> bytes:
         """Return it as bytes."""
-        return bson.encode(vars(self))
+        return bson.encode({name: one for name, one in vars(self).items() if one is not None})
 
 
 class Search:
@@ -110,7 +112,8 @@ class Search:
         if has_more:
             key, last = shown[-1]
             idf_weights = tuple(self._text.query.idf_weights) if self._text else ()
-            position = Position(as_of, key, last.position, idf_weights).encode()
+            with_typos = self._text.with_typos if self._text else None
+            position = Position(as_of, key, last.position, idf_weights, with_typos).encode()
         return Page([documents.event(row) for row in rows], asked, has_more, position)
 
     async def _rows_of(self, hits: list[Hit]) -> list[Document]:
@@ -141,11 +144,15 @@ class Search:
     async def _text_query(self, start: Position) -> TextQuery | None:
         """Return the words of the search, as they weighed on its first page."""
         if self._criteria.texts and self._text is None:
-            self._text = await TextQuery.read(
+            text = self._text = await TextQuery.read(
                 self._rows, self._term_index, self._criteria, self._now, start.as_of
             )
-            if start.idf_weights:
-                self._text.query = replace(self._text.query, idf_weights=start.idf_weights)
+            text.with_typos = start.with_typos
+            # A word that was taken for two may have become one since.
+            if len(start.idf_weights) == len(text.query.required):
+                text.query = replace(text.query, idf_weights=start.idf_weights)
+            if self._criteria.includes_drafts:
+                await text.extend_to_drafts()
         return self._text
 
     async def _by_relevance(
@@ -153,7 +160,7 @@ class Search:
     ) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
         first = key[0] if key else EXACT
         for stage in (EXACT, TYPOS)[first:]:
-            if stage == TYPOS and not await text.allows_typos(surely=first == TYPOS):
+            if stage == TYPOS and not await text.allows_typos():
                 return
             mode = key[1] if key and first == stage else None
             async for keyed in text.streams(stage, mode):
@@ -190,7 +197,10 @@ class Search:
         return filters.every([filters.some(self.alternatives), *conditions])
 
     async def finds_any(self) -> bool:
-        """Tell whether the search finds anything at all."""
+        """Tell whether the search finds anything; no, where all events might be read for it."""
+        text = await self._text_query(Position(self._now))
+        if text and text.may_scan_all and self._criteria.organization_id is None:
+            return False
         return await self._rows.find_one(await self.query(), {"_id": 1}) is not None
 
     def _scan(

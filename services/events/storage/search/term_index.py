@@ -4,6 +4,8 @@ A word is written before the event that has it, outside of that event's transact
 events does no harm, and two events with the same new word do not get in each other's way. In how
 many events a word is gets counted now and then; the count only decides how a search is read. A
 word that no event has any more is deleted.
+
+Drafts have no part in it: which words there are decides what a query means, for everybody.
 """
 
 import asyncio
@@ -17,7 +19,7 @@ from pymongo import ASCENDING, IndexModel, UpdateOne
 
 from services.events.domain.search import matching
 from services.events.domain.search.query_term import QueryTerm
-from services.events.storage.search import term_pairs
+from services.events.storage.search import filters, term_pairs
 from services.events.storage.search.known_keys import KnownKeys
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
@@ -180,7 +182,8 @@ class TermIndex:
 
     async def _recount(self, row: Document, now: datetime) -> int:
         terms = [f"{field}:{row['_id']}" for field in row["spots"]]
-        count = await self._events.count_documents({"terms": {"$in": terms}}, limit=MAX_COUNTED)
+        public = {"terms": {"$in": terms}, **filters.NO_DRAFT}
+        count = await self._events.count_documents(public, limit=MAX_COUNTED)
         same = {"_id": row["_id"], "seenAt": row["seenAt"]}
         if count == 0 and row["seenAt"] < now - RETENTION:
             await self._words.delete_one(same)

@@ -11,7 +11,7 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any, Final, Self
 
-from services.events.domain.event import Status
+from services.contracts.errors import InvalidError
 from services.events.domain.search import scoring, synonyms
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.query_term import MIN_MATCH_WEIGHT, QueryTerm
@@ -31,6 +31,8 @@ SCORED, BUCKETS = 0, 1
 UPCOMING, PAST, UNDATED = 0, 1, 2
 TYPOS_BELOW: Final = 20
 FEW, MAX_SCORED = 300, 400
+# On later pages, which keep the order of the first, however many events have come since.
+MAX_SCORED_LATER = 2_000
 # With more matches than this among frequent words, a page fills soon enough bucket by bucket.
 MANY_EXPECTED = 200
 FILTERED_SHARE = 0.2
@@ -50,7 +52,9 @@ class TextQuery:
     criteria: Criteria
     now: datetime
     as_of: datetime
-    _allows_typos: bool | None = None
+    # Whether typos count, once that is decided; later pages keep what the first one decided.
+    with_typos: bool | None = None
+    _are_typos_listed: bool = False
 
     @classmethod
     async def read(
@@ -71,27 +75,38 @@ class TextQuery:
         query = Query(required, optional, idf_weights)
         return cls(rows, term_index, await term_index.statistics(), query, criteria, now, as_of)
 
-    async def allows_typos(self, *, surely: bool = False) -> bool:
+    async def allows_typos(self) -> bool:
         """Tell whether typos count: only where hardly any event matches the words as they are.
 
         Filters are left out of it, so that a search means the same words with and without them.
-
-        Args:
-            surely: an earlier page had typos already.
         """
-        if self._allows_typos is None:
-            self._allows_typos = surely or await self._few_match()
-            if self._allows_typos:
-                await self.term_index.add_typo_matches(self.query.required)
-        return self._allows_typos
+        if self.with_typos is None:
+            self.with_typos = await self._few_match()
+        if self.with_typos and not self._are_typos_listed:
+            self._are_typos_listed = True
+            await self.term_index.add_typo_matches(self.query.required)
+        return self.with_typos
+
+    async def extend_to_drafts(self) -> None:
+        """Have the words compared with one organization's events: drafts are not in `TermIndex`."""
+        await self.allows_typos()
+        for word in self.query.required:
+            word.match_unindexed()
+
+    @property
+    def may_scan_all(self) -> bool:
+        """Whether no index finds the words, and, as they are several, no event may have them."""
+        is_indexed = buckets.index_of(self.matching(MIN_MATCH_WEIGHT)) is not None
+        return len(self.query.required) > 1 and not is_indexed
 
     async def _few_match(self) -> bool:
         required = self.query.required
         if any(not one.too_many_matches and one.events < TYPOS_BELOW for one in required):
             return True
         exact = self.matching(MIN_MATCH_WEIGHT)
-        # What is in drafts changes nobody's results. As an expression, no index is tried for it.
-        public = filters.every([exact, {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}])
+        if buckets.index_of(exact) is None:  # each is a part of hundreds of words
+            return False
+        public = filters.every([exact, filters.NO_DRAFT])
         return await self.rows.count_documents(public, limit=TYPOS_BELOW) < TYPOS_BELOW
 
     async def filter(self) -> Document:
@@ -118,10 +133,12 @@ class TextQuery:
         if stage != TYPOS and not all(word.matches or word.too_many_matches for word in required):
             return
         if mode != BUCKETS and (mode == SCORED or self._is_selective()):
-            scored = ScoredScan(self, stage)
-            if mode == SCORED or not await scored.overflows():
+            scored = ScoredScan(self, stage, MAX_SCORED_LATER if mode == SCORED else MAX_SCORED)
+            if not await scored.overflows():
                 yield (stage, SCORED, 0, 0, 0), scored
                 return
+            if mode == SCORED:
+                raise InvalidError("cursor: too much has changed; leave it out", field="cursor")
         found = list(buckets.relevance_buckets(self.query, stage, self.statistics))
         for undated in (False, True):
             for floor, condition in found:
@@ -130,6 +147,8 @@ class TextQuery:
 
     def _is_selective(self) -> bool:
         """Tell whether matches are likely few enough to be scored one by one."""
+        if self.criteria.includes_drafts:
+            return True
         required = self.query.required
         counts = [MAX_COUNTED if word.too_many_matches else word.events for word in required]
         if min(counts) <= FEW:
@@ -163,10 +182,11 @@ class TextQuery:
 
 @dataclass
 class ScoredScan:
-    """All matches, scored one by one."""
+    """All matches, scored one by one, if they are no more than ``most``."""
 
     text: TextQuery
     stage: int
+    most: int
     _hits: list[Hit] = field(default_factory=list)
     _found: list[Document] | None = None
 
@@ -177,7 +197,7 @@ class ScoredScan:
 
     async def overflows(self) -> bool:
         """Tell whether there are too many."""
-        return len(await self._read()) > MAX_SCORED
+        return len(await self._read()) > self.most
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
         """Return the best after a position."""
@@ -203,7 +223,7 @@ class ScoredScan:
             if not text.conditions:
                 # The planner would race every index that begins with the status against it.
                 rows = rows.hint(buckets.index_of(words))
-            most = MAX_SCORED + 1
+            most = self.most + 1
             self._found = await rows.batch_size(most).limit(most).to_list()
         return self._found
 
