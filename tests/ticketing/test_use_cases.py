@@ -892,6 +892,15 @@ async def test_a_ticket_of_another_night_is_told_as_such(context: Context) -> No
     assert context.orders.rows[found.order.id].tickets[0].status == "ACTIVE"
 
 
+async def test_an_unused_ticket_of_a_past_night_opens_only_a_door_that_names_it(
+    context: Context,
+) -> None:
+    ticket = (await context.paid((await context.sell()).id)).tickets[0].id
+    await context.events.changed(EVENT, Event(date="2020-01-01T22:00:00"), version=99)
+    assert (await context.tickets.admit(CLUB, ticket, None)).refusal == "other-event"
+    assert (await context.tickets.admit(CLUB, ticket, None, EVENT)).refusal is None
+
+
 async def test_an_event_is_known_by_call_and_message_in_any_order() -> None:
     for first in ("call", "message"):
         context = Context()

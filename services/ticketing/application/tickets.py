@@ -185,6 +185,7 @@ class TicketUseCases(Ports):
         event_id: str | None = None,
         *,
         key: str | None = None,
+        any_night: bool = False,
     ) -> Admission:
         """Let somebody in with a ticket, once, or return why not.
 
@@ -194,6 +195,7 @@ class TicketUseCases(Ports):
             signature: from its code; one without is good, too, as long as the caller may know it.
             event_id: at whose door the caller is, where that is known.
             key: of this check; one that let somebody in says so again when its caller repeats it.
+            any_night: whether a night that has ended counts without being named by ``event_id``.
 
         Raises:
             ForbiddenError: the signature is not ours, or the ticket is of nobody's whom the caller
@@ -201,11 +203,7 @@ class TicketUseCases(Ports):
             InvalidError: the key is empty or too long.
         """
         key = None if key is None else _admission_key(caller, key)
-        if signature is not None and not self.keys.is_genuine(ticket_id, signature):
-            raise ForbiddenError("s: is not the signature of this ticket", code="forged", field="s")
-        order = await self.orders.of_ticket(ticket_id)
-        if order is None:
-            raise ForbiddenError("ticketId: is not a ticket of your events")
+        order = await self._order_of_code(ticket_id, signature)
         event = await self.events.get(order.event_id) or Event()
         ticket = order.ticket(ticket_id)
         if event_id is not None and event_id != order.event_id:
@@ -214,11 +212,21 @@ class TicketUseCases(Ports):
                 event.check_door(caller.user_id)
             return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
         event.check_door(caller.user_id)
-        if event.status == "CANCELLED":
-            return Admission(order=order, ticket=ticket, event=event, refusal="cancelled")
+        if event_id is None and not any_night and event.has_ended(self.clock()):
+            return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
         return await self._use(order, ticket, event, key)
 
+    async def _order_of_code(self, ticket_id: str, signature: str | None) -> Order:
+        if signature is not None and not self.keys.is_genuine(ticket_id, signature):
+            raise ForbiddenError("s: is not the signature of this ticket", code="forged", field="s")
+        order = await self.orders.of_ticket(ticket_id)
+        if order is None:
+            raise ForbiddenError("ticketId: is not a ticket of your events")
+        return order
+
     async def _use(self, order: Order, ticket: Ticket, event: Event, key: str | None) -> Admission:
+        if event.status == "CANCELLED":
+            return Admission(order=order, ticket=ticket, event=event, refusal="cancelled")
         now = self.clock()
         if await self.orders.admit(ticket.id, now, key):
             return Admission(order=order, ticket=ticket, event=event, used_at=now)

@@ -228,7 +228,8 @@ class TicketController(Controller):
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets, s: Choice = None
     ) -> bool:
         """Tell whether somebody is let in with it now: once, by those who make the event."""
-        return (await tickets.admit(caller, ticket_id, s)).refusal is None
+        # Its clients cannot name the night, and would show a refusal as a ticket that is used.
+        return (await tickets.admit(caller, ticket_id, s, any_night=True)).refusal is None
 
     @post(
         "/admission",
@@ -247,6 +248,7 @@ class TicketController(Controller):
         """Do what `verify` does, and tell whose ticket it is, why not, and since when.
 
         A check whose answer was lost is repeated with its `Idempotency-Key`, and admits again.
+        A ticket of a night that has ended is refused as `other-event`, unless `eventId` names it.
         """
         shown = data or AdmissionInput()
         found = await tickets.admit(caller, ticket_id, shown.signature, shown.event_id, key=key)

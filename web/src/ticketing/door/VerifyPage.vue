@@ -24,7 +24,9 @@ const mayRetry = computed(
   () => error.value && !(error.value instanceof Failure && error.value.status === 403),
 );
 const isOwnOther = computed(
-  () => data.value?.refusal === "other-event" && data.value.event.creatorId === userId.value,
+  () =>
+    data.value?.refusal === "other-event" &&
+    (!eventId.value || data.value.event.creatorId === userId.value),
 );
 
 /** Verdicts that were replaced at once, since the next code was waiting. */
@@ -49,7 +51,7 @@ async function check(next: Code | null): Promise<void> {
   if (!next) return;
   eventId.value ??= await usualDoor();
   const found = await mutateAsync({ code: next, eventId: eventId.value }).catch(() => undefined);
-  eventId.value ??= found?.event.id;
+  if (found?.refusal !== "other-event") eventId.value ??= found?.event.id;
 }
 
 function outcome({ ticketId }: Code): string {
