@@ -342,7 +342,9 @@ async def test_a_picture_that_is_gone_is_noted() -> None:
     assert "no longer there" in found.read("README.txt").decode()
 
 
-async def test_archives_that_nobody_reads_fill_no_disk(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_archives_that_nobody_reads_fill_no_disk_and_give_way(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(export_archive, "MAX_BYTES", 3_000_000)
 
     async def content() -> AsyncIterator[bytes]:
@@ -351,9 +353,10 @@ async def test_archives_that_nobody_reads_fill_no_disk(monkeypatch: pytest.Monke
     poster = personal_data.File("events/e/poster.jpg", "")
     unread, second, later = ZipArchive(), ZipArchive(), ZipArchive()
     await unread.picture(poster, content())
+    unread.finish("u")
     with pytest.raises(UnavailableError, match="being downloaded"):
         await second.picture(poster, content())
     second.close()
-    unread.close()
+    monkeypatch.setattr(export_archive, "STALLED_SECONDS", 0)
     await later.picture(poster, content())
     later.close()

@@ -4,6 +4,7 @@ import asyncio
 import json
 import re
 import tempfile
+import time
 import zipfile
 from collections.abc import AsyncIterator
 from typing import IO, Any, ClassVar
@@ -18,6 +19,8 @@ MAX_BYTES_IN_MEMORY = 1_000_000
 # Of all archives of a process together, also those being read: a pod has 256 MiB for files.
 MAX_BYTES = 250_000_000
 DOWNLOAD_SECONDS = 1_800
+# Without a chunk being read for so long, a download gives its room up to an export that needs it.
+STALLED_SECONDS = 60.0
 CHUNK_BYTES = 256 * 1024
 
 _KEY = re.compile(r"[a-z]+/[A-Za-z0-9_-]+/[A-Za-z0-9_-][A-Za-z0-9._-]*")
@@ -54,6 +57,7 @@ class ZipArchive:
         self._pictures: list[dict[str, Any]] = []
         self.written = 0
         self.size = 0
+        self._used_at = time.monotonic()
         self._open.add(self)
         # A reader that stalls would keep the file for as long as it likes.
         self._deadline = asyncio.get_running_loop().call_later(DOWNLOAD_SECONDS, self.close)
@@ -110,10 +114,25 @@ class ZipArchive:
                 f"more than {MAX_BYTES} bytes; ask those who run this service",
                 code="export-too-large",
             )
-        is_on_disk = self.written > MAX_BYTES_IN_MEMORY
-        if is_on_disk and sum(one.written for one in self._open) > MAX_BYTES:
-            raise UnavailableError("other exports are being downloaded; try again later")
+        if self.written > MAX_BYTES_IN_MEMORY and self._is_disk_full():
+            self._close_stalled()
+            if self._is_disk_full():
+                raise UnavailableError("other exports are being downloaded; try again later")
         out.write(data)
+
+    @classmethod
+    def _is_disk_full(cls) -> bool:
+        return sum(one.written for one in cls._open) > MAX_BYTES
+
+    @classmethod
+    def _close_stalled(cls) -> None:
+        for one in [one for one in cls._open if one.is_stalled]:
+            one.close()
+
+    @property
+    def is_stalled(self) -> bool:
+        """Whether it is finished, and its reader has stopped reading."""
+        return self.size > 0 and time.monotonic() - self._used_at > STALLED_SECONDS
 
     def finish(self, user_id: str) -> None:
         """Add ``manifest.json`` and ``README.txt`` and make the archive ready to be read."""
@@ -154,6 +173,7 @@ class ZipArchive:
         try:
             self._file.seek(0)
             while chunk := self._file.read(CHUNK_BYTES):
+                self._used_at = time.monotonic()
                 yield chunk
         finally:
             self.close()
