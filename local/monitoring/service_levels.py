@@ -31,7 +31,7 @@ SALE = f'service="ticketing",route=~"{SALE_ROUTES}"'
 PEOPLE = 'route!~"/health.*|/metrics"'
 # A failure counts for one promise, so that a fault is one alert.
 OTHERS = f'{PEOPLE},route!~"{SIGN_IN_ROUTES}|{SALE_ROUTES}"'
-# Passwords are hashed slowly on purpose, and a picture arrives as fast as its sender's line is.
+# Passwords are hashed slowly on purpose, and a picture is decoded before it is taken.
 LENGTHY = 'method="POST",service=~"users|events|media"'
 FAILED = 'status=~"5.."'
 

@@ -32,7 +32,8 @@ def test_it_needs_no_definitions_and_has_the_rules_of_the_prometheus_operator() 
     assert not [one for one in objects if one["apiVersion"].startswith("monitoring.")]
     (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
     files = helm.one(objects, "ConfigMap", "prometheus")["data"]
-    assert yaml.safe_load(files["rules.yaml"]) == rules["spec"]
+    own, shared = yaml.safe_load(files["rules.yaml"])["groups"], rules["spec"]["groups"]
+    assert [len(one["rules"]) for one in own] == [len(one["rules"]) for one in shared]
     (resource,) = helm.of(objects, "EvenToNight")
     assert resource["spec"]["monitoring"]["prometheusURL"] == "http://prometheus:9090"
 
@@ -101,3 +102,23 @@ def test_values_by_which_nobody_would_be_told_are_refused(
     values: dict[str, Any], words: str
 ) -> None:
     assert words in helm.refusal(**values).stderr
+
+
+@needs("promtool")
+def test_a_shared_prometheus_alerts_on_the_own_namespace_only(tmp_path: Path) -> None:
+    (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
+    ours = rules["metadata"]["namespace"]
+    full_disks = [
+        {"series": f'rabbitmq_disk_space_available_{name}{{namespace="{one}"}}', "values": "1x30"}
+        for name in ("bytes", "limit_bytes")
+        for one in (ours, "theirs")
+    ]
+    asked = {
+        "expr": "count by (namespace) (ALERTS)",
+        "eval_time": "30m",
+        "exp_samples": [{"labels": f'{{namespace="{ours}"}}', "value": 1}],
+    }
+    case = {"interval": "1m", "input_series": full_disks, "promql_expr_test": [asked]}
+    (tmp_path / "rules").write_text(yaml.safe_dump(rules["spec"]))
+    (tmp_path / "test").write_text(yaml.safe_dump({"rule_files": ["rules"], "tests": [case]}))
+    run("promtool", "test", "rules", str(tmp_path / "test"))

@@ -643,6 +643,8 @@ def test_alerts_come_with_monitoring_as_they_are_in_their_files() -> None:
     (rules,) = helm.of(objects, "PrometheusRule")
     files = sorted((CHART / "files/rules").glob("*.yaml"))
     groups = [group for one in files for group in yaml.safe_load(one.read_text())["groups"]]
+    for rule in (rule for group in rules["spec"]["groups"] for rule in group["rules"]):
+        rule["expr"] = rule["expr"][1:].rpartition(") and on (namespace) label_replace(")[0]
     assert rules["spec"]["groups"] == groups
     assert rendered.count(f"runbook_url: {place}docs/alerts/") == rendered.count("- alert:")
 

@@ -45,7 +45,7 @@ REQUESTS = Counter(
 )
 DURATION = Histogram(
     "eventonight_http_request_duration_seconds",
-    "From the first byte in to the last byte out.",
+    "From the first byte in to the last byte out, without the wait for the request's body.",
     ["service", "method", "route"],
     buckets=(0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10),
 )

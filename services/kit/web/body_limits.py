@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import time
 from collections.abc import Iterable
 from types import TracebackType
 from typing import Any, Self
@@ -79,6 +80,7 @@ class LimitedBody:
         self._receive = receive
         self._budget = budget
         self._size = 0
+        self.waited_seconds = 0.0
         self._asks_first = (b"expect", b"100-continue") in headers
         self._length = _length(headers)
         self.pending = self._length != 0
@@ -104,7 +106,7 @@ class LimitedBody:
             UnavailableError: there is no room for it.
         """
         if not self.pending:
-            return await self._next()
+            return await self._receive()
         try:
             async with asyncio.timeout_at(self._started + self._allowed()):
                 message = await self._next()
@@ -122,7 +124,11 @@ class LimitedBody:
         return {**message, "more_body": self.pending}
 
     async def _next(self) -> Any:
-        return await self._receive()
+        asked_at = time.perf_counter()
+        try:
+            return await self._receive()
+        finally:
+            self.waited_seconds += time.perf_counter() - asked_at
 
     def _allowed(self) -> float:
         return min(GRACE_SECONDS + self._size / MIN_BYTES_PER_SECOND, MAX_SECONDS)

@@ -118,7 +118,8 @@ class ServiceMiddleware:
                 try:
                     await self._app(scope, body.receive, send_with_headers)
                 finally:
-                    self._record(scope, status, time.perf_counter() - started)
+                    # Without the client's time, or a slow sender could raise the alert of latency.
+                    self._record(scope, status, time.perf_counter() - started - body.waited_seconds)
         finally:
             logs.request_ids.reset(token)
 
@@ -192,6 +193,14 @@ class HeadAsGet:
         finally:
             # Logs and metrics tell what was asked.
             scope["method"] = "HEAD"
+
+
+def initialize_failures(service: str, app: Litestar) -> None:
+    """Export each route's failures as 0: `increase` misses all before a series' first sample."""
+    for route in app.routes:
+        if route.path_format not in QUIET_ROUTES:
+            for method, status in itertools.product(METHODS & route.methods, ("500", "503")):
+                metrics.REQUESTS.labels(service, method, route.path_format, status)
 
 
 @functools.cache

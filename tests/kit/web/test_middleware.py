@@ -1,19 +1,22 @@
 """The shell around every request."""
 
+from collections.abc import AsyncIterator
 from types import SimpleNamespace
 from typing import Any
 
+import httpx
 import pytest
 from litestar import Litestar, Request, Response, get, post, route
 from litestar.routes import HTTPRoute
 from litestar.testing import TestClient
 from litestar.types import ASGIApp
+from prometheus_client import REGISTRY
 
 from services import catalogue
 from services.contracts.errors import NotFoundError
 from services.kit.runtime import metrics
 from services.kit.runtime.settings import load
-from services.kit.web import error_responses, middleware
+from services.kit.web import body_limits, error_responses, middleware
 from services.kit.web.middleware import HeadAsGet, ServiceMiddleware
 
 
@@ -153,3 +156,41 @@ def test_a_guard_is_given_the_handler_and_no_copy_of_it() -> None:
     with TestClient(app) as caller:
         assert caller.get("/users/x/conversations").status_code == 404
     assert [one is handler for one in given] == [True]
+
+
+def test_failures_of_a_route_are_counted_from_zero() -> None:
+    @get("/fails/{name:str}", sync_to_thread=False)
+    def fails() -> Response[str]:
+        return Response("", status_code=503)
+
+    app = Litestar([fails], openapi_config=None)
+    labels = {"service": "edge-zero", "method": "GET", "route": "/fails/{name}", "status": "503"}
+    middleware.initialize_failures("edge-zero", app)
+    assert REGISTRY.get_sample_value("eventonight_http_requests_total", labels) == 0
+    with TestClient(ServiceMiddleware(app, service="edge-zero")) as caller:
+        caller.get("/fails/x")
+    assert REGISTRY.get_sample_value("eventonight_http_requests_total", labels) == 1
+
+
+async def test_the_time_of_a_slow_sender_is_not_that_of_the_service(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    now = [0.0]
+    clock = SimpleNamespace(monotonic=lambda: now[0], perf_counter=lambda: now[0])
+    for module in (middleware, body_limits):
+        monkeypatch.setattr(module, "time", clock)
+
+    async def slowly() -> AsyncIterator[bytes]:
+        now[0] += 8
+        yield b"{}"
+
+    @post("/reads")
+    async def reads(request: Request[Any, Any, Any]) -> None:
+        await request.body()
+        now[0] += 1
+
+    edge: Any = ServiceMiddleware(Litestar([reads], openapi_config=None), service="edge-slow")
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(edge)) as caller:
+        await caller.post("http://here/reads", content=slowly())
+    labels = {"service": "edge-slow", "method": "POST", "route": "/reads"}
+    assert REGISTRY.get_sample_value("eventonight_http_request_duration_seconds_sum", labels) == 1

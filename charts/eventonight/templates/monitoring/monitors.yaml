@@ -32,5 +32,13 @@ metadata:
     {{- end }}
 spec:
   groups:
-  {{- include "etn.rules" . | indent 2 }}
+  {{- /* That Prometheus also has other releases, and other people's Traefik and RabbitMQ. */}}
+  {{- $here := printf `label_replace(vector(1), "namespace", %q, "", "")` .Release.Namespace }}
+  {{- $groups := include "etn.rules" . | fromYamlArray }}
+  {{- range $groups }}
+  {{- range .rules }}
+  {{- $_ := set . "expr" (printf "(%s) and on (namespace) %s" .expr $here) }}
+  {{- end }}
+  {{- end }}
+  {{- toYaml $groups | nindent 2 }}
 {{- end }}
