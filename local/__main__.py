@@ -76,8 +76,7 @@ def _add_up(add: Add) -> None:
     up.add_argument(
         "--payments",
         choices=provider.PROVIDERS,
-        default=provider.SIMULATED,
-        help="who takes the money",
+        help="who takes the money (the simulation)",
     )
     up.add_argument("--tiles", default="", help="address of the map's tiles, with {z}, {x} and {y}")
     up.add_argument("--attribution", default="", help="whom the map names as their source")

@@ -47,8 +47,10 @@ def up(given: argparse.Namespace) -> int:
     started = time.monotonic()
     with running.alone(STATE, seconds=UP_SECONDS, say=console.print):
         _await_end(running.setup())
-        if not running.supervisor():
-            provider.choose(STATE, given.payments)
+        if running.supervisor():
+            _check_same_choices(given)
+        else:
+            provider.choose(STATE, given.payments or provider.SIMULATED)
             map_source.choose(STATE, given.tiles, given.attribution)
             prometheus.choose(STATE, wanted=given.monitoring)
         setup = running.to_start()
@@ -60,6 +62,20 @@ def up(given: argparse.Namespace) -> int:
             console.print("\nStopping what was started ...")
             _stop(setup)
             return 130
+
+
+def _check_same_choices(given: argparse.Namespace) -> None:
+    """Refuse what only a start would heed: who asks for the simulation must not pay at Stripe."""
+    in_use = {
+        "payments": provider.name(STATE),
+        "monitoring": prometheus.is_wanted(STATE),
+        "tiles": map_source.chosen(STATE).get("map", {}).get("tiles"),
+    }
+    for name, value in in_use.items():
+        if getattr(given, name) and getattr(given, name) != value:
+            raise ValueError(
+                f"{name}: it runs with {value or 'none'}; `make down` first, which keeps the data"
+            )
 
 
 def _await_end(setup: StackConfig) -> None:

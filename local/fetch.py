@@ -30,6 +30,7 @@ CONDA_PROGRAMS = ("mongod", "traefik")
 CONDA_LOCK = Path(__file__).with_name("conda-forge.lock")
 DOWNLOAD_SECONDS = 900
 # A fresh machine is often busy with updates of its own, and apt-get would give up at once.
+POLICY, POLICY_MARK = Path("/usr/sbin/policy-rc.d"), "# of EvenToNight, while it installs"
 _WAIT_FOR_LOCK = "--option=DPkg::Lock::Timeout=600"
 
 
@@ -204,30 +205,30 @@ def install_packages(packages: Sequence[Package], report: Report) -> None:
     report(f"installing {', '.join(wanted)} with apt-get (about a minute)")
 
     def install() -> None:
-        environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive", "RUNLEVEL": "1"}
-        _run([*prefix, "apt-get", "update", "--quiet"], environment)
+        # As arguments: sudo passes no variables on.
+        unattended = [*prefix, "env", "DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1"]
+        _run([*unattended, "apt-get", "update", "--quiet"])
         with _no_daemons(prefix):
-            _run([*prefix, *command, "--quiet", _WAIT_FOR_LOCK], environment)
+            _run([*unattended, *command, "--quiet", _WAIT_FOR_LOCK])
 
     _timed(report, "distribution packages", install)
 
 
-class _no_daemons:  # noqa: N801 - reads as a statement
-    """Keep packages from starting daemons of their own, through Debian's policy-rc.d."""
+@contextmanager
+def _no_daemons(prefix: Sequence[str]) -> Iterator[None]:
+    """Keep packages from starting daemons of their own, through Debian's policy-rc.d.
 
-    def __init__(self, prefix: Sequence[str]) -> None:
-        self._prefix = prefix
-        self._policy = Path("/usr/sbin/policy-rc.d")
-        self._ours = not self._policy.exists()
-
-    def __enter__(self) -> None:
-        if self._ours:
-            script = f"printf '#!/bin/sh\\nexit 101\\n' > {self._policy}; chmod 755 {self._policy}"
-            _run([*self._prefix, "sh", "-c", script])
-
-    def __exit__(self, *_: object) -> None:
-        if self._ours:
-            _run([*self._prefix, "rm", "-f", str(self._policy)])
+    The policy holds while this process lives, so one that a kill leaves behind forbids nothing.
+    """
+    if POLICY.exists() and POLICY_MARK.encode() not in POLICY.read_bytes():
+        yield
+        return
+    script = f"#!/bin/sh\n{POLICY_MARK}\n[ ! -d /proc/{os.getpid()} ] || exit 101\n"
+    _run([*prefix, "sh", "-c", 'printf %s "$1" > "$0" && chmod 755 "$0"', str(POLICY), script])
+    try:
+        yield
+    finally:
+        _run([*prefix, "rm", "-f", str(POLICY)])
 
 
 def _privilege() -> list[str] | None:
@@ -295,16 +296,18 @@ def _made(folder: Path) -> Path:
     return folder
 
 
-def _run(command: Sequence[str], environment: dict[str, str] | None = None) -> None:
-    done = subprocess.run(
-        command,
-        env=environment,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=DOWNLOAD_SECONDS,
-        check=False,
-    )
+def _run(command: Sequence[str]) -> None:
+    try:
+        done = subprocess.run(
+            command,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=DOWNLOAD_SECONDS,
+            check=False,
+        )
+    except subprocess.TimeoutExpired as error:
+        raise FetchError(f"{' '.join(command)} took more than {DOWNLOAD_SECONDS} s") from error
     if done.returncode != 0:
         last = "\n".join((done.stdout + done.stderr).strip().splitlines()[-5:])
         raise FetchError(f"{' '.join(command)} failed:\n{last}")

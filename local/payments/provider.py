@@ -19,10 +19,15 @@ def _file(state: Path) -> Path:
     return state / "payments"
 
 
+def name(state: Path) -> str:
+    """Return which of `PROVIDERS` was chosen."""
+    path = _file(state)
+    return path.read_text() if path.exists() else SIMULATED
+
+
 def chosen(state: Path) -> dict[str, Any]:
     """Return the part of the resource that was chosen, nothing for the simulation."""
-    path = _file(state)
-    provider = path.read_text() if path.exists() else SIMULATED
+    provider = name(state)
     if provider == SIMULATED:
         return {}
     secret = {"secretRef": {"name": SECRET}} if provider == "stripe" else {}

@@ -27,6 +27,8 @@ SESSION_PARAMETERS = frozenset(
     }
 )
 REFUND_PARAMETERS = frozenset({"payment_intent", "amount", "metadata"})
+# The page is open to everybody, and its form has one word.
+MAX_CHOICE_BYTES = 1_024
 _KEY = re.compile(r"[^\[\]]+")
 
 AnyRequest = Request[Any, Any, Any]
@@ -134,7 +136,7 @@ def list_charges(request: AnyRequest, payment_intent: FromQuery[str]) -> Object:
     """Return what was charged for a payment, and how much of it is paid back."""
     provider = _provider(request)
     provider.check(request)
-    return {"object": "list", "data": [provider.sessions.charge(payment_intent)], "has_more": False}
+    return {"object": "list", "data": provider.sessions.charges(payment_intent), "has_more": False}
 
 
 @post("/v1/refunds", status_code=200)
@@ -157,11 +159,11 @@ def payment_page(
     return page.checkout(_provider(request).sessions.get(session_id), declined=bool(declined))
 
 
-@post("/pay/{session_id:str}", status_code=303)
+@post("/pay/{session_id:str}", status_code=303, request_max_body_size=MAX_CHOICE_BYTES)
 async def choose(request: AnyRequest, session_id: FromPath[str]) -> Redirect:
     """Have happen what a buyer chose."""
     provider = _provider(request)
-    choice = str(nested(await request.body()).get("do", ""))
+    choice = dict(parse_qsl((await request.body()).decode(errors="replace"))).get("do", "")
     with provider.store.transaction():
         return Redirect(happen(provider.sessions, session_id, choice), status_code=303)
 

@@ -1,5 +1,6 @@
 """What can happen to a payment, and what the shop is told of it."""
 
+import re
 import time
 import uuid
 from typing import Final
@@ -14,6 +15,8 @@ LEEWAY_SECONDS: Final = 30
 FAILED: Final = {"has_failed": True}
 # Of one payment, in the minor unit. Stripe charges less than this in no currency, in most far more.
 MIN_AMOUNT, MAX_AMOUNT = 30, 99_999_999
+# Ours. Those of real payments look different, and are never called refunded here.
+PAYMENT_ID: Final = re.compile(r"pi_[0-9a-f]{32}")
 
 
 class RefusedError(Exception):
@@ -147,6 +150,8 @@ class Sessions:
 
     def refund(self, payment_id: str, amount: int | None = None) -> Object:
         """Pay money back, all that is left by default."""
+        if self._is_forgotten(payment_id):
+            return _refund(payment_id, amount)
         payment = self._payment(payment_id)
         if self.get(payment["session"])["payment_status"] != "paid":
             raise RefusedError("This payment has no successful charge to refund")
@@ -158,14 +163,15 @@ class Sessions:
         refunded = payment["amount_refunded"] + (amount or left)
         payment = self._store.put({**payment, "amount_refunded": refunded})
         self._store.tell("charge.refunded", self.charge(payment_id))
-        return {
-            "id": f"re_{uuid.uuid4().hex}",
-            "object": "refund",
-            "amount": amount or left,
-            "currency": payment["currency"],
-            "payment_intent": payment_id,
-            "status": "succeeded",
-        }
+        return {**_refund(payment_id, amount or left), "currency": payment["currency"]}
+
+    def charges(self, payment_id: str) -> list[Object]:
+        """Return the charges of a payment."""
+        return [] if self._is_forgotten(payment_id) else [self.charge(payment_id)]
+
+    def _is_forgotten(self, payment_id: str) -> bool:
+        """Tell whether a payment went with an earlier pod; its refund would be owed for ever."""
+        return bool(PAYMENT_ID.fullmatch(payment_id)) and self._store.get(payment_id) is None
 
     def charge(self, payment_id: str) -> Object:
         """Return the one charge of a payment."""
@@ -203,6 +209,11 @@ class Sessions:
         if payment is None or payment["object"] != "payment_intent":
             raise RefusedError("No such payment_intent", code="resource_missing", status=404)
         return payment
+
+
+def _refund(payment_id: str, amount: int | None) -> Object:
+    made = {"id": f"re_{uuid.uuid4().hex}", "object": "refund", "status": "succeeded"}
+    return {**made, "amount": amount, "payment_intent": payment_id}
 
 
 def _is_decided(session: Object) -> bool:

@@ -21,8 +21,7 @@ CREATE TABLE IF NOT EXISTS events
     (id TEXT PRIMARY KEY, body TEXT NOT NULL, due REAL NOT NULL, tries INTEGER NOT NULL);
 CREATE INDEX IF NOT EXISTS events_due ON events (due);
 """
-DAYS = 86_400
-GIVE_UP_SECONDS = 3 * DAYS
+MAX_TRIES = 4_320  # three days, as Stripe has it
 MAX_PAUSE_SECONDS = 60.0
 
 
@@ -105,9 +104,11 @@ class Store:
         words = "SELECT id, body, tries FROM events WHERE due <= ? ORDER BY due LIMIT ?"
         found = self._rows.execute(words, (now, limit)).fetchall()
         for event_id, _, tries in found:
-            pause = min(2.0**tries, MAX_PAUSE_SECONDS)
+            pause = min(2**tries, MAX_PAUSE_SECONDS)
             change = "UPDATE events SET due = ?, tries = tries + 1 WHERE id = ?"
             self._rows.execute(change, (now + pause, event_id))
+            if tries + 1 >= MAX_TRIES:
+                self.remove_event(event_id)
         return [(event_id, body) for event_id, body, _ in found]
 
     def remove_event(self, event_id: str) -> None:

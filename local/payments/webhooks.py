@@ -1,4 +1,4 @@
-"""Tells the shop what happened, signed as Stripe does, again and again until it is taken."""
+"""Tells the shop what happened, signed as Stripe does, until it is taken or three days are over."""
 
 import asyncio
 import hashlib

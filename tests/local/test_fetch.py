@@ -4,6 +4,7 @@ import fcntl
 import re
 import shutil
 import subprocess
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Event
@@ -70,3 +71,16 @@ def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_p
     assert said.startswith("It is starting already")
     # Only now it finds that there is nothing to install from in this folder.
     assert "requirements-dev.lock" in complaint
+
+
+def test_the_policy_that_a_killed_installation_leaves_forbids_no_daemon(tmp_path: Path) -> None:
+    policy = tmp_path / "policy-rc.d"
+    program = f"""
+import os, pathlib, subprocess
+from local import fetch
+fetch.POLICY = pathlib.Path({str(policy)!r})
+with fetch._no_daemons([]):
+    os._exit(subprocess.call(fetch.POLICY))
+"""
+    assert subprocess.call([sys.executable, "-c", program], cwd=ROOT, timeout=30) == 101
+    assert subprocess.call(policy, timeout=30) == 0

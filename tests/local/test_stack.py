@@ -117,6 +117,9 @@ def test_every_part_runs_and_a_second_up_changes_nothing(running: Command) -> No
     assert code == 0
     assert "running already" in said
     assert time.monotonic() - started < 45
+    code, said = running("up", "--no-seed", "--payments", "none")
+    assert code != 0
+    assert "payments: it runs with simulated; `make down` first" in said
     assert {name: running.part(name)["pid"] for name in PARTS} == before
 
 
