@@ -870,7 +870,8 @@ spec:
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         default: eventonight
                       registrationAllowed:
-                        description: Whether Keycloak's own page registers people.
+                        description: Whether Keycloak's own page registers people. Those get no profile,
+                          and cannot sign in to the product, which registers by itself.
                         type: boolean
                         default: false
                       resetPasswordAllowed:

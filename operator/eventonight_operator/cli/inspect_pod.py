@@ -11,14 +11,16 @@ from urllib.parse import quote
 import msgspec
 
 from eventonight_operator.controller.installation import Installation
+from eventonight_operator.controller.system_runs import terms_of
 from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.engine.plan import Objects
 from eventonight_operator.engine.secretstore import authority, credentials
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.access import find
 from eventonight_operator.kube.client import Kube
-from eventonight_operator.reconcile import Outcome, Terms, attempt
-from eventonight_operator.spec import decode, status
+from eventonight_operator.reconcile import Outcome, attempt
+from eventonight_operator.spec import decode
+from eventonight_operator.status.status_store import StatusStore
 from eventonight_operator.systems.mongodb import observed_set
 from eventonight_operator.systems.rabbitmq import topology
 
@@ -34,31 +36,6 @@ class ReadOnlyError(Exception):
 
 class NoResourceError(Exception):
     """There is no such resource."""
-
-
-class ReadOnlyInventory:
-    """The inventory as the status has it.
-
-    Args:
-        entries: what is ours, made or adopted.
-        adopted: what of it was adopted.
-    """
-
-    def __init__(self, entries: list[str], adopted: list[str]) -> None:
-        self._entries = frozenset(entries)
-        self._adopted = frozenset(adopted)
-
-    async def entries(self) -> frozenset[str]:
-        """Return what is ours."""
-        return self._entries
-
-    async def adopted(self) -> frozenset[str]:
-        """Return what of it was adopted."""
-        return self._adopted
-
-    async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Refuse."""
-        raise ReadOnlyError(f"{system}: {sorted(own)} {sorted(adopted)}")
 
 
 class Snapshot(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -87,9 +64,9 @@ async def inspect(name: str) -> Snapshot:
     """
     FENCE.set_fence(_refuse)
     async with Kube(await find()) as kube:
-        now, inventory = await _installation(kube, name)
+        now, store = await _installation(kube, name)
         systems = now.systems.values()
-        seen = await asyncio.gather(*(_looked(one, now, inventory) for one in systems))
+        seen = await asyncio.gather(*(_looked(one, now, store) for one in systems))
         outcomes = [outcome for outcome, _ in seen]
         observed = {one.name: found for one, (_, found) in zip(systems, seen, strict=True)}
         return Snapshot(
@@ -137,19 +114,15 @@ def show(found: Snapshot) -> None:
     sys.stdout.write(json.dumps(msgspec.to_builtins(found)) + "\n")
 
 
-async def _installation(kube: Kube, name: str) -> tuple[Installation, ReadOnlyInventory]:
+async def _installation(kube: Kube, name: str) -> tuple[Installation, StatusStore]:
     document = await kube.get(KIND, name)
     if document is None:
         raise NoResourceError(f"there is no EvenToNight {name} in namespace {kube.namespace}")
-    known = status.read(document)
-    return Installation(decode(document), kube), ReadOnlyInventory(known.inventory, known.adopted)
+    return Installation(decode(document), kube), StatusStore(kube, name, document)
 
 
-async def _looked(
-    system: System, now: Installation, inventory: ReadOnlyInventory
-) -> tuple[Outcome, Objects]:
-    policy = now.resource.spec.reconciliation.adoption_policy
-    terms = Terms(inventory, now.ownership, policy, now.others(system))
+async def _looked(system: System, now: Installation, store: StatusStore) -> tuple[Outcome, Objects]:
+    terms = terms_of(now, system, store)
     outcome = await attempt(system, terms, apply=False, seconds=LOOK_SECONDS)
     return outcome, {} if outcome.fault else await system.observe()
 

@@ -25,6 +25,7 @@ EXEC = ("exec", "--pod-running-timeout=5s")
 OPERATOR = "app.kubernetes.io/name=eventonight-operator"
 IN_POD = ("python", "-m", "eventonight_operator")
 SALE = ("python", "-m", "services", "tonight")
+OURS = "app.kubernetes.io/part-of=eventonight"
 LOG_LINES = "2000"
 Document = dict[str, Any]
 
@@ -163,8 +164,8 @@ def report(cluster: Cluster, given: argparse.Namespace) -> int:
     files = {"resource.json": json.dumps(resource, indent=1)}
     asked = {
         "objects.txt": ("get", "all,pdb,hpa,pvc,networkpolicies", "-o", "wide"),
-        "deployments.yaml": ("get", "deployments,statefulsets", "-o", "yaml"),
-        "pods.yaml": ("get", "pods", "-o", "yaml"),
+        "deployments.yaml": ("get", "deployments,statefulsets", "-l", OURS, "-o", "yaml"),
+        "pods.yaml": ("get", "pods", "-l", OURS, "-o", "yaml"),
         "events.txt": ("get", "events", "--sort-by=.metadata.creationTimestamp"),
         "operator.log": ("logs", "-l", OPERATOR, "--prefix", "--tail", LOG_LINES),
     }

@@ -14,8 +14,14 @@ HIDDEN = "(hidden)"
 # Names stand everywhere and are no secrets; hiding less than a few letters would hide words.
 NAMES = frozenset({"username", "clientId"})
 MIN_CHARACTERS = 4
-# A password may also stand in an address of somebody else's pod, and in no Secret.
-USER_INFO = re.compile(r"(?<=://)[^\s/?#\"'@]+(?=@)")
+# A password may also stand in an address of an injected container, and in no Secret.
+USER_INFO = re.compile(r"(?<=://)[^\s/?#\"']+(?=@)")
+# Or as the value of a variable: in kubectl's YAML, where it may have several lines, or in JSON.
+_SECRET_NAME = r"(?i:\w*(?:key|password|secret|token))"  # noqa: S105 - of variables
+SECRET_VARIABLES = (
+    re.compile(rf"(- name: {_SECRET_NAME}\n( *)value: ).+(?:\n+\2 .*)*"),
+    re.compile(rf'("name": ?"{_SECRET_NAME}",\s*"value": ?")(?:[^"\\]|\\.)*'),
+)
 
 Document = dict[str, Any]
 
@@ -52,7 +58,9 @@ def values(secrets: list[Document]) -> list[str]:
 
 
 def redacted(text: str, hidden: list[str]) -> str:
-    """Return a text with every hidden value and every address's user info replaced."""
+    """Return a text without hidden values, user info of addresses, and variables like API_KEY."""
     for one in hidden:
         text = text.replace(one, HIDDEN)
+    for variable in SECRET_VARIABLES:
+        text = variable.sub(rf"\1{HIDDEN}", text)
     return USER_INFO.sub(HIDDEN, text)

@@ -103,7 +103,11 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
 
     name: Annotated[Name, Meta(description="Realm; immutable.")] = "eventonight"
     registration_allowed: Annotated[
-        bool, Meta(description="Whether Keycloak's own page registers people.")
+        bool,
+        Meta(
+            description="Whether Keycloak's own page registers people. Those get no profile, "
+            "and cannot sign in to the product, which registers by itself."
+        ),
     ] = False
     reset_password_allowed: Annotated[
         bool,

@@ -176,3 +176,16 @@ def test_a_bundle_hides_every_value_but_names(tmp_path: Path) -> None:
 def test_the_namespace_may_stand_before_or_behind(words: list[str]) -> None:
     given = plugin_of._parser().parse_args(words)
     assert (given.namespace, given.context, given.name) == ("night", "", "")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "redis://:p@hunter2@host",
+        "- name: API_TOKEN\n  value: hunter2",
+        "- name: TLS_KEY\n  value: |\n    a\n    hunter2",
+        '{"name":"DB_PASSWORD","value":"hunter2"}',
+    ],
+)
+def test_a_credential_that_is_in_no_secret_is_hidden_by_its_place(text: str) -> None:
+    assert "hunter2" not in support_bundle.redacted(text, [])

@@ -6,6 +6,7 @@ import json
 import subprocess
 import time
 from collections.abc import AsyncIterator
+from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
@@ -117,9 +118,9 @@ async def test_the_api_server_tells_how_many_messages_wait(served: Installation)
             await served.publish(broker)
 
     async def counted() -> bool:
-        return await values(served, external_metric_names.QUEUE_DEPTH, "users") == {
-            "users_queue": "3"
-        }
+        depths = partial(values, served, external_metric_names.QUEUE_DEPTH)
+        # A new queue has no count for up to 10 s, and those of users may be a round ahead.
+        return await depths("users") == {"users_queue": "3"} and bool(await depths("interactions"))
 
     await eventually(counted, seconds=40)
     partitions = await values(served, external_metric_names.QUEUE_DEPTH, "interactions")
