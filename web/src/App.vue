@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { useQueryCache } from "@pinia/colada";
 import { onErrorCaptured, ref } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
@@ -12,13 +11,12 @@ import FailedPage from "@/site/FailedPage.vue";
 import KeyboardShortcuts from "@/site/KeyboardShortcuts.vue";
 import { useDevice } from "@/site/device";
 import TabBar from "@/site/TabBar.vue";
-import { usePushes } from "@/notifications/live";
+import { useCacheUpkeep } from "@/site/queryCache";
 import { pageOf } from "@/router";
-import { onSignOut, userId } from "@/users/session";
+import { userId } from "@/users/session";
 
 const route = useRoute();
 const router = useRouter();
-const cache = useQueryCache();
 const isLeaving = ref(false);
 const hasFailed = ref(false);
 
@@ -27,11 +25,7 @@ router.afterEach(() => void (isLeaving.value = hasFailed.value = false));
 router.onError(() => void (isLeaving.value = false));
 
 useDevice();
-
-usePushes(({ event }) => {
-  const about = event.startsWith("message") ? "chat" : "notifications";
-  void cache.invalidateQueries({ key: [about] }).catch(() => undefined);
-});
+useCacheUpkeep();
 
 // A page that cannot be made or drawn says so; built, the app has numbers for where that was.
 onErrorCaptured((error, _page, where) => {
@@ -39,11 +33,6 @@ onErrorCaptured((error, _page, where) => {
   reportError(error);
   hasFailed.value = true;
   return false;
-});
-
-// What one person saw is nothing for the next one at this screen.
-onSignOut(() => {
-  for (const entry of cache.getEntries()) cache.remove(entry);
 });
 </script>
 

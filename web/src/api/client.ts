@@ -1,14 +1,15 @@
 /** One typed client per service, all on the page's own origin. */
 import createClient from "openapi-fetch";
 import { reach } from "@/api/answers";
-import { failure } from "@/api/failure";
+import { Failure, failure } from "@/api/failure";
+import { queued } from "@/api/queue";
 import type { paths as ChatPaths } from "@/api/types/chat";
 import type { paths as EventPaths } from "@/api/types/events";
 import type { paths as InteractionPaths } from "@/api/types/interactions";
 import type { paths as NotificationPaths } from "@/api/types/notifications";
 import type { paths as TicketingPaths } from "@/api/types/ticketing";
 import type { paths as UserPaths } from "@/api/types/users";
-import { accessToken, renew } from "@/users/session";
+import { accessToken, renew, userId } from "@/users/session";
 
 export { body } from "@/api/answers";
 
@@ -33,6 +34,17 @@ export async function beside<T>(path: string): Promise<T> {
   const response = await send(new Request(path));
   if (!response.ok) throw failure(response, await response.text());
   return (await response.json()) as T;
+}
+
+/**
+ * Queues a change of whoever is signed in, see `queued`.
+ * @throws {Failure} 401 where they have signed out by its turn: it would be the next one's.
+ */
+export function queuedForUser<T>(subject: string, change: () => Promise<T>): Promise<T> {
+  const author = userId.value;
+  return queued(`${author}:${subject}`, () =>
+    author === userId.value ? change() : Promise.reject(new Failure(401, "signed out")),
+  );
 }
 
 /** Sends a request as whoever is signed in; once more with a new token where theirs is refused. */

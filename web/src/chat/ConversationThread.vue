@@ -6,7 +6,8 @@ import MessageComposer from "@/chat/messages/MessageComposer.vue";
 import MessageLog from "@/chat/messages/MessageLog.vue";
 import { useOutgoing } from "@/chat/outgoing";
 import { useTyping } from "@/chat/presence";
-import { useIsBlocking, useMessages, type Party } from "@/chat/queries";
+import { useMessages, type Party } from "@/chat/queries";
+import { useTie } from "@/interactions/people/ties";
 import { firstUnread } from "@/chat/thread";
 import ThreadHeader from "@/chat/ThreadHeader.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
@@ -33,7 +34,7 @@ const received = computed(
 );
 const sending = useOutgoing(partner.id);
 const { isTyping, tell } = useTyping(partner.id);
-const { data: isBlocking } = useIsBlocking(() => partner.id);
+const { data: isBlocking } = useTie("blocks", () => partner.id);
 const { data: profile } = useUser(() => (partner.name && !conversationId ? partner.id : ""));
 
 const closed = computed(() => {

@@ -29,8 +29,14 @@ onSignOut(() => {
 
 // They are in memory only.
 window.addEventListener("beforeunload", (event) => {
-  if (outgoing.value.some(({ problem }) => problem === "lost")) event.preventDefault();
+  const isUnsent = ({ id, problem }: Outgoing) => !id && (!problem || problem === "lost");
+  if (outgoing.value.some(isUnsent)) event.preventDefault();
 });
+
+/** Tells whether a message is still to be sent: not discarded, and its writer not signed out. */
+function isWanted({ key }: Outgoing): boolean {
+  return outgoing.value.some((one) => one.key === key);
+}
 
 function note(key: string, change: Partial<Outgoing>): void {
   outgoing.value = outgoing.value.map((one) => (one.key === key ? { ...one, ...change } : one));
@@ -59,9 +65,12 @@ async function store(one: Outgoing) {
 }
 
 async function deliver(one: Outgoing): Promise<void> {
+  if (!isWanted(one)) return;
   const { id, conversationId } = await store(one);
+  if (!isWanted(one)) return;
   begun.set(one.partnerId, conversationId);
   if (one.picture) {
+    note(one.key, { isPlaced: true });
     const form = new FormData();
     form.set("picture", one.picture);
     const path = { user_id: userId.value, conversation_id: conversationId, message_id: id };
@@ -90,24 +99,34 @@ async function persist(one: Outgoing): Promise<void> {
       const isAway = error instanceof Failure && (error.status === 0 || error.status > 500);
       if (!isAway || !navigator.onLine) throw error;
       await new Promise((resolve) => setTimeout(resolve, pause));
-      // Whoever signed out meanwhile sends nothing more.
-      if (!outgoing.value.some(({ key }) => key === one.key)) return;
     }
   }
   return deliver(one);
+}
+
+function isInTheWay({ problem, isPlaced }: Outgoing): boolean {
+  return problem === "lost" && !isPlaced;
+}
+
+/** Sends a message, or notes why not; it does not overtake one that has to be sent again. */
+async function dispatch(one: Outgoing): Promise<void> {
+  const first = outgoing.value.find(
+    (other) => other.key === one.key || (other.partnerId === one.partnerId && isInTheWay(other)),
+  );
+  if (first?.key !== one.key) return note(one.key, { problem: "lost" });
+  await persist(one).catch((error: unknown) => {
+    const status = error instanceof Failure ? error.status : 0;
+    note(one.key, {
+      problem: status === 403 ? "closed" : REFUSALS.includes(status) ? "refused" : "lost",
+    });
+  });
 }
 
 /** What is on its way to somebody, and sending more. */
 export function useOutgoing(partnerId: string) {
   const cache = useQueryCache();
   const { mutate } = useMutation({
-    mutation: (one: Outgoing) => queued("chat", () => persist(one)),
-    onError: (error, { key }) => {
-      const status = error instanceof Failure ? error.status : 0;
-      note(key, {
-        problem: status === 403 ? "closed" : REFUSALS.includes(status) ? "refused" : "lost",
-      });
-    },
+    mutation: (one: Outgoing) => queued("chat", () => dispatch(one)),
     onSettled: () => cache.invalidateQueries({ key: ["chat"] }).catch(() => undefined),
   });
   const mine = computed(() => outgoing.value.filter((one) => one.partnerId === partnerId));
@@ -120,11 +139,17 @@ export function useOutgoing(partnerId: string) {
       key: crypto.randomUUID(),
       createdAt: new Date().toISOString(),
     };
+    mine.value.filter(isInTheWay).forEach(resend);
     outgoing.value = [...outgoing.value, sent];
     mutate(sent);
   }
 
-  function retry(one: Outgoing): void {
+  /** Sends all that was lost again, in the order in which it was written. */
+  function retry(): void {
+    mine.value.filter(({ problem }) => problem === "lost").forEach(resend);
+  }
+
+  function resend(one: Outgoing): void {
     note(one.key, { problem: undefined });
     mutate(one);
   }
@@ -135,15 +160,18 @@ export function useOutgoing(partnerId: string) {
 
   /** Forgets what was received: should it be taken back, it is not on its way again. */
   function forget(received: Message[]): void {
-    const ids = new Set(received.map(({ id }) => id));
-    if (mine.value.some(({ id }) => id && ids.has(id))) {
-      outgoing.value = outgoing.value.filter(({ id }) => !id || !ids.has(id));
+    for (const { id, number } of received) {
+      const at = outgoing.value.findIndex((one) => one.id === id);
+      if (at < 0) continue;
+      // Or a later one with the same words would be taken for this one.
+      const later = outgoing.value.slice(at + 1).filter((one) => one.partnerId === partnerId);
+      for (const { key, after } of later) note(key, { after: Math.max(after, number) });
+      outgoing.value = outgoing.value.filter((one) => one.id !== id);
     }
   }
 
-  const retryAll = () => mine.value.filter((one) => one.problem === "lost").forEach(retry);
-  window.addEventListener("online", retryAll);
-  onScopeDispose(() => window.removeEventListener("online", retryAll));
+  window.addEventListener("online", retry);
+  onScopeDispose(() => window.removeEventListener("online", retry));
 
   return { outgoing: mine, isClosed, send, retry, discard, forget };
 }

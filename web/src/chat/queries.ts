@@ -1,7 +1,7 @@
 /** Reading conversations and their messages. */
 import { useInfiniteQuery, useQuery, useQueryCache } from "@pinia/colada";
 import { useDocumentVisible } from "@/chat/device";
-import { body, chat, interactions } from "@/api/client";
+import { body, chat } from "@/api/client";
 import { Failure } from "@/api/failure";
 import type { components } from "@/api/types/chat";
 import { userId } from "@/users/session";
@@ -104,19 +104,5 @@ export function useMessages(conversationId: () => string) {
     enabled: () => Boolean(userId.value && conversationId()) && isVisible.value,
     // What is unread is so in the first answer only: an older one would say it again.
     gcTime: 0,
-  });
-}
-
-/** Whether the signed-in user blocks somebody. */
-export function useIsBlocking(partnerId: () => string) {
-  return useQuery({
-    key: () => ["interactions", "blocks", userId.value, partnerId()],
-    query: async () => {
-      const path = { user_id: userId.value, other_id: partnerId() };
-      const params = { path };
-      return (await body(interactions.GET("/users/{user_id}/blocks/{other_id}", { params })))
-        .isBlocking;
-    },
-    enabled: () => userId.value !== "",
   });
 }

@@ -14,6 +14,8 @@ export interface Outgoing {
   createdAt: string;
   /** The number of the newest message when it was written: its own is higher. */
   after: number;
+  /** Whether its words are stored; its picture may still be missing. */
+  isPlaced?: boolean;
   /** Its id, once it is stored. */
   id?: string;
   /** Why it has to be sent again; where it is `refused` or the other has `closed`, in vain. */

@@ -1,7 +1,6 @@
 /** What the signed-in user likes: read once, and changed here at once. */
 import { defineQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
-import { body, interactions } from "@/api/client";
-import { queued } from "@/api/queue";
+import { body, interactions, queuedForUser } from "@/api/client";
 import { passIfDone } from "@/interactions/refusals";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
@@ -34,10 +33,16 @@ export const useLikes = defineQuery(() =>
 /** Likes an event, or takes that back; shown before the service has answered. */
 export function useLikeToggle() {
   const cache = useQueryCache();
+
+  function show(eventId: string, liked: boolean): void {
+    const others = (cache.getQueryData<string[]>(key()) ?? []).filter((id) => id !== eventId);
+    cache.setQueryData(key(), liked ? [...others, eventId] : others);
+  }
+
   return useMutation({
     mutation: ({ eventId, liked }: { eventId: string; liked: boolean }) => {
       const path = { event_id: eventId, user_id: userId.value };
-      return queued<unknown>(eventId, () =>
+      return queuedForUser<unknown>(eventId, () =>
         liked
           ? body(interactions.POST("/events/{event_id}/likes", { params: { path } })).catch(
               passIfDone,
@@ -48,13 +53,12 @@ export function useLikeToggle() {
       );
     },
     onMutate: ({ eventId, liked }) => {
-      const before = cache.getQueryData<string[]>(key()) ?? [];
-      const others = before.filter((id) => id !== eventId);
-      cache.setQueryData(key(), liked ? [...others, eventId] : others);
-      return { before };
+      show(eventId, liked);
+      return { author: userId.value };
     },
-    onError: (_error, _asked, { before }) => {
-      if (before) cache.setQueryData(key(), before);
+    onError: (_error, { eventId, liked }, { author }) => {
+      if (author !== userId.value) return;
+      show(eventId, !liked);
       tell(t("problem.notSaved"), "bad");
     },
     onSettled: (_data, _error, { eventId }) =>

@@ -1,7 +1,7 @@
 /** Having news pushed to this device while the site is closed. */
 import { body, notifications } from "@/api/client";
 import { language } from "@/kit/language";
-import { userId } from "@/users/session";
+import { onDeliberateSignOut, userId } from "@/users/session";
 
 // Whose news comes to this device: the browser does not know.
 const OWNER = "pushed-to";
@@ -26,6 +26,12 @@ async function subscription(): Promise<PushSubscription | null> {
 /** Has news pushed here from now on; the browser asks first. */
 export async function pushHere(): Promise<DeviceState> {
   if ((await Notification.requestPermission()) !== "granted") return deviceState();
+  await subscribe();
+  localStorage.setItem(OWNER, userId.value);
+  return "on";
+}
+
+async function subscribe(): Promise<void> {
   await navigator.serviceWorker.register("/sw.js");
   const { pushManager } = await navigator.serviceWorker.ready;
   const { publicKey } = await body(notifications.GET("/v2/notifications/devices/key"));
@@ -34,8 +40,6 @@ export async function pushHere(): Promise<DeviceState> {
     applicationServerKey: publicKey,
   });
   await tellOf(made);
-  localStorage.setItem(OWNER, userId.value);
-  return "on";
 }
 
 /** Goes on where pushes ended with the session before: whoever signs in again still wants them. */
@@ -43,7 +47,17 @@ export async function resumePushes(): Promise<void> {
   if (localStorage.getItem(OWNER) !== userId.value) return;
   const found = await subscription();
   if (found) await tellOf(found);
+  else if (Notification.permission === "granted") await subscribe();
 }
+
+/** Takes news off the screen, and ends pushes here: offline, the service hears of no sign-out. */
+async function clearDevice(): Promise<void> {
+  const worker = await navigator.serviceWorker.getRegistration();
+  for (const shown of (await worker?.getNotifications()) ?? []) shown.close();
+  await (await subscription())?.unsubscribe();
+}
+
+onDeliberateSignOut(() => localStorage.getItem(OWNER) && clearDevice().catch(() => undefined));
 
 async function tellOf(found: PushSubscription): Promise<void> {
   const { endpoint = "", keys } = found.toJSON();

@@ -1,7 +1,6 @@
 /** What the signed-in user was told, and how they want to be. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
-import { body, notifications } from "@/api/client";
-import { queued } from "@/api/queue";
+import { body, notifications, queuedForUser } from "@/api/client";
 import type { components } from "@/api/types/notifications";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
@@ -61,16 +60,17 @@ export function usePreferencesChange() {
     mutation: (changes: Partial<Preferences>) => {
       const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
       const given = { ...changes, timeZone };
-      return queued("preferences", () =>
+      return queuedForUser("preferences", () =>
         body(notifications.PUT("/v2/notifications/preferences", { body: given })),
       );
     },
     onMutate: (changes) => {
       const before = cache.getQueryData<Preferences>(preferencesKey());
       if (before) cache.setQueryData(preferencesKey(), { ...before, ...changes });
-      return { before };
+      return { before, author: userId.value };
     },
-    onError: (_error, _changes, { before }) => {
+    onError: (_error, _changes, { before, author }) => {
+      if (author !== userId.value) return;
       if (before) cache.setQueryData(preferencesKey(), before);
       tell(t("problem.notSaved"), "bad");
     },

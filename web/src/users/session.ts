@@ -28,9 +28,12 @@ const api = createClient<paths>({ baseUrl: "/api/users", fetch: (request) => rea
 const tabs = new BroadcastChannel("session");
 const current = shallowRef<Session | null>(null);
 let endsAt = 0;
+/** Counts sign-ins and sign-outs: what was asked before one says nothing about the time after. */
+let generation = 0;
 let renewal: Promise<string> | undefined;
 let restoring: Promise<void> | undefined;
 const leaving = new Set<() => unknown>();
+const leavingForGood = new Set<() => unknown>();
 
 /** The session, `null` for a visitor. */
 export const session = readonly(current) as Readonly<typeof current>;
@@ -50,6 +53,11 @@ export function onSignOut(call: () => unknown): void {
   leaving.add(call);
 }
 
+/** As `onSignOut`, but not where a session only expires. */
+export function onDeliberateSignOut(call: () => unknown): void {
+  leavingForGood.add(call);
+}
+
 /** Returns a token that is good for a while, an empty text for visitors; waits for `restore`. */
 export async function accessToken(): Promise<string> {
   if (!current.value) return renewal ?? "";
@@ -58,14 +66,17 @@ export async function accessToken(): Promise<string> {
 
 /** Returns a new access token, or an empty text where the session has ended. */
 export function renew(): Promise<string> {
+  const askedIn = generation;
   renewal ??= renewOnce().finally(() => {
-    renewal = undefined;
+    if (askedIn === generation) renewal = undefined;
   });
   return renewal;
 }
 
 async function renewOnce(): Promise<string> {
+  const askedIn = generation;
   const { data, response } = await api.PUT("/session");
+  if (askedIn !== generation) return "";
   if (data) return enter(data);
   // A queue at a door shares one address, and with it the gateway's limit.
   if (response.status < 500 && ![408, 429].includes(response.status)) leave();
@@ -134,6 +145,7 @@ function finishSignOut(): Promise<unknown> {
 function leaveForGood(): void {
   leave();
   sessionStorage.clear();
+  for (const call of leavingForGood) call();
 }
 
 /** Shows a changed profile at once. */
@@ -149,12 +161,21 @@ function enter(found: Session, isNew = false): string {
   current.value = found;
   keepOwn(LAST, { ...found, accessToken: "", expiresIn: 0 } satisfies Session);
   localStorage.setItem(HINT, "yes");
-  if (isNew) localStorage.removeItem(UNFINISHED);
-  if (isNew) tabs.postMessage("entered");
+  if (isNew) {
+    nextGeneration();
+    localStorage.removeItem(UNFINISHED);
+    tabs.postMessage("entered");
+  }
   return found.accessToken;
 }
 
+function nextGeneration(): void {
+  generation += 1;
+  renewal = undefined;
+}
+
 function leave(): void {
+  nextGeneration();
   localStorage.removeItem(HINT);
   forgetAllOwn();
   if (!current.value) return;
@@ -164,4 +185,8 @@ function leave(): void {
 
 window.addEventListener("online", () => void finishSignOut());
 // The hint of another tab may come later than its message.
-tabs.onmessage = ({ data }) => (data === "left" ? leaveForGood() : renew().catch(() => ""));
+tabs.onmessage = ({ data }) => {
+  if (data === "left") return leaveForGood();
+  nextGeneration();
+  void renew().catch(() => "");
+};

@@ -4,7 +4,12 @@ const api = vi.hoisted(() => ({ PUT: vi.fn(), DELETE: () => new Promise(() => {}
 vi.mock("openapi-fetch", () => ({ default: () => api }));
 vi.mock("@/api/answers", () => ({}));
 vi.stubGlobal("window", new EventTarget());
-vi.stubGlobal("BroadcastChannel", EventTarget);
+vi.stubGlobal(
+  "BroadcastChannel",
+  class {
+    postMessage() {}
+  },
+);
 vi.stubGlobal("sessionStorage", new Map());
 
 beforeEach(() => {
@@ -38,4 +43,15 @@ it.each([
 it("does not go on with a session whose end the page before had asked for", async () => {
   localStorage.setItem("signing-out", "yes");
   expect((await newPage()).userId.value).toBe("");
+});
+
+it("stays signed out when a renewal of before is answered", async () => {
+  const page = await newPage();
+  let answer: (session: unknown) => void = () => undefined;
+  api.PUT.mockReturnValue(new Promise((resolve) => (answer = resolve)));
+  const renewal = page.renew();
+  api.DELETE = async () => ({ response: { ok: true } });
+  await page.signOut();
+  answer({ data: { id: "ada", accessToken: "b", expiresIn: 300 } });
+  expect([await renewal, page.userId.value]).toEqual(["", ""]);
 });

@@ -13,7 +13,7 @@ import { timeOf } from "@/kit/time";
 import { userId } from "@/users/session";
 
 const { line, partner } = defineProps<{ line: Line; partner: Party }>();
-const emit = defineEmits<{ retry: [one: Outgoing]; discard: [one: Outgoing]; left: [] }>();
+const emit = defineEmits<{ retry: []; discard: [one: Outgoing]; left: [] }>();
 
 const isEditing = ref(false);
 const shown = computed(() => line.message ?? line.outgoing);
@@ -57,7 +57,7 @@ function finish(): void {
         v-if="line.outgoing.problem === 'lost'"
         type="button"
         class="button"
-        @click="emit('retry', line.outgoing)"
+        @click="emit('retry')"
       >
         {{ t("retry") }}
       </button>

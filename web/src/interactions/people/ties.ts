@@ -1,7 +1,6 @@
 /** Whom the signed-in user follows and blocks: asked for one person each, and changed here at once. */
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
-import { body, interactions } from "@/api/client";
-import { queued } from "@/api/queue";
+import { body, interactions, queuedForUser } from "@/api/client";
 import { passIfDone } from "@/interactions/refusals";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
@@ -53,9 +52,13 @@ export function useTieChange(tie: Tie) {
   const cache = useQueryCache();
   return useMutation({
     mutation: ({ otherId, wanted }: { otherId: string; wanted: boolean }) =>
-      queued<unknown>(otherId, () => change(tie, otherId, wanted).catch(passIfDone)),
-    onMutate: ({ otherId, wanted }) => cache.setQueryData(key(tie, otherId), wanted),
-    onError: (_error, { otherId, wanted }) => {
+      queuedForUser<unknown>(otherId, () => change(tie, otherId, wanted).catch(passIfDone)),
+    onMutate: ({ otherId, wanted }) => {
+      cache.setQueryData(key(tie, otherId), wanted);
+      return { author: userId.value };
+    },
+    onError: (_error, { otherId, wanted }, { author }) => {
+      if (author !== userId.value) return;
       cache.setQueryData(key(tie, otherId), !wanted);
       tell(t("problem.notSaved"), "bad");
     },

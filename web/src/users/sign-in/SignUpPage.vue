@@ -6,6 +6,7 @@ import type { Failure } from "@/api/failure";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { language, t } from "@/kit/language";
+import { accountPage } from "@/users/accountPage";
 import PasswordField from "@/users/PasswordField.vue";
 import RoleChoice from "@/users/sign-in/RoleChoice.vue";
 import SendButton from "@/users/SendButton.vue";
@@ -14,6 +15,7 @@ import { register } from "@/users/session";
 
 const route = useRoute();
 const router = useRouter();
+const lacksStep = ref(false);
 const wished = ref({
   role: route.query.role === "organization" ? "organization" : "member",
   username: "",
@@ -31,6 +33,8 @@ const { problems, isSending, submit } = useSending(
 );
 
 function read({ code, field }: Failure): Problems | undefined {
+  lacksStep.value = code === "required-action";
+  if (lacksStep.value) return { "": t("users.stepMissing") };
   if (code === "already-registered") return { username: t("users.taken") };
   if (field === "email") return { email: t("users.notAnEmail") };
   if (field === "username") return { username: t("users.badUsername") };
@@ -89,6 +93,9 @@ function read({ code, field }: Failure): Problems | undefined {
         }}</RouterLink>
       </p>
       <SendButton :label="t('users.signUp')" :problem="problems['']" :is-sending="isSending" />
+      <p v-if="lacksStep">
+        <a :href="accountPage()">{{ t("users.finishStep") }}</a>
+      </p>
     </form>
     <p class="row">
       {{ t("users.haveAccount") }}
