@@ -4,6 +4,7 @@ A check returns the value as it is to be kept, or raises `InvalidError` with the
 was expected. What nobody can see is no text: a name of zero-width spaces is refused like a blank.
 """
 
+import functools
 import re
 import unicodedata
 from datetime import UTC, datetime
@@ -196,6 +197,10 @@ def folded(value: str) -> str:
     decomposed = unicodedata.normalize("NFKD", value.casefold())
     bare = "".join(one for one in decomposed if not unicodedata.combining(one))
     return bare.casefold().strip()
+
+
+# For what is looked for in thousands of names, one after the other.
+folded_query = functools.lru_cache(maxsize=1)(folded)
 
 
 @cache

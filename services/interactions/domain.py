@@ -217,5 +217,5 @@ def contains(name: str | None, part: str) -> bool:
 
     A text of nothing else is in no name.
     """
-    wanted = texts.folded(part)
+    wanted = texts.folded_query(part)
     return bool(wanted) and wanted in texts.folded(name or "")

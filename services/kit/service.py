@@ -17,7 +17,12 @@ from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait, is_being_cancelled
 from services.kit.runtime.health import Health
 from services.kit.runtime.settings import ServerSettings
-from services.kit.web.middleware import HeadAsGet, ServiceMiddleware, initialize_failures
+from services.kit.web.middleware import (
+    HeadAsGet,
+    ServiceMiddleware,
+    forgetting_long_targets,
+    initialize_failures,
+)
 
 INITIAL_BACKOFF = 0.2
 MAX_BACKOFF = 3.0
@@ -174,7 +179,7 @@ def _server(service: Service, settings: ServerSettings) -> Any:
     """Return the server; granian does not end while sockets are open, so another one has these."""
     initialize_failures(service.name, service.app)
     app = ServiceMiddleware(
-        HeadAsGet(service.app),
+        forgetting_long_targets(HeadAsGet(service.app), service.app),
         service=service.name,
         log_every=settings.log_every,
         is_draining=lambda: service.health.draining,

@@ -168,8 +168,12 @@ def spoken_language(value: str) -> str:
 
 
 def one_time_code(value: str) -> str:
-    """Return a code without the spaces that apps show it with."""
-    return "".join(value.split())
+    """Return a code without the spaces that apps show it with.
+
+    Raises:
+        InvalidError: so long that Keycloak would not read the request, or with control characters.
+    """
+    return line("otp", "".join(value.split()), MAX_NAME)
 
 
 def new_username(value: str) -> str:

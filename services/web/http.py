@@ -90,11 +90,10 @@ async def read(
         return response
     if path.startswith(ASSETS) or "." in path.rpartition("/")[2]:
         raise NotFoundError("no such file")
-    cookies = request.cookies
-    wanted = cookies.get(LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
+    wanted = http.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
     has_query = bool(request.scope["query_string"])
     where = domain.address(path, first_language(wanted), has_query=has_query)
-    text, is_there = await pages.page(where, cookies.get(THEME_COOKIE, ""))
+    text, is_there = await pages.page(where, http.cookie(request, THEME_COOKIE) or "")
     status = HTTPStatus.OK if is_there else HTTPStatus.NOT_FOUND
     headers, content = {**PAGE_HEADERS, "Content-Security-Policy": policy}, text.encode()
     if "gzip" in request.headers.get("accept-encoding", ""):

@@ -89,6 +89,7 @@ async def test_an_operator_is_no_name_and_no_password(
     [
         ("/login", "username"),
         ("/login", "password"),
+        ("/login", "otp"),
         ("/register", "password"),
         ("/register", "username"),
         ("/register", "email"),

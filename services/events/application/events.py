@@ -3,7 +3,7 @@
 import asyncio
 import uuid
 from collections.abc import Awaitable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property, partial
 
 import msgspec
@@ -28,6 +28,7 @@ from services.events.domain import times
 from services.events.domain.event import Draft, Event, Status, first_popularity
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Intents, Outbox, Replica, Transaction
 from services.kit.web.paging import Page
@@ -58,6 +59,8 @@ class EventUseCases:
     transaction: Transaction
     group_commit: Transaction
     clock: Clock = utc_now
+    # Anybody may ask for the list of all, which takes up to 60 MB while it is read.
+    listing: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
 
     @cached_property
     def poster(self) -> OwnedPicture[Event]:
@@ -189,8 +192,13 @@ class EventUseCases:
         return outgoing_messages.created(event)
 
     async def list_published(self) -> Page[Event]:
-        """Return the published events, newest first, at most a thousand."""
-        page, now = await self.events.newest(MAX_LISTED), self.clock()
+        """Return the published events, newest first, at most a thousand.
+
+        Raises:
+            TooManyRequestsError: many ask for them at once.
+        """
+        async with self.listing.turn():
+            page, now = await self.events.newest(MAX_LISTED), self.clock()
         return Page(
             [event.with_current_status(now) for event in page.items], page.window, page.has_more
         )

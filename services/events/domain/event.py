@@ -370,8 +370,10 @@ def _place_text(name: str, value: str | int | None) -> str | None:
     field = f"location.{name}"
     if name == "link":
         return texts.web_address(field, text)
+    # Sorting a long row of accents takes quadratic time; four characters become one at best.
+    words = " ".join(text.split())[: 4 * MAX_LOCATION_TEXT + 8]
     # One spelling, however it was typed: names of places are counted and compared.
-    spelled = unicodedata.normalize("NFC", " ".join(text.split()))
+    spelled = unicodedata.normalize("NFC", words)
     return texts.line(field, spelled, MAX_LOCATION_TEXT)
 
 

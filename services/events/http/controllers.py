@@ -77,7 +77,7 @@ class EventController(Controller):
         body = CreatedView(event_id=created.id, error=created.poster_error)
         return Response(body, status_code=status)
 
-    @get("/", responses=documented(503), summary="All published events, newest first")
+    @get("/", responses=documented(429, 503), summary="All published events, newest first")
     async def everything(
         self, events: NamedDependency[EventUseCases], media: NamedDependency[MediaAddress]
     ) -> EventPage:

@@ -11,6 +11,7 @@ from typing import Any, Protocol
 
 import msgspec
 from litestar import Controller, Litestar, MediaType, Request, Response, get
+from litestar._parsers import parse_url_encoded_form_data
 from litestar.connection import ASGIConnection
 from litestar.di import NamedDependency, Provide
 from litestar.enums import RequestEncodingType
@@ -41,6 +42,9 @@ from services.kit.web.validation_messages import invalid_error, shortened
 
 API_VERSION = metadata.version("eventonight")
 JSON_BYTES = 1_000_000
+# Lists and objects in one body: a megabyte of empty ones takes 40 MB, and a third of a second.
+MAX_BRACKETS = 20_000
+MAX_ERROR_LENGTH = 1_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
 # The `opt` of a route that only reads, but whose response opens something for longer than a token.
@@ -107,6 +111,8 @@ async def parse_body(request: AnyRequest) -> None:
         await multipart.parse_form(request)
     elif encoding == RequestEncodingType.JSON and data:
         _check_types(await request.body(), data.annotation)
+    elif encoding == RequestEncodingType.URL_ENCODED:
+        parse_url_encoded_form_data.cache_clear()  # it would keep a thousand bodies
 
 
 def _check_types(content: bytes, kind: Any) -> None:
@@ -117,12 +123,39 @@ def _check_types(content: bytes, kind: Any) -> None:
     Raises:
         InvalidError: names the field and what was expected.
     """
+    if content.count(b"[") + content.count(b"{") > MAX_BRACKETS:
+        raise InvalidError(f"body: expected at most {MAX_BRACKETS} lists and objects", field="body")
     with suppress(msgspec.DecodeError, RecursionError, UnicodeError):
         try:
             msgspec.json.decode(content, type=kind)
         except msgspec.ValidationError as error:
-            msgspec.convert(msgspec.json.decode(content), kind, strict=False)
+            _convert(content, kind)
             raise invalid_error(error, "body") from error
+
+
+def _convert(content: bytes, kind: Any) -> None:
+    """Read JSON as the framework will.
+
+    Raises:
+        msgspec.ValidationError: it will refuse it.
+        InvalidError: by words that quote so much of it that its search in them would take minutes.
+    """
+    try:
+        msgspec.convert(msgspec.json.decode(content), kind, strict=False)
+    except msgspec.ValidationError as error:
+        if len(str(error)) > MAX_ERROR_LENGTH:
+            raise invalid_error(error, "body") from error
+        raise
+
+
+def cookie(request: AnyRequest, name: str) -> str | None:
+    """Return a cookie's value as it was sent; ours need no quotes.
+
+    The framework would keep a thousand headers, refresh tokens among them, and before Python
+    3.11.10 it takes quadratic time to unquote one.
+    """
+    pairs = ";".join(request.headers.getall("cookie", [])).split(";")
+    return dict(pair.strip().partition("=")[::2] for pair in pairs).get(name)
 
 
 async def hide(_: AnyConnection, __: BaseRouteHandler) -> None:
@@ -216,7 +249,9 @@ async def prometheus_metrics(request: AnyRequest) -> Response[bytes]:
 def openapi_document(request: AnyRequest) -> dict[str, Any]:
     """Return the service's OpenAPI 3.1 document, on the paths by which the gateway leads here."""
     prefix = request.headers.get("x-forwarded-prefix", "/")
-    return {**openapi.document(request.app), "servers": [{"url": prefix}]}
+    if "openapi_document" not in request.app.state:  # it takes 50 ms to make
+        request.app.state.openapi_document = openapi.document(request.app)
+    return {**request.app.state.openapi_document, "servers": [{"url": prefix}]}
 
 
 @get(

@@ -10,6 +10,9 @@ from contextlib import AbstractContextManager
 from typing import Any
 
 from litestar import Litestar
+from litestar._asgi.routing_trie.traversal import parse_path_params
+from litestar._kwargs.extractors import create_query_default_dict
+from litestar._parsers import parse_query_string
 from litestar.enums import ScopeType
 from litestar.exceptions import MethodNotAllowedException, NotFoundException
 from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
@@ -44,6 +47,8 @@ QUIET_ROUTES = frozenset(
 FIRST_ERROR, FIRST_FAILURE = 400, 500
 NOTABLE_PER_SECOND = 50
 SLOW_SECONDS = 0.5
+# Of path and query together. Taken apart they take up to 45 times as much.
+MAX_CACHED_BYTES = 400
 # Ids of requests are no secrets, and randomness for each would cost more than the rest of it.
 PROCESS = secrets.token_hex(8)
 _numbers = itertools.count()
@@ -193,6 +198,30 @@ class HeadAsGet:
         finally:
             # Logs and metrics tell what was asked.
             scope["method"] = "HEAD"
+
+
+def forgetting_long_targets(served: ASGIApp, app: Litestar) -> ASGIApp:
+    """Return what empties the framework's caches after a request with a long path or query.
+
+    They keep the last 1,024 whatever their size, which a stranger can make a gigabyte.
+    """
+    caches = (
+        app.asgi_router.handle_routing,
+        parse_path_params,
+        parse_query_string,
+        create_query_default_dict,
+    )
+
+    async def serve(scope: Scope, receive: Receive, send: Send) -> None:
+        size = len(scope.get("path", "")) + len(scope.get("query_string", b""))
+        try:
+            await served(scope, receive, send)
+        finally:
+            if size > MAX_CACHED_BYTES:
+                for cache in caches:
+                    cache.cache_clear()
+
+    return serve
 
 
 def initialize_failures(service: str, app: Litestar) -> None:

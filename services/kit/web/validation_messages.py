@@ -64,12 +64,19 @@ def invalid_error(error: msgspec.DecodeError, whole: str) -> InvalidError:
     """
     if not isinstance(error, msgspec.ValidationError):
         return InvalidError(not_json(whole, str(error)), field=whole)
-    found = _PATH.fullmatch(str(error))
-    words, path = (found["words"], found["path"]) if found else (str(error), "")
+    text = _without_middle(str(error))
+    found = _PATH.fullmatch(text)
+    words, path = (found["words"], found["path"]) if found else (text, "")
     if (name := missing_field(words)) is not None:
         field = f"{path}.{name}" if path else name
         return InvalidError(f"{field}: is required", field=field)
     return InvalidError(f"{path or whole}: {expectation(words)}", field=path or whole)
+
+
+def _without_middle(words: str) -> str:
+    """Return a decoder's words without most of a long name or value that they quote."""
+    kept = 2 * _LONGEST_NAME
+    return words if len(words) <= 2 * kept else f"{words[:kept]}...{words[-kept:]}"
 
 
 def not_json(whole: str, words: str) -> str:

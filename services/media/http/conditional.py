@@ -12,7 +12,7 @@ from services.kit.runtime.clock import parse_instant
 from services.media.application.ports import ByteRange, ObjectMetadata
 from services.media.domain import ImageEncoding
 
-_RANGE = re.compile(r"\s*bytes\s*=\s*(\d{0,18})\s*-\s*(\d{0,18})\s*", re.IGNORECASE)
+_RANGE = re.compile(r"bytes ?= ?(\d{0,18}) ?- ?(\d{0,18})", re.IGNORECASE)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -71,7 +71,8 @@ def _is_same(if_range: str, found: ObjectMetadata) -> bool:
 
 def _part(wanted: str, size: int) -> ConditionalResult:
     """Return the verdict on a range; one that cannot be read, or several, are no range."""
-    match = _RANGE.fullmatch(wanted)
+    # Left to the pattern, runs of spaces around optional digits would take cubic time.
+    match = _RANGE.fullmatch(" ".join(wanted.split()))
     if match is None or match.groups() == ("", ""):
         return ConditionalResult(HTTPStatus.OK)
     first, last = match.groups()

@@ -27,6 +27,9 @@ from services.notifications.http.schemas import (
 
 DEFAULT_LIMIT, MAX_LIMIT = 20, 100
 FLAGS = {"": False, "false": False, "true": True}
+# A logout token has about a thousand; anybody can send one.
+MAX_LOGOUT_BYTES = 16_000
+
 Notifications = NamedDependency[NotificationUseCases]
 Limit = FromQuery[str | None]
 UnreadOnly = Annotated[str, QueryParameter(name="unreadOnly")]
@@ -102,6 +105,7 @@ class NotificationController(Controller):
 @post(
     "/backchannel-logout",
     status_code=200,
+    request_max_body_size=MAX_LOGOUT_BYTES,
     tags=["sessions"],
     responses=documented(400, 503),
     summary="A session has ended",

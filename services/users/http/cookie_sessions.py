@@ -23,7 +23,7 @@ from services.contracts.errors import (
 )
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import AnyConnection, AnyRequest
+from services.kit.web.http import AnyConnection, AnyRequest, cookie
 from services.users.application.ports import Device, Tokens
 from services.users.application.profiles import AccountUseCases
 from services.users.application.sign_in import SignInUseCases
@@ -125,7 +125,7 @@ class PageSessionController(Controller):
         sign_in: NamedDependency[SignInUseCases],
     ) -> Response[SessionView]:
         """Return a new access token for the cookie's session."""
-        token = request.cookies.get(COOKIE)
+        token = cookie(request, COOKIE)
         if not token:
             raise UnauthenticatedError("this page is not signed in")
         return _with_cookie(request, accounts, *await sign_in.resume(token))
@@ -143,7 +143,7 @@ class PageSessionController(Controller):
         """End the cookie's session, and those of Keycloak's page that the browser may have, too."""
         # What cannot be a token has no session.
         with suppress(InvalidError):
-            if token := request.cookies.get(COOKIE):
+            if token := cookie(request, COOKIE):
                 await sign_in.logout(token, account_page=True)
         return Response(None, cookies=[_cookie(request, "", seconds=0)])
 
@@ -151,5 +151,5 @@ class PageSessionController(Controller):
 def _with_cookie(
     request: AnyRequest, accounts: AccountUseCases, user: User, tokens: Tokens
 ) -> Response[SessionView]:
-    cookie = _cookie(request, tokens.refresh, seconds=tokens.refresh_expires_in)
-    return Response(session_view(accounts, user, tokens), cookies=[cookie])
+    renewed = _cookie(request, tokens.refresh, seconds=tokens.refresh_expires_in)
+    return Response(session_view(accounts, user, tokens), cookies=[renewed])

@@ -29,9 +29,9 @@ def parts(
         InvalidError: too long, or too many.
     """
     given = [text for text in texts if text.strip()]
-    found = [key(text).split(",") for text in given]
     if sum(map(len, given)) > MAX_LENGTH:
         raise InvalidError(f"{field}: at most {MAX_LENGTH} characters", field=field)
+    found = [key(text).split(",") for text in given]
     if sum(map(len, found)) > most:
         raise InvalidError(f"{field}: at most {most} values", field=field)
     return found

@@ -123,7 +123,7 @@ class QueryTerm:
             self.typo_events += events
 
     def match_unindexed(self) -> None:
-        """Match words that are not indexed, too: its forms and synonyms, and all that contain it."""
+        """Match words that are not indexed, too: its forms, its synonyms, all that contain it."""
         self.too_many_matches, self.prefixes_listed = True, False
         root = matching.stem(self.word)
         for form in (self.word, root, *(root + ending for ending in USUAL_ENDINGS)):

@@ -84,7 +84,7 @@ class TextQuery:
             self.with_typos = await self._few_match()
         if self.with_typos and not self._are_typos_listed:
             self._are_typos_listed = True
-            await self.term_index.add_typo_matches(self.query.required)
+            await self.term_index.add_typo_matches(self.query.required[:MAX_LOOKED_UP])
         return self.with_typos
 
     async def extend_to_drafts(self) -> None:
