@@ -72,3 +72,13 @@ test("a code that a phone's camera opens is checked for the door where it is", a
   await page.goto("/en/verify/ticket_opened");
   await expect(page.locator("main").getByText(title)).toBeVisible();
 });
+
+test("the ticket of a night that was deleted can still be shown", async ({ page }) => {
+  await signIn(page, "member");
+  await page.route(/\/api\/events\/[\da-f-]{36}$/, (route) => route.fulfill({ status: 404 }));
+  await page.goto("/en/tickets");
+  await page.getByRole("article").getByRole("button", { name: /^Show/ }).first().click();
+  await expect(
+    page.getByRole("dialog", { name: "A deleted event" }).getByRole("img"),
+  ).toBeVisible();
+});

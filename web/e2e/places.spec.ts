@@ -1,7 +1,7 @@
 /** Nobody loses their place: on the way back, on a bad line, after a deployment. */
 import { expect, test } from "@playwright/test";
 import { leaveAndReturn, visit } from "./kit/pages";
-import { signIn } from "./kit/people";
+import { newcomer, signIn } from "./kit/people";
 
 test("the way back from an event ends where it began, far down a list", async ({ page }) => {
   await page.goto("/en/explore");
@@ -206,4 +206,15 @@ test("filters that cannot be read are shown as they were written, and can be rem
     await page.getByRole("link", { name: `Remove ${value}`, exact: true }).click();
   }
   await expect(page.locator("article").first()).toBeVisible();
+});
+
+test("the way back from a new event is not lost to the saving of its draft", async ({
+  browser,
+}) => {
+  const page = await newcomer(browser, "Organization", Date.now().toString(36));
+  await page.goto("/en/explore");
+  await page.getByRole("link", { name: "New event" }).click();
+  await page.getByRole("textbox", { name: "Title" }).fill("Left at once");
+  await page.evaluate(() => history.back());
+  await expect(page.getByRole("link", { name: /^Cesena \d/ })).toBeVisible();
 });

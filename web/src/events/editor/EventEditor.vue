@@ -26,7 +26,7 @@ const emit = defineEmits<{ made: [id: string] }>();
 const router = useRouter();
 const saving = useSaving(start);
 const { id, form, saved, picture, state, failure, isDraft, isUnsent, save } = saving;
-useLeaving(saving);
+const isLeaving = useLeaving(saving);
 
 const poster = ref(hasOwnPoster(start.event) ? (start.event.poster ?? "") : "");
 const isPublishing = ref(false);
@@ -54,7 +54,7 @@ async function publish(): Promise<void> {
 }
 
 if (saving.isRestored) tell(t("editor.restored"));
-watch(id, (made) => emit("made", made));
+watch(id, (made) => isLeaving.value || emit("made", made));
 onUnmounted(() => URL.revokeObjectURL(poster.value));
 </script>
 

@@ -61,6 +61,10 @@ watch(status, (known) => {
   const items = recall(eventId)?.items ?? [];
   if (known === "COMPLETED") forget(eventId);
   if (known === "CANCELLED") begin(eventId, items);
+  // The form counts what was held as the buyer's own until it has the stock anew.
+  if (known === "COMPLETED" || known === "CANCELLED") {
+    void cache.invalidateQueries({ key: ["ticketing", "types"] }).catch(() => undefined);
+  }
 });
 // Who buys again buys more.
 watch(

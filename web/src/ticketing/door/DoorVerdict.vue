@@ -80,6 +80,7 @@ watch([() => admission, () => error, () => isChecking], () => {
   align-content: center;
   justify-items: center;
   text-align: center;
+  overflow-wrap: anywhere;
 }
 
 .admitted {

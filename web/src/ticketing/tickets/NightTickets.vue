@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** A night with the tickets that somebody has for it. */
 import { computed, ref } from "vue";
+import { Failure } from "@/api/failure";
 import { place, useEvent } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
@@ -17,12 +18,17 @@ const { eventId } = defineProps<{ eventId: string }>();
 const event = useEvent(() => eventId);
 const tickets = useTickets(() => eventId);
 const paid = computed(() => tickets.data.value?.filter(isPaid) ?? []);
+/** Tickets outlive their night's page, and still open its door. */
+const isDeleted = computed(
+  () => event.error.value instanceof Failure && event.error.value.status === 404,
+);
 const opened = ref<Ticket>();
 </script>
 
 <template>
   <article class="panel stack">
-    <LoadedData v-slot="{ data: night }" :query="event">
+    <h3 v-if="isDeleted">{{ t("ticketing.deletedEvent") }}</h3>
+    <LoadedData v-else v-slot="{ data: night }" :query="event">
       <header>
         <p class="when">{{ day(night) }} · {{ hours(night) }}</p>
         <h3>
@@ -32,6 +38,8 @@ const opened = ref<Ticket>();
         </h3>
         <p class="quiet small">{{ place(night) }}</p>
       </header>
+    </LoadedData>
+    <template v-if="event.data.value || isDeleted">
       <LoadedData :query="tickets">
         <ul class="tickets stack small">
           <li v-for="ticket in paid" :key="ticket.id" class="row apart">
@@ -47,10 +55,14 @@ const opened = ref<Ticket>();
             </button>
           </li>
         </ul>
-        <NightActions v-if="paid.length" :event="night" :tickets="paid" />
+        <NightActions
+          v-if="paid.length && event.data.value"
+          :event="event.data.value"
+          :tickets="paid"
+        />
       </LoadedData>
-      <TicketDialog v-model="opened" :event="night" :tickets="paid" />
-    </LoadedData>
+      <TicketDialog v-model="opened" :event="event.data.value" :tickets="paid" />
+    </template>
   </article>
 </template>
 

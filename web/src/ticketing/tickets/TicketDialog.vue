@@ -11,7 +11,7 @@ import type { Ticket } from "@/ticketing/queries";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import WalletPass from "@/ticketing/tickets/WalletPass.vue";
 
-const { event, tickets } = defineProps<{ event: Event; tickets: Ticket[] }>();
+const { event, tickets } = defineProps<{ event: Event | undefined; tickets: Ticket[] }>();
 const ticket = defineModel<Ticket>();
 
 const isOpen = computed({
@@ -37,14 +37,18 @@ function next(): void {
 </script>
 
 <template>
-  <ModalDialog v-model="isOpen" :title="event.title ?? ''" class="ticket day">
+  <ModalDialog
+    v-model="isOpen"
+    :title="event ? (event.title ?? '') : t('ticketing.deletedEvent')"
+    class="ticket day"
+  >
     <template v-if="ticket?.code">
       <TicketCode :content="ticket.code" :label="t('ticketing.code')" />
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
-        <p>{{ day(event) }} · {{ hours(event) }}</p>
-        <p>{{ place(event) }}</p>
+        <p v-if="event">{{ day(event) }} · {{ hours(event) }}</p>
+        <p v-if="event">{{ place(event) }}</p>
       </div>
       <p class="row small actions">
         <button v-if="good.length > 1" type="button" class="button" @click="next">

@@ -48,7 +48,7 @@ const { data: slow } = useSlowOrders();
           {{ t("ticketing.find") }}
         </RouterLink>
       </EmptyNotice>
-      <div v-else class="stack">
+      <div v-else-if="data.pages[0]?.items.length" class="stack">
         <h2 class="unseen">{{ t("ticketing.coming") }}</h2>
         <template v-for="page in data.pages" :key="page.offset">
           <NightTickets v-for="id in page.items" :key="id" :event-id="id" />
