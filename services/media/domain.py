@@ -131,7 +131,8 @@ def readable(path: str) -> str:
     wanted = unquote(path).strip("/")
     segments = wanted.split("/")
     plain = all(_SEGMENT.fullmatch(one) and one not in {".", ".."} for one in segments)
-    if not plain or len(wanted) > MAX_PATH or segments[0] in {VARIANTS, TOMBSTONES, *PRIVATE}:
+    fits = len(wanted.encode(errors="replace")) <= MAX_PATH  # S3 counts bytes
+    if not plain or not fits or segments[0] in {VARIANTS, TOMBSTONES, *PRIVATE}:
         raise NotFoundError("no such picture")
     return wanted
 

@@ -128,7 +128,7 @@ def registration(
     if role not in ROLES:
         raise InvalidError(f"role: expected one of {', '.join(ROLES)}", field="role")
     address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
-    if not _EMAIL.fullmatch(address):
+    if not _EMAIL.fullmatch(address) or "=?" in address:  # a mail's header would decode that
         raise InvalidError("email: expected an address like name@example.com", field="email")
     name = _free_username(username, address)
     chosen = spoken_language(language) if language else None

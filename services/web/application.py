@@ -18,6 +18,8 @@ from services.web.domain import Address, File, Head, Scripts
 # A preview may be a little old; a popular page must not ask for each of its readers.
 KEPT_SECONDS = 30.0
 MAX_KEPT = 2_000
+# No id is that long; what is not found is kept by its path, too.
+MAX_PATH = 200
 ANSWER_SECONDS = 1.0
 # Pages of many events say the same without them: they wait no longer than the app would gain.
 SEARCH_SECONDS = 0.25
@@ -116,6 +118,8 @@ class Pages:
         ask, path = self._question(where), where.path
         if ask is None:
             return site
+        if len(path) > MAX_PATH:
+            return None
         until, head = self._heads.get(path, (0.0, None))
         if until <= time.monotonic():
             seconds = SEARCH_SECONDS if path in domain.FIRST_SEARCHES else ANSWER_SECONDS

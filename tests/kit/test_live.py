@@ -25,6 +25,7 @@ from services.kit.live import presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import open_cache
+from services.kit.live.client_events import MAX_CONNECTS
 from services.kit.live.pushes import PAGE, Push, Readers
 from services.kit.live.sockets import MAX_SOCKETS, Sockets
 from services.kit.service import supervise
@@ -805,3 +806,40 @@ async def test_polling_reads_no_long_body_of_any_method(method: str) -> None:
         url = f"{replica.url}/socket.io/?EIO=4&transport=polling"
         async with aiohttp.request(method, url, data=bytes(live.MAX_BYTES + 1)) as response:
             assert response.status == 413
+
+
+async def test_a_client_calls_no_handler_of_connections_and_writes_nothing_into_the_log(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:
+        line = await http.ws_connect(f"{only.url}/socket.io/?EIO=4&transport=websocket")
+        await line.send_str('40{"token":"anna","cursor":0}')
+        while "resumed" not in await line.receive_str():
+            pass
+        before = list(only.sockets._connections.values())
+        forged = '42["connect",{"asgi.scope":{"line":1}},{"token":"anna"}]'
+        for packet in ("49", "4x", "42{}", '42["disconnect",0]', forged, '421["resume"]'):
+            await line.send_str(packet)
+        while not (await line.receive_str(timeout=5)).startswith("431"):
+            pass
+        assert list(only.sockets._connections.values()) == before
+        assert not [one for one in caplog.records if one.exc_info]
+
+
+async def test_a_stranger_who_floods_gets_few_answers_and_has_to_go() -> None:
+    async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:
+        line = await http.ws_connect(f"{only.url}/socket.io/?EIO=4&transport=websocket")
+        with suppress(ConnectionError):
+            for _ in range(2_000):
+                await line.send_str("40/elsewhere,")
+        async with asyncio.timeout(live.STRANGER_SECONDS / 2):
+            assert len([one async for one in line]) < 2 * MAX_CONNECTS
+
+
+async def test_nonsense_is_the_fault_of_the_client(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.kit.live.line.MAX_POST_SECONDS", 0.2)
+    async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:
+        session = json.loads((await poll(only))[1][1:])["sid"]
+        assert (await poll(only, session, "6"))[0] == 400
+        with pytest.raises(aiohttp.WSServerHandshakeError, match="403"):
+            await http.ws_connect(f"{only.url}/elsewhere")

@@ -16,7 +16,7 @@ from client import Client, Person
 from privacy.people import Known, portrait, somebody
 from services import catalogue
 from services.contracts import personal_data
-from services.contracts.errors import ForbiddenError, UnavailableError
+from services.contracts.errors import ForbiddenError, TooManyRequestsError, UnavailableError
 from services.contracts.personal_data import End, File, Item, Section
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.settings import load
@@ -311,7 +311,7 @@ async def test_one_of_each_person_is_made_at_once(builder: Builder, known: Known
     exports = builder.exports()
     person = known.person
     async with exports._turn(person.id):
-        with pytest.raises(UnavailableError, match="already"):
+        with pytest.raises(TooManyRequestsError, match="already"):
             await exports.make(as_person(person), person.id)
     assert "users.json" in (await made(exports, person)).namelist()
     with pytest.raises(ForbiddenError):

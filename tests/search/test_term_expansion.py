@@ -119,7 +119,7 @@ async def test_letters_that_no_index_finds_are_not_counted_nor_tried_for_a_sugge
 
 
 @pytest.mark.parametrize(
-    ("sort_by", "before"), [(None, "Zyxwu"), ("date", "Zyxwa")], ids=["scored", "by typos"]
+    ("sort_by", "before"), [(None, "Zyxwu"), ("date", "Zykwu")], ids=["scored", "by typos"]
 )
 async def test_the_next_page_has_the_rest_whatever_was_published_meanwhile(
     database: Mongo,

@@ -8,6 +8,7 @@ import re
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, MutableMapping
 from contextlib import suppress
+from http import HTTPStatus
 from typing import Any
 
 Message = MutableMapping[str, Any]
@@ -27,6 +28,10 @@ KEY = "line"
 LEAVING = frozenset({1000, 1001})
 # Longer than a client without WebSockets waits for news.
 MAX_REQUEST_SECONDS = 40.0
+# Shorter than the gateway waits for an answer.
+MAX_POST_SECONDS = 20.0
+# Besides answers to pings. Engine.IO answers some by itself, into a queue without a limit.
+MAX_FRAMES_PER_SECOND = 200
 
 
 class Line:
@@ -41,6 +46,7 @@ class Line:
         self._receive = receive
         self._send = send
         self._is_stalled = False
+        self._second = self._frames = 0
         self.counts = False
         self._sent = 0
         # Of each ping without an answer: the last push before it, and whether it is one of ours.
@@ -77,11 +83,12 @@ class Line:
         """Return what the client says, but for the answers to our own questions."""
         while True:
             message = await self._receive()
-            if self._is_stalled:
+            if self._is_stalled or self._frames > MAX_FRAMES_PER_SECOND:
                 return {"type": "websocket.disconnect", "code": ABNORMAL_CLOSURE}
             if message["type"] == "websocket.disconnect":
                 self.has_left = message.get("code") in LEAVING
             if message.get("text") != PONG or not self._pings:
+                self._count_frame()
                 return message
             number, is_ours = self._pings.popleft()
             self.confirmed = max(self.confirmed, number)
@@ -91,6 +98,11 @@ class Line:
             self._answered.set()
             if self._sent > number:
                 await self._ask()
+
+    def _count_frame(self) -> None:
+        second = int(asyncio.get_running_loop().time())
+        self._frames = self._frames + 1 if second == self._second else 1
+        self._second = second
 
     async def is_alive(self) -> bool:
         """Ask for a sign of life, and wait for it half a second."""
@@ -123,14 +135,33 @@ def guarded(app: App, *, most_bytes: int) -> App:
             scope[KEY] = line = Line(receive, send)
             await app(scope, line.receive, line.send)
         elif not 0 <= _length(scope["headers"]) <= most_bytes:
-            await send({"type": "http.response.start", "status": 413, "headers": []})
-            await send({"type": "http.response.body", "body": b""})
+            await _refuse(send, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         else:
-            with suppress(TimeoutError):
-                async with asyncio.timeout(MAX_REQUEST_SECONDS):
-                    await app(scope, receive, send)
+            await _serve_in_time(app, scope, receive, send)
 
     return guard
+
+
+async def _serve_in_time(app: App, scope: Message, receive: Receive, send: Send) -> None:
+    """Serve a request, or refuse it in the end: no answer at all would count as our failure."""
+    is_answered = False
+
+    async def answer(message: Message) -> None:
+        nonlocal is_answered
+        is_answered = True
+        await send(message)
+
+    seconds = MAX_POST_SECONDS if scope["method"] == "POST" else MAX_REQUEST_SECONDS
+    with suppress(TimeoutError):
+        async with asyncio.timeout(seconds):
+            await app(scope, receive, answer)
+    if not is_answered:
+        await _refuse(send, HTTPStatus.BAD_REQUEST)
+
+
+async def _refuse(send: Send, status: HTTPStatus) -> None:
+    await send({"type": "http.response.start", "status": status.value, "headers": []})
+    await send({"type": "http.response.body", "body": b""})
 
 
 def _length(headers: Iterable[tuple[bytes, bytes]]) -> int:

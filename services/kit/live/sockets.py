@@ -36,7 +36,7 @@ from services.kit.live.broadcasts import (
     Signal,
     Signalled,
 )
-from services.kit.live.client_events import REQUESTS, Arguments, parse_arguments
+from services.kit.live.client_events import REQUESTS, Arguments, FilteringServer, parse_arguments
 from services.kit.live.line import KEY, WRITE_SECONDS, App, Line, guarded
 from services.kit.live.presence import Presence
 from services.kit.live.presence_updates import PresenceUpdates
@@ -154,8 +154,12 @@ class Sockets:
         engine = guarded(engine, most_bytes=MAX_BYTES)
 
         async def route(scope: Any, receive: Any, send: Any) -> None:
-            inside = scope["type"] == "websocket" or f"{scope['path']}/".startswith(PATH)
-            await (engine if inside else app)(scope, receive, send)
+            if f"{scope['path']}/".startswith(PATH):
+                await engine(scope, receive, send)
+            elif scope["type"] == "websocket":
+                await send({"type": "websocket.close"})  # 403
+            else:
+                await app(scope, receive, send)
 
         return route
 
@@ -480,7 +484,7 @@ class Sockets:
 
 
 def _new_server() -> socketio.AsyncServer:
-    return socketio.AsyncServer(
+    return FilteringServer(
         client_manager=IndexedRooms(),
         async_mode="asgi",
         cors_allowed_origins="*",

@@ -175,7 +175,7 @@ class MediaController(Controller):
 async def _read(
     request: AnyRequest, pictures: PictureUseCases, variants: Variants, width: int | None
 ) -> Response[Any]:
-    path, conditions = request.url.path, _conditions(request)
+    path, conditions = request.scope["path"], _conditions(request)
     if request.method == HttpMethod.GET and width is None and conditions == RequestConditions():
         stored, is_default = await pictures.whole(path)
         headers = _headers(stored.metadata, ConditionalResult(HTTPStatus.OK), is_default=is_default)

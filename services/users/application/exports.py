@@ -6,7 +6,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from typing import Protocol
 from weakref import WeakValueDictionary
 
-from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.errors import NotFoundError, TooManyRequestsError, UnavailableError
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
@@ -92,7 +92,8 @@ class Exports:
             NotFoundError: no such user.
             UnauthenticatedError: the caller's session has ended.
             UnavailableError: a service did not tell everything in time, or it was not the caller's
-                turn in time, or theirs is being made already.
+                turn in time.
+            TooManyRequestsError: theirs is being made already.
         """
         caller.check_self(user_id)
         if await self._users.get(user_id) is None:
@@ -117,7 +118,9 @@ class Exports:
     @asynccontextmanager
     async def _turn(self, user_id: str) -> AsyncIterator[None]:
         if user_id in self._under_way:
-            raise UnavailableError("your export is being made already; try again in a moment")
+            raise TooManyRequestsError(
+                "your export is being made already", retry_after=int(MAKE_SECONDS)
+            )
         self._under_way.add(user_id)
         try:
             await self._wait()

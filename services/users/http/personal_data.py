@@ -42,7 +42,7 @@ class PrivacyController(Controller):
     @get(
         "/{user_id:str}/export",
         security=BEARER,
-        responses=documented(401, 403, 404, 503, problem=True) | ARCHIVE,
+        responses=documented(401, 403, 404, 429, 503, problem=True) | ARCHIVE,
         summary="Everything that is kept of a person, as a zip file",
     )
     async def export(

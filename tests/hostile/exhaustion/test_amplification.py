@@ -42,6 +42,15 @@ async def test_a_range_of_spaces(product: Client) -> None:
     assert await check_cheap(product, "media", "GET", "/users/default.png", headers=asked) == 200
 
 
+async def test_a_port_that_cannot_be(product: Client) -> None:
+    asked = {"Host": "media.localhost:99999"}
+    assert await check_cheap(product, "media", "GET", "/users/default.png", headers=asked) == 200
+
+
+async def test_a_page_of_a_long_id(product: Client) -> None:
+    assert await check_cheap(product, "web", "GET", "/en/events/" + "!" * 22_000) == 404
+
+
 async def test_a_cookie_of_escapes(product: Client) -> None:
     asked = {"Cookie": 'a="' + "\\a" * 25_000 + '"', "Origin": product.servers.url("users")}
     assert await check_cheap(product, "users", "PUT", "/session", headers=asked) == 401
