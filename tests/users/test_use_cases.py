@@ -836,7 +836,7 @@ async def test_export_is_made_once_at_a_time(context: Context) -> None:
     caller = await context.register()
     twice = [context.exports.make(caller, id_of(caller)) for _ in range(2)]
     outcomes = await asyncio.gather(*twice, return_exceptions=True)
-    assert [type(one).__name__ for one in outcomes] == ["Archive", "UnavailableError"]
+    assert [type(one).__name__ for one in outcomes] == ["Archive", "TooManyRequestsError"]
     assert "your export" in str(outcomes[1])
 
 
