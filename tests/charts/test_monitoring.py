@@ -32,8 +32,11 @@ def test_it_needs_no_definitions_and_has_the_rules_of_the_prometheus_operator() 
     assert not [one for one in objects if one["apiVersion"].startswith("monitoring.")]
     (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
     files = helm.one(objects, "ConfigMap", "prometheus")["data"]
-    own, shared = yaml.safe_load(files["rules.yaml"])["groups"], rules["spec"]["groups"]
-    assert [len(one["rules"]) for one in own] == [len(one["rules"]) for one in shared]
+    own, namespace = yaml.safe_load(files["rules.yaml"]), rules["metadata"]["namespace"]
+    here = f'label_replace(vector(1), "namespace", "{namespace}", "", "")'
+    for rule in (rule for group in own["groups"] for rule in group["rules"]):
+        rule["expr"] = f"({rule['expr']}) and on (namespace) {here}"
+    assert own == rules["spec"]
     (resource,) = helm.of(objects, "EvenToNight")
     assert resource["spec"]["monitoring"]["prometheusURL"] == "http://prometheus:9090"
 
