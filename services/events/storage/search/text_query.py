@@ -96,8 +96,8 @@ class TextQuery:
     @property
     def may_scan_all(self) -> bool:
         """Whether no index finds the words, and, as they are several, no event may have them."""
-        is_indexed = buckets.index_of(self.matching(MIN_MATCH_WEIGHT)) is not None
-        return len(self.query.required) > 1 and not is_indexed
+        are_several = len(self.query.required) > 1
+        return are_several and buckets.index_of(self.matching(MIN_MATCH_WEIGHT)) is None
 
     async def _few_match(self) -> bool:
         required = self.query.required
