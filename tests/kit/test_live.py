@@ -25,7 +25,7 @@ from services.kit.live import presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import open_cache
-from services.kit.live.client_events import MAX_CONNECTS
+from services.kit.live.engine import MAX_CONNECTS
 from services.kit.live.pushes import PAGE, Push, Readers
 from services.kit.live.sockets import MAX_SOCKETS, Sockets
 from services.kit.service import supervise
@@ -398,6 +398,48 @@ async def test_a_replica_that_is_replaced_ends_at_once_and_loses_nothing(
             await one.has_heard("like", 3)
             assert numbers(one) == [1, 2, 3]
             assert one.connections > 1
+
+
+@pytest.mark.parametrize("transports", ["websocket", "polling", "polling websocket"])
+async def test_an_older_client_goes_on_over_a_restart_by_any_transport(
+    cache: str, monkeypatch: pytest.MonkeyPatch, transports: str
+) -> None:
+    monkeypatch.setattr("phone.TRANSPORTS", transports.split())
+    journal = Journal()
+    async with AsyncExitStack() as opened:
+        async with Replica(journal, open_cache(cache)).running() as first:
+            one = await opened.enter_async_context(phone(first.url, token="anna"))
+            first.sockets.push({"anna": journal.append("anna")})
+            await one.has_heard("like")
+        for _ in range(2 * PAGE):
+            journal.append("anna")
+        await opened.enter_async_context(Replica(journal, open_cache(cache), first.port).running())
+        await one.has_heard("like", 2 * PAGE + 1)
+        assert (numbers(one), one.connections) == (list(range(1, 2 * PAGE + 2)), 2)
+
+
+async def test_a_pong_that_is_on_its_way_is_awaited_before_a_client_is_sent_away(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("services.kit.live.bookmarks.ANSWER_SECONDS", 10.0)
+    monkeypatch.setattr(live, "SETTLE_SECONDS", 10.0)
+    journal, running = Journal(), AsyncExitStack()
+    only = await running.enter_async_context(Replica(journal, None).running())
+    session = json.loads((await poll(only))[1][1:])["sid"]
+    await poll(only, session, '40{"token": "anna"}')
+    await eventually(lambda: only.sockets.is_online("anna"), every=0.01)
+    only.sockets.push({"anna": journal.append("anna")})
+    while "2" not in (await poll(only, session))[1].split("\x1e"):
+        pass
+
+    async def is_draining() -> bool:
+        return only.sockets._is_draining
+
+    ending = asyncio.create_task(running.aclose())
+    await eventually(is_draining, every=0.01)
+    await poll(only, session, "3")
+    await ending
+    assert await _left_off(journal, 1)
 
 
 async def test_a_replica_that_ends_serves_those_whose_turn_to_go_has_not_come(
@@ -843,3 +885,41 @@ async def test_nonsense_is_the_fault_of_the_client(monkeypatch: pytest.MonkeyPat
         assert (await poll(only, session, "6"))[0] == 400
         with pytest.raises(aiohttp.WSServerHandshakeError, match="403"):
             await http.ws_connect(f"{only.url}/elsewhere")
+
+
+async def test_a_stranger_has_one_upgrade_and_not_for_long(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.kit.live.line.MAX_REQUEST_SECONDS", 1.0)
+    async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:
+        session = json.loads((await poll(only))[1][1:])["sid"]
+        url = f"{only.url}/socket.io/?EIO=4&transport=websocket&sid={session}"
+        silent = await http.ws_connect(url)
+        with pytest.raises(aiohttp.WSServerHandshakeError, match="403"):
+            await http.ws_connect(url)
+        async with asyncio.timeout(5):
+            assert not [one async for one in silent]
+
+
+@pytest.mark.parametrize("text", ["7", "x", "", "4" + "[" * 5_000], ids=lambda text: text[:2])
+async def test_what_is_no_packet_writes_no_traceback(
+    caplog: pytest.LogCaptureFixture, text: str
+) -> None:
+    async with Replica(Journal(), None).running() as only, line(only) as socket:
+        await poll(only, json.loads((await poll(only))[1][1:])["sid"], text or "9")
+        await socket.send_str(text)
+        async with asyncio.timeout(5):
+            assert len([one async for one in socket]) <= 1
+    assert not [one for one in caplog.records if one.exc_info]
+
+
+@pytest.mark.parametrize(("last", "kept"), [("41", ()), ("1", (0,))], ids=["left", "failed"])
+async def test_a_polling_page_keeps_its_bookmark_unless_it_says_goodbye(
+    last: str, kept: tuple[int, ...]
+) -> None:
+    journal = Journal()
+    async with Replica(journal, None).running() as only:
+        session = json.loads((await poll(only))[1][1:])["sid"]
+        await poll(only, session, '40{"token": "anna"}')
+        await eventually(lambda: _left_off(journal, 0), every=0.01)
+        await poll(only, session, last)
+        assert not only.sockets._connections
+        assert await _left_off(journal, *kept)

@@ -1,11 +1,7 @@
-"""A WebSocket as a client that may be gone: what was written to it may never have arrived.
-
-Every ping is answered on the same line. So the answer proves that all arrived that was sent before.
-"""
+"""Limits on the transports of Engine.IO: slow readers, floods, long bodies, endless requests."""
 
 import asyncio
 import re
-from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, MutableMapping
 from contextlib import suppress
 from http import HTTPStatus
@@ -18,15 +14,15 @@ App = Callable[[MutableMapping[str, Any], Receive, Send], Awaitable[None]]
 
 PING, PONG = "2", "3"
 MAX_DIGITS = 12
-_PUSH = re.compile(r'^42\[.*"number":(\d+)\}\]$', re.DOTALL)
-ANSWER_SECONDS = 0.5
+# Close, the upgrade's probe, pong, message, upgrade: Engine.IO answers others with a traceback.
+_PACKET = re.compile(r"1$|2probe$|3$|4\w|5$")
 # For how long a client may take nothing of what is written to it.
 WRITE_SECONDS = 15.0
 ABNORMAL_CLOSURE = 1006
 KEY = "line"
 # How a browser closes the line of a page that is left: nobody comes back to it.
 LEAVING = frozenset({1000, 1001})
-# Longer than a client without WebSockets waits for news.
+# Longer than a client without WebSockets waits for news, and than any is silent between pongs.
 MAX_REQUEST_SECONDS = 40.0
 # Shorter than the gateway waits for an answer.
 MAX_POST_SECONDS = 20.0
@@ -46,32 +42,12 @@ class Line:
         self._receive = receive
         self._send = send
         self._is_stalled = False
-        self._second = self._frames = 0
-        self.counts = False
-        self._sent = 0
-        # Of each ping without an answer: the last push before it, and whether it is one of ours.
-        self._pings: deque[tuple[int, bool]] = deque()
-        self._is_asking = False
-        self._answered = asyncio.Event()
-        self.confirmed = 0
+        self._second = self._frames = self._unanswered_pings = 0
         self.has_left = False
 
-    def begin(self, number: int) -> None:
-        """Find out from now on which pushes arrive; all up to a number have."""
-        self.counts, self._sent, self.confirmed = True, number, number
-
     async def send(self, message: Message) -> None:
-        """Send something; after a push, ask whether it arrived."""
-        text = message.get("text") or ""
-        if text == PING:
-            self._pings.append((self._sent, False))
-        await self._write(message)
-        if self.counts and (pushed := _PUSH.search(text)):
-            self._sent = int(pushed[1])
-            await self._ask()
-
-    async def _write(self, message: Message) -> None:
         """Send something, or give the line up: the server would wait for ever, even to close it."""
+        self._unanswered_pings += message.get("text") == PING
         if not self._is_stalled:
             try:
                 async with asyncio.timeout(WRITE_SECONDS):
@@ -80,47 +56,30 @@ class Line:
                 self._is_stalled = True
 
     async def receive(self) -> Message:
-        """Return what the client says, but for the answers to our own questions."""
-        while True:
-            message = await self._receive()
-            if self._is_stalled or self._frames > MAX_FRAMES_PER_SECOND:
-                return {"type": "websocket.disconnect", "code": ABNORMAL_CLOSURE}
-            if message["type"] == "websocket.disconnect":
-                self.has_left = message.get("code") in LEAVING
-            if message.get("text") != PONG or not self._pings:
-                self._count_frame()
-                return message
-            number, is_ours = self._pings.popleft()
-            self.confirmed = max(self.confirmed, number)
-            if not is_ours:
-                return message
-            self._is_asking = False
-            self._answered.set()
-            if self._sent > number:
-                await self._ask()
+        """Return what the client says; one that stalls, floods or talks nonsense counts as gone."""
+        gone = {"type": "websocket.disconnect", "code": ABNORMAL_CLOSURE}
+        try:
+            # Engine.IO would wait for ever for the probe of an upgrade.
+            async with asyncio.timeout(MAX_REQUEST_SECONDS):
+                message = await self._receive()
+        except TimeoutError:
+            return gone
+        if self._is_stalled or self._frames > MAX_FRAMES_PER_SECOND:
+            return gone
+        if message["type"] != "websocket.receive":
+            self.has_left = message.get("code") in LEAVING
+        elif not _PACKET.match(message.get("text") or ""):
+            return gone
+        if message.get("text") == PONG and self._unanswered_pings:
+            self._unanswered_pings -= 1
+        else:
+            self._count_frame()
+        return message
 
     def _count_frame(self) -> None:
         second = int(asyncio.get_running_loop().time())
         self._frames = self._frames + 1 if second == self._second else 1
         self._second = second
-
-    async def is_alive(self) -> bool:
-        """Ask for a sign of life, and wait for it half a second."""
-        self._answered.clear()
-        await self._ask()
-        try:
-            async with asyncio.timeout(ANSWER_SECONDS):
-                await self._answered.wait()
-        except TimeoutError:
-            return False
-        return True
-
-    async def _ask(self) -> None:
-        """Send a ping, unless one of ours is on its way."""
-        if not self._is_asking:
-            self._is_asking = True
-            self._pings.append((self._sent, True))
-            await self._write({"type": "websocket.send", "text": PING, "bytes": None})
 
 
 def guarded(app: App, *, most_bytes: int) -> App:
@@ -135,7 +94,7 @@ def guarded(app: App, *, most_bytes: int) -> App:
             scope[KEY] = line = Line(receive, send)
             await app(scope, line.receive, line.send)
         elif not 0 <= _length(scope["headers"]) <= most_bytes:
-            await _refuse(send, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+            await refuse(send, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         else:
             await _serve_in_time(app, scope, receive, send)
 
@@ -156,11 +115,18 @@ async def _serve_in_time(app: App, scope: Message, receive: Receive, send: Send)
         async with asyncio.timeout(seconds):
             await app(scope, receive, answer)
     if not is_answered:
-        await _refuse(send, HTTPStatus.BAD_REQUEST)
+        await refuse(send, HTTPStatus.BAD_REQUEST)
 
 
-async def _refuse(send: Send, status: HTTPStatus) -> None:
-    await send({"type": "http.response.start", "status": status.value, "headers": []})
+def is_polling_handshake(scope: Message) -> bool:
+    """Tell whether a request to Engine.IO would open a session without a WebSocket."""
+    return scope["type"] == "http" and b"sid=" not in scope["query_string"]
+
+
+async def refuse(send: Send, status: HTTPStatus) -> None:
+    """Answer with a status alone, and close the connection."""
+    headers = [(b"connection", b"close")]
+    await send({"type": "http.response.start", "status": status.value, "headers": headers})
     await send({"type": "http.response.body", "body": b""})
 
 

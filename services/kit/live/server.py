@@ -15,13 +15,15 @@ BACKLOG = 1_024
 # As much as the other services read: which of the headers is too long is for the service to say.
 HEADER_BYTES = 400_000
 
+Drain = Callable[[Callable[[], None]], Awaitable[None]]
+
 
 class SocketServer:
     """Serves HTTP and WebSockets.
 
     Args:
         app: what answers.
-        drain: awaited when nobody can connect any more, before the connections left are closed.
+        drain: sends clients away before the rest is closed; it is given what stops listening.
         address: to listen on.
         port: to listen on.
         connections: how many may be open at once.
@@ -31,7 +33,7 @@ class SocketServer:
     def __init__(
         self,
         app: App,
-        drain: Callable[[], Awaitable[None]],
+        drain: Drain,
         *,
         address: str,
         port: int,
@@ -71,16 +73,18 @@ class SocketServer:
 
 
 class _Server(uvicorn.Server):
-    def __init__(self, config: uvicorn.Config, drain: Callable[[], Awaitable[None]]) -> None:
+    def __init__(self, config: uvicorn.Config, drain: Drain) -> None:
         super().__init__(config)
         self._drain = drain
 
     async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
-        """Stop listening first, so that who is sent away goes to another replica."""
+        """Drain, and close what is left."""
+        await self._drain(self._stop_listening)
+        await super().shutdown(sockets)
+
+    def _stop_listening(self) -> None:
         for listener in self.servers:
             listener.close()
-        await self._drain()
-        await super().shutdown(sockets)
 
     @contextmanager
     def capture_signals(self) -> Iterator[None]:

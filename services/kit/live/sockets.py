@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from typing import Any
 
 import msgspec
@@ -27,7 +28,7 @@ from services.contracts.errors import (
 )
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
-from services.kit.live.bookmarks import Bookmark, Bookmarks
+from services.kit.live.bookmarks import Acknowledgements, Bookmark, Bookmarks
 from services.kit.live.broadcasts import (
     Announced,
     Broadcasts,
@@ -36,12 +37,12 @@ from services.kit.live.broadcasts import (
     Signal,
     Signalled,
 )
-from services.kit.live.client_events import REQUESTS, Arguments, FilteringServer, parse_arguments
-from services.kit.live.line import KEY, WRITE_SECONDS, App, Line, guarded
+from services.kit.live.client_events import REQUESTS, Arguments, parse_arguments
+from services.kit.live.engine import LOG, Engine, IndexedRooms
+from services.kit.live.line import WRITE_SECONDS, App, guarded, is_polling_handshake, refuse
 from services.kit.live.presence import Presence
 from services.kit.live.presence_updates import PresenceUpdates
 from services.kit.live.pushes import Journal, Position, Push, Readers
-from services.kit.live.rooms import IndexedRooms
 from services.kit.live.server import SocketServer
 from services.kit.live.session_affinity import SessionAffinity
 from services.kit.live.session_audit import SessionAudit
@@ -62,11 +63,10 @@ SWEEPS_PER_NOTE = 3
 # Whoever loads a page anew is not away.
 ABSENCE_SECONDS = 1.0
 STRANGER_SECONDS = 10.0
-CLOSE_SECONDS = 5.0
+SETTLE_SECONDS = 1.0
 # 200 sockets a second, and more where that would take longer than five.
 DRAIN_STEP_SECONDS, MIN_PER_DRAIN_STEP, MAX_DRAIN_STEPS = 0.1, 20, 50
 PATH = "/socket.io/"
-SERVICE_RESTART = 1012
 # Of clients that cannot renew their token.
 MAX_LIFETIME_SECONDS = 12 * 3600.0
 
@@ -80,17 +80,16 @@ class _Connection:
     engine_id: str
     ends_at: float
     renews: bool
-    line: Line | None
+    acknowledgements: Acknowledgements | None = None
     requests: int = 0
     correspondents: set[str] = field(default_factory=set)
     replaying: asyncio.Lock = field(default_factory=asyncio.Lock)
 
     def bookmark(self, replica: str = "") -> Bookmark | None:
-        """Return where its page is, if that is an older client's which was not left."""
-        line, session = self.line, self.identity.session
-        if line is None or not line.counts or line.has_left or not session:
+        """Return where its page is, if that is an older client's."""
+        if self.acknowledgements is None or not self.identity.session:
             return None
-        return Bookmark(session, line.confirmed, replica)
+        return Bookmark(self.identity.session, self.acknowledgements.confirmed, replica)
 
 
 class Sockets:
@@ -154,7 +153,10 @@ class Sockets:
         engine = guarded(engine, most_bytes=MAX_BYTES)
 
         async def route(scope: Any, receive: Any, send: Any) -> None:
-            if f"{scope['path']}/".startswith(PATH):
+            is_socket = f"{scope['path']}/".startswith(PATH)
+            if is_socket and self._is_draining and is_polling_handshake(scope):
+                await refuse(send, HTTPStatus.BAD_REQUEST)
+            elif is_socket:
                 await engine(scope, receive, send)
             elif scope["type"] == "websocket":
                 await send({"type": "websocket.close"})  # 403
@@ -163,18 +165,26 @@ class Sockets:
 
         return route
 
-    async def _drain(self) -> None:
-        """Send WebSockets away a few at a time; those that stay are served meanwhile.
+    async def _drain(self, stop_listening: Callable[[], None]) -> None:
+        """Send clients away a few at a time; those that stay are served meanwhile.
 
         All at once would wait for each other at the next replica, and hear nothing for that long.
         """
         self._is_draining = True
-        leaving = [socket for socket, one in self._connections.items() if one.line is not None]
+        # Who polls may need a new connection for the last pong; the others are to find none.
+        everybody = self._connections.items()
+        if polling := [socket for socket, one in everybody if not self._server.line(one.engine_id)]:
+            gone = [self._begin(self._hang_up(socket)) for socket in polling]
+            await asyncio.wait(gone, timeout=SETTLE_SECONDS)
+        stop_listening()
+        leaving = list(self._connections)
         step = max(MIN_PER_DRAIN_STEP, math.ceil(len(leaving) / MAX_DRAIN_STEPS))
         for start in range(0, len(leaving), step):
             for socket in leaving[start : start + step]:
                 self._begin(self._hang_up(socket))
             await asyncio.sleep(DRAIN_STEP_SECONDS)
+        if self._tasks:
+            await asyncio.wait(self._tasks, timeout=SETTLE_SECONDS)
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
@@ -221,7 +231,6 @@ class Sockets:
             engine_id=self._server.manager.eio_sid_from_sid(socket, "/"),
             ends_at=identity.expires_at if renews else time.time() + MAX_LIFETIME_SECONDS,
             renews=renews,
-            line=environ["asgi.scope"].get(KEY),
         )
         try:
             if await self._journal.has_left(user_id, identity.session):
@@ -234,12 +243,12 @@ class Sockets:
             cursor = given.cursor if renews else await self._left_off(user_id, identity.session)
         except mongo.FAILURES:
             # A client that is refused does not come back, one that loses its line does.
-            self._begin(self._close(connection.engine_id))
+            self._begin(self._server.hang_up(connection.engine_id))
             return
         metrics.SOCKETS.labels(self._service).set(len(self._connections))
         start = newest if cursor is None else min(cursor, newest)
-        if connection.line is not None and not renews:
-            connection.line.begin(start)
+        if not renews:
+            connection.acknowledgements = self._server.acknowledgements(connection.engine_id, start)
             self._begin(self._keep_first_bookmark(socket))
         # It runs once this has returned and the client knows that it is connected.
         self._begin(self._welcome(socket, start, given))
@@ -263,12 +272,12 @@ class Sockets:
         here = {socket: self._connections.get(socket) for socket in self._readers.sockets(user_id)}
 
         async def is_lost(socket: str, one: _Connection | None) -> bool:
-            if not (one and one.line and one.bookmark() and one.identity.session == session):
+            if not (one and one.acknowledgements and one.identity.session == session):
                 return False
-            if await one.line.is_alive():
+            if await one.acknowledgements.is_alive():
                 return False
             if bookmark := one.bookmark():  # unless another page has noticed it meanwhile
-                one.line = None
+                one.acknowledgements = None
                 await self._bookmarks.keep({socket: bookmark})
             return True
 
@@ -316,13 +325,8 @@ class Sockets:
             TimeoutError: it does not leave.
         """
         async with asyncio.timeout(WRITE_SECONDS), connection.replaying:
-            await self._backlog(connection).join()
+            await self._server.backlog(connection.engine_id).join()
             return await self._readers.resume(connection.user_id, socket, cursor)
-
-    def _backlog(self, connection: _Connection) -> asyncio.Queue[object]:
-        """Return the packets that wait to be written to a client."""
-        engine = self._server.eio.sockets.get(connection.engine_id)
-        return asyncio.Queue() if engine is None else engine.queue
 
     async def _disconnect(self, socket: str, _: object) -> None:
         connection = self._connections.pop(socket, None)
@@ -331,9 +335,10 @@ class Sockets:
         metrics.SOCKETS.labels(self._service).set(len(self._connections))
         self._readers.remove(connection.user_id, socket)
         self._audit.discard(socket)
-        if connection.line is not None and not connection.renews:
+        if bookmark := connection.bookmark():
+            has_left = self._server.has_left(connection.engine_id)
             with suppress(*mongo.FAILURES):
-                await self._bookmarks.keep({socket: connection.bookmark()})
+                await self._bookmarks.keep({socket: None if has_left else bookmark})
         if not self._is_draining:  # who moves to another replica is not away
             self._begin(self._notice_absence(connection.user_id))
 
@@ -399,7 +404,7 @@ class Sockets:
                 connection.requests = 0
                 connection.correspondents.clear()
                 is_over = connection.ends_at <= now or connection.identity.session in ended
-                if is_over or self._backlog(connection).qsize() > MAX_BACKLOG:
+                if is_over or self._server.backlog(connection.engine_id).qsize() > MAX_BACKLOG:
                     self._begin(self._hang_up(socket))
             self._end_strangers(now)
             await self._readers.catch_up()
@@ -427,7 +432,7 @@ class Sockets:
         self._strangers = {one: self._strangers.get(one, now) for one in lines}
         for engine_id, since in self._strangers.items():
             if now - since > STRANGER_SECONDS:
-                self._begin(self._close(engine_id))
+                self._begin(self._server.hang_up(engine_id))
 
     async def _hear(self, signal: Signal) -> None:
         if isinstance(signal, Pushed):
@@ -456,26 +461,18 @@ class Sockets:
             await self._server.enter_room(socket, user_id)
 
     async def _hang_up(self, socket: str) -> None:
-        """Close the line without a goodbye, after which a client would not come back."""
-        connection = self._connections.get(socket)
-        if connection is not None:
-            await self._close(connection.engine_id)
+        """Close a connection once it is known what arrived on it: the rest is sent again."""
+        if connection := self._connections.get(socket):
+            await self._server.leave_room(socket, connection.user_id)
+            if connection.acknowledgements:
+                await connection.acknowledgements.settle()
+            await self._server.hang_up(connection.engine_id)
 
-    async def _close(self, engine_id: str) -> None:
-        environ = self._server.environ.get(engine_id)
-        if environ is None:
-            return
-        async with asyncio.timeout(CLOSE_SECONDS):
-            if environ["asgi.scope"]["type"] == "websocket":
-                close = {"type": "websocket.close", "code": SERVICE_RESTART}
-                await environ["asgi.send"](close)
-            else:
-                await self._server.eio.disconnect(engine_id)
-
-    def _begin(self, work: Any) -> None:
+    def _begin(self, work: Any) -> asyncio.Task[None]:
         task = asyncio.create_task(work)
         self._tasks.add(task)
         task.add_done_callback(self._ended)
+        return task
 
     def _ended(self, task: asyncio.Task[None]) -> None:
         self._tasks.discard(task)
@@ -483,10 +480,12 @@ class Sockets:
             log.warning("a socket was not served", error=repr(error))
 
 
-def _new_server() -> socketio.AsyncServer:
-    return FilteringServer(
+def _new_server() -> Engine:
+    return Engine(
         client_manager=IndexedRooms(),
         async_mode="asgi",
+        logger=LOG,
+        engineio_logger=LOG,
         cors_allowed_origins="*",
         ping_interval=PING_SECONDS,
         ping_timeout=PONG_SECONDS,
