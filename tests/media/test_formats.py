@@ -319,3 +319,34 @@ def test_transparent_black_of_a_grey_picture_stays_so_when_it_is_sized() -> None
     sized = worker.outcome(ResizeTask(content.getvalue(), 320, domain.ImageEncoding.PLAIN))
     assert isinstance(sized, Encoded)
     assert opened(sized.content).getpixel((0, 0)) == (0, 0, 0, 0)
+
+
+def saved(picture: Image.Image, kind: str, **options: object) -> bytes:
+    content = io.BytesIO()
+    picture.save(content, kind, **options)
+    return content.getvalue()
+
+
+def test_a_jpeg_of_endless_scans_is_refused() -> None:
+    whole = cleaned(saved(soft(), "JPEG", progressive=True))
+    last_scan = whole[whole.rindex(b"\xff\xda") : -2]
+    assert refusal(whole[:-2] + last_scan * 100 + whole[-2:])
+
+
+@pytest.mark.parametrize("odd", [b"\0\0", b"\xff\xe1\0\x16Exif\0\0MM\0*\0\0\0\x08" + bytes(6)])
+def test_a_jpeg_with_padding_or_a_second_exif_is_turned_all_the_same(odd: bytes) -> None:
+    given_in = telling("JPEG", orientation=6).replace(b"\xff\xdb", odd + b"\xff\xdb", 1)
+    assert opened(cleaned(given_in)).size == (64, 96)
+
+
+def test_only_the_first_profile_of_a_png_is_read() -> None:
+    whole = saved(marked(), "PNG", icc_profile=profile())
+    chunk = whole[whole.index(b"iCCP") - 4 : whole.index(b"IDAT") - 4]
+    assert cleaned(whole.replace(chunk, chunk * 3)) == cleaned(whole)
+
+
+def test_the_variant_of_a_strip_is_narrower_than_asked() -> None:
+    strip = saved(soft((320, 2_560)), "JPEG")
+    outcome = worker.outcome(ResizeTask(strip, 320, domain.ImageEncoding.WEBP))
+    assert isinstance(outcome, Encoded)
+    assert opened(outcome.content).size == (160, 1_280)

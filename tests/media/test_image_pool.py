@@ -12,12 +12,18 @@ import pytest
 from PIL import Image
 
 from client import eventually, picture
-from media.image_samples import LIAR, opened
+from media.image_samples import KINDS, LIAR, moving, opened, telling
 from services.contracts.errors import InvalidError, UnavailableError
 from services.media import domain
 from services.media.gateways import image_worker as worker
 from services.media.gateways.image_pool import MAX_WAITING, ImageWorkerPool
-from services.media.gateways.worker_protocol import LENGTH_BYTES, Encoded, Rejected, SanitizeTask
+from services.media.gateways.worker_protocol import (
+    LENGTH_BYTES,
+    Encoded,
+    Rejected,
+    ResizeTask,
+    SanitizeTask,
+)
 
 
 @pytest.fixture
@@ -127,6 +133,24 @@ async def test_a_worker_is_told_no_secrets(
     told = _told(pool._free[0].pid)
     assert b"open-sesame" not in told
     assert b"PATH=" in told
+
+
+@pytest.mark.parametrize("attempt", ["open(f'/proc/{os.getppid()}/environ')", "socket.socket()"])
+async def test_who_takes_a_worker_over_opens_nothing(attempt: str) -> None:
+    code = f"import os, socket, {worker.__name__} as w; w.serve = lambda *_: {attempt}; w.main()"
+    process = await asyncio.create_subprocess_exec(
+        sys.executable, "-c", code, stderr=asyncio.subprocess.PIPE
+    )
+    async with asyncio.timeout(30):
+        assert b"Too many open files" in (await process.communicate())[1]
+
+
+async def test_a_confined_worker_has_all_that_any_format_needs(pool: ImageWorkerPool) -> None:
+    still = [telling(kind, orientation=6) for kind in KINDS]
+    for content in (*still, moving("GIF", 1), *map(moving, ("GIF", "PNG", "WEBP"))):
+        assert isinstance(await pool._run(SanitizeTask(content)), Encoded)
+        for form in domain.ImageEncoding:
+            assert not isinstance(await pool._run(ResizeTask(content, 320, form)), Rejected)
 
 
 def _told(pid: int) -> bytes:

@@ -14,7 +14,7 @@ from media.image_samples import SECRET, moving, opened, soft, telling
 from services.kit.runtime.settings import load
 from services.media import domain
 from services.media.app import Settings
-from services.media.application.ports import EncodedImage, ObjectMetadata
+from services.media.application.ports import DecodingAbortedError, EncodedImage, ObjectMetadata
 from services.media.application.variants import Variants
 from services.media.domain import ImageEncoding
 from services.media.gateways.store import ObjectStore
@@ -254,6 +254,22 @@ async def test_whoever_cannot_be_served_in_time_gets_the_original(store: ObjectS
     found = await eventually(lambda: variants.get_or_create(original, 640, ImageEncoding.AVIF))
     assert found.size > original.size
     assert slow.made == 1
+
+
+class Aborting(Slow):
+    """A pool whose worker does not end in time."""
+
+    async def resize(self, read: Any, width: int, form: ImageEncoding) -> EncodedImage | None:
+        self.made += 1
+        raise DecodingAbortedError(f"{len(await read())} bytes to {width} as {form}")
+
+
+async def test_a_picture_that_took_too_long_is_not_tried_by_each_guest(store: ObjectStore) -> None:
+    pool = Aborting()
+    variants, original = Variants(store, pool), await _stored(store)
+    for width in domain.WIDTHS:
+        assert await variants.get_or_create(original, width, ImageEncoding.AVIF) is None
+    assert pool.made == 1
 
 
 async def test_a_part_of_a_picture(product: Client, shown: str) -> None:

@@ -6,8 +6,13 @@ from typing import BinaryIO, Protocol
 
 import msgspec
 
+from services.contracts.errors import UnavailableError
 from services.contracts.messages import UserErased
 from services.media.domain import ImageEncoding
+
+
+class DecodingAbortedError(UnavailableError):
+    """A picture took too long, or its decoder died of it."""
 
 
 class ObjectMetadata(msgspec.Struct, frozen=True):

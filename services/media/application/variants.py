@@ -11,7 +11,12 @@ from collections import OrderedDict
 from services.contracts.errors import InvalidError, UnavailableError
 from services.kit.runtime import logs
 from services.media import domain
-from services.media.application.ports import ImageProcessor, ObjectMetadata, Store
+from services.media.application.ports import (
+    DecodingAbortedError,
+    ImageProcessor,
+    ObjectMetadata,
+    Store,
+)
 from services.media.domain import ImageEncoding
 
 WAIT_SECONDS = 12.0
@@ -83,7 +88,7 @@ class Variants:
 
         try:
             made = await self._processor.resize(read, width, form)
-        except InvalidError as error:
+        except (InvalidError, DecodingAbortedError) as error:
             log.warning("a stored picture cannot be sized", error=error.message)
             made = None
         if made is None:

@@ -10,7 +10,7 @@ import msgspec
 
 from services.contracts.errors import InvalidError, UnavailableError
 from services.kit.runtime import logs
-from services.media.application.ports import EncodedImage
+from services.media.application.ports import DecodingAbortedError, EncodedImage
 from services.media.domain import ImageEncoding
 from services.media.gateways.worker_protocol import (
     LENGTH_BYTES,
@@ -30,7 +30,7 @@ IDLE_SECONDS = 15.0
 LEAVE_SECONDS = 5.0
 MAX_OUTCOME_BYTES = 200_000_000
 # A worker has only these variables, so no secret is in the memory that a decoder may leak.
-ENVIRONMENT = ("PATH", "LANG", "LC_", "LD_", "PYTHON", "COVERAGE", "COV_")
+ENVIRONMENT = ("PATH", "LANG", "LC_", "LD_", "PYTHON")
 
 log = logs.get(__name__)
 _outcomes: msgspec.msgpack.Decoder[Outcome] = msgspec.msgpack.Decoder(Outcome)
@@ -119,7 +119,7 @@ class ImageWorkerPool:
 
         Raises:
             InvalidError: not a picture that is taken.
-            UnavailableError: too much at once, or it took too long.
+            UnavailableError: too much at once; `DecodingAbortedError` where it took too long.
         """
 
         async def read() -> Task:
@@ -167,7 +167,7 @@ class ImageWorkerPool:
         except (TimeoutError, OSError, EOFError, msgspec.DecodeError) as error:
             self._end(worker, kill=True)
             log.warning("image processing aborted", task=type(task).__name__, error=repr(error))
-            raise UnavailableError("the picture could not be read in time") from error
+            raise DecodingAbortedError("the picture could not be read in time") from error
         except BaseException:
             self._end(worker, kill=True)
             raise

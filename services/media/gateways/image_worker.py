@@ -34,6 +34,10 @@ from services.media.gateways.worker_protocol import (
 
 MEMORY_BYTES = 1_200_000_000
 NICE_LEVEL = 5
+# Of a variant's height to its width: a strip of 16,000 rows takes longer than a worker is given.
+MAX_ASPECT = 4
+# Above this, AVIF is encoded as fast as can be, for the same reason.
+LARGE_PIXELS, FASTEST = 4_000_000, 10
 *_FIRST, _LAST = sorted(domain.FORMATS)
 EXPECTED = f"file: expected an {', '.join(_FIRST)} or {_LAST} picture"
 SRGB = ImageCms.createProfile("sRGB")
@@ -41,7 +45,7 @@ VARIANT_ENCODING: dict[str, dict[str, object]] = {
     "AVIF": {"quality": 60, "speed": 8, "max_threads": 1},
     "WEBP": {"quality": 80, "method": 4},
     "JPEG": {"quality": 85, "optimize": True, "progressive": True},
-    "PNG": {"optimize": True},
+    "PNG": {},
 }
 # An upload that has to be encoded anew loses as little as can be.
 NEAR_LOSSLESS: dict[str, dict[str, object]] = {
@@ -114,7 +118,9 @@ def resize(task: ResizeTask) -> Outcome:
         picture.draft("RGB", (task.width, task.width))
         picture.load()
         shown = _resizable(_turned(picture, _orientation(picture, found)))
-    shown.thumbnail((task.width, domain.MAX_SIDE), Image.Resampling.LANCZOS, reducing_gap=3.0)
+    shown.thumbnail(
+        (task.width, task.width * MAX_ASPECT), Image.Resampling.LANCZOS, reducing_gap=3.0
+    )
     shown = _in_srgb(shown)
     target = task.form.upper()
     if task.form is ImageEncoding.PLAIN:
@@ -162,6 +168,8 @@ def _in_srgb(picture: Image.Image) -> Image.Image:
 def _reencoded(picture: Image.Image, kind: str, orientation: int) -> bytes:
     """Return a picture turned upright and encoded as it was."""
     options = dict(NEAR_LOSSLESS.get(kind, {}))
+    if kind == "AVIF" and picture.width * picture.height > LARGE_PIXELS:
+        options["speed"] = FASTEST
     if isinstance(picture, JpegImagePlugin.JpegImageFile):
         options = _tables(picture, swapped=orientation >= FIRST_ROTATED)
     profile = icc.stripped(picture.info.get("icc_profile") or b"")
@@ -211,11 +219,21 @@ def serve(inbound: BinaryIO, outbound: BinaryIO) -> None:
         outbound.flush()
 
 
+def confine() -> None:
+    """Limit this process for good: without a new file descriptor it opens no file and no socket.
+
+    So it can import nothing either: what Pillow would load on demand is loaded first.
+    """
+    Image.init()
+    resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
+    for limit in (resource.RLIMIT_CORE, resource.RLIMIT_NOFILE, resource.RLIMIT_NPROC):
+        resource.setrlimit(limit, (0, 0))
+    os.nice(NICE_LEVEL)
+
+
 def main() -> None:
     """Limit this process and serve."""
-    resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
-    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    os.nice(NICE_LEVEL)
+    confine()
     warnings.simplefilter("error", Image.DecompressionBombWarning)
     Image.MAX_IMAGE_PIXELS = domain.MAX_PIXELS
     AvifImagePlugin.DEFAULT_MAX_THREADS = 1

@@ -20,6 +20,8 @@ JFIF, EXIF, PROFILE, ADOBE = b"JFIF\0", b"Exif\0\0", b"ICC_PROFILE\0", b"Adobe"
 APP0, APP1, APP2, APP14 = 0xE0, 0xE1, 0xE2, 0xEE
 PROFILE_HEADER = 14  # its name, its number and how many there are
 PROFILE_PART = 65_000
+# Encoders write about ten. Each goes over all pixels, and takes as few as 60 bytes.
+MAX_SCANS = 64
 
 # Within a scan a marker is 0xFF and a byte that is neither stuffing, nor a restart, nor fill.
 _NEXT = re.compile(rb"\xff[^\x00\xd0-\xd7\xff]")
@@ -41,7 +43,7 @@ def parse(data: bytes) -> ParsedImage:
             if size is not None:
                 raise MalformedImageError("two frames")
             size = _size(payload)
-        elif marker == APP1 and payload.startswith(EXIF):
+        elif marker == APP1 and payload.startswith(EXIF) and turned == UPRIGHT:
             turned = orientation(payload)
         elif marker == APP2 and payload.startswith(PROFILE) and len(payload) > PROFILE_HEADER:
             profile[payload[12]] = payload[PROFILE_HEADER:]
@@ -50,14 +52,16 @@ def parse(data: bytes) -> ParsedImage:
         if marker == SCAN:
             scans += 1
             kept.append(_scan(data, reader))
-    if size is None or not scans:
-        raise MalformedImageError("no picture in it")
+    if size is None or not 0 < scans <= MAX_SCANS:
+        raise MalformedImageError(f"expected a picture in 1 to {MAX_SCANS} scans")
     body = b"".join([b"\xff\xd8", *kept[:1], *_profile(profile), *kept[1:], b"\xff\xd9"])
     return ParsedImage(width=size[0], height=size[1], frames=1, stripped=body, orientation=turned)
 
 
 def _marker(reader: Reader) -> int:
-    if reader.number(1) != 0xFF:  # noqa: PLR2004 - every marker's first byte
+    while (first := reader.number(1)) == 0:  # some cameras pad their segments
+        pass
+    if first != 0xFF:  # noqa: PLR2004 - every marker's first byte
         raise MalformedImageError("no marker where one belongs")
     while (found := reader.number(1)) == 0xFF:  # noqa: PLR2004 - fill
         pass

@@ -26,7 +26,7 @@ def parse(data: bytes) -> ParsedImage:
     reader = Reader(data, len(SIGNATURE))
     kept: list[bytes] = [SIGNATURE]
     size, turned, announced, controls = None, UPRIGHT, 1, 0
-    name = b""
+    name, has_profile = b"", False
     while name != b"IEND":
         name, payload, whole = _chunk(reader)
         if size is None:
@@ -37,7 +37,8 @@ def parse(data: bytes) -> ParsedImage:
             controls += 1
         elif name == b"eXIf":
             turned = orientation(payload)
-        elif name == b"iCCP":
+        elif name == b"iCCP" and not has_profile:  # each may inflate a thousandfold
+            has_profile = True
             kept.append(_profile(payload))
         if name in KEPT:
             kept.append(whole)
