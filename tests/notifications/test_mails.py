@@ -1,6 +1,7 @@
 """Mails: when they are due, what they say, and that each is sent once, by a real mail server."""
 
 import asyncio
+import email.policy
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace
@@ -333,6 +334,23 @@ def test_headers_are_on_the_wire_as_they_are_meant() -> None:
     lines = message.as_bytes().decode().splitlines()
     assert f"List-Unsubscribe: <{stop}>" in lines
     assert not any(line.startswith("Reply-To") for line in lines)
+
+
+def test_a_subject_keeps_its_spaces_wherever_it_is_folded() -> None:
+    for length in range(1, 70):
+        words = wording.Words(f"{'n' * length} al Théâtre Édouard è qui", "perché", "html")
+        sent = mailer(1)._message("anna@example.com", words, "http://n.localhost").as_bytes()
+        assert sent.isascii()
+        assert email.message_from_bytes(sent, policy=email.policy.SMTP)["Subject"] == words.subject
+
+
+async def test_a_server_of_ascii_takes_any_domain_and_is_not_asked_again_for_other_names() -> None:
+    words, stop = wording.Words("Notte", "text", "html"), "http://n.localhost/stop"
+    async with mail_server() as (port, taken):
+        sender = mailer(port, smtp_username=LOGIN[0], smtp_password=LOGIN[1])
+        assert await sender.send("anna@straße.example", words, stop=stop)
+        assert not await sender.send("zoë@example.com", words, stop=stop)
+        assert [mail.rcpt_tos for mail in taken] == [["anna@xn--strae-oqa.example"]]
 
 
 async def test_whoever_has_the_address_from_a_mail_ends_them(post: Post) -> None:

@@ -251,3 +251,22 @@ async def test_preferences_that_are_changed_at_once_are_all_kept(database: Mongo
     changes: dict[str, Any] = {"daily": True, "mailed": frozenset(), "time_zone": "Europe/Rome"}
     await asyncio.gather(*(told.prefer(ANNA, **{name: one}) for name, one in changes.items()))
     assert await told.preferences(ANNA) == Preferences(**changes)
+
+
+async def test_a_device_whose_host_is_none_is_forgotten(pushing: Pushing) -> None:
+    odd = msgspec.structs.replace(DEVICE, endpoint="https://xn--a.push.apple.com/x")
+    await pushing.use_cases.subscribe(ANNA, odd)
+    await pushing.tell("e")
+    assert await pushing.push() == []
+    assert not await pushing.use_cases.subscriptions.of("anna")
+
+
+async def test_a_failure_that_nobody_expected_does_not_end_the_job(
+    pushing: Pushing, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await pushing.subscribe("phone")
+    await pushing.tell("e")
+    monkeypatch.setattr("services.notifications.application.wording.line", None)
+    assert await pushing.push() == []
+    monkeypatch.undo()
+    assert await pushing.push(minutes=16) == ["phone"]

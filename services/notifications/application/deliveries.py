@@ -72,13 +72,15 @@ class Deliveries(Ports, ABC):
 
     async def _try(self, recipient: Recipient) -> str:
         """Send, and return one of `OUTCOMES`."""
-        if recipient.tries > MAX_TRIES:  # the last try ended in an error that nobody expected
+        if recipient.tries > MAX_TRIES:  # the process died during the last try
             return "given_up"
         try:
             return "sent" if await self.send(recipient) else "needless"
         except UnavailableError as error:
             log.info("news waits", user_id=recipient.user_id, error=error.message)
-            return "postponed" if recipient.tries < MAX_TRIES else "given_up"
+        except Exception:  # one reader's news must not hold up that of the others
+            log.exception("news cannot be sent", user_id=recipient.user_id)
+        return "postponed" if recipient.tries < MAX_TRIES else "given_up"
 
     async def has_heard(self, _: Recipient, /) -> bool:
         """Tell whether somebody needs nothing by this channel now, read or not."""

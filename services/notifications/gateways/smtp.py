@@ -4,9 +4,12 @@ import asyncio
 import smtplib
 import ssl
 from email import policy
+from email.header import Header
 from email.message import EmailMessage
 from email.utils import formataddr, formatdate, make_msgid
 from typing import Literal
+
+import idna
 
 from services.contracts.errors import UnavailableError
 from services.kit.database_context import DatabaseSettings
@@ -66,11 +69,13 @@ class SmtpMailer:
         return True
 
     def _message(self, address: str, words: Words, stop: str) -> EmailMessage:
-        message = EmailMessage(policy.default.clone(refold_source="none"))
+        message = EmailMessage(policy.default.clone(refold_source="none", cte_type="7bit"))
         message["From"] = formataddr((self._sender_name, self._sender))
-        message["To"] = address
+        message["To"] = _with_ascii_domain(address)
         # What looks like an encoded word in a title would be decoded, with line breaks in it.
-        message["Subject"] = words.subject.replace("=?", "= ?")
+        subject = " ".join(words.subject.replace("=?", "= ?").splitlines())
+        # Raw, because the policy's folding loses the space between two encoded words.
+        message.set_raw("Subject", Header(subject, header_name="Subject").encode())
         message["Date"] = formatdate()
         message["Message-ID"] = make_msgid(domain=self._sender.rpartition("@")[2])
         # RFC 8058: programs ask the address themselves, with POST. Raw, because folding would turn
@@ -88,7 +93,10 @@ class SmtpMailer:
                 server.starttls(context=ssl.create_default_context())
             if self._login[0]:
                 server.login(*self._login)
-            server.send_message(message)
+            try:
+                server.send_message(message)
+            except smtplib.SMTPNotSupportedError as error:  # an address that needs SMTPUTF8
+                raise smtplib.SMTPRecipientsRefused({message["To"]: (REFUSED, b"")}) from error
 
     def _connect(self) -> smtplib.SMTP:
         if self._encryption == "TLS":
@@ -97,3 +105,12 @@ class SmtpMailer:
                 self._host, self._port, timeout=TIMEOUT_SECONDS, context=context
             )
         return smtplib.SMTP(self._host, self._port, timeout=TIMEOUT_SECONDS)
+
+
+def _with_ascii_domain(address: str) -> str:
+    """Return an address that a server without SMTPUTF8 takes, as far as its domain decides that."""
+    name, _, domain = address.rpartition("@")
+    try:
+        return f"{name}@{idna.encode(domain, uts46=True).decode()}"
+    except idna.IDNAError:
+        return address

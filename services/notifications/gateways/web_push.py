@@ -100,6 +100,8 @@ class WebPush:
             answer = await self._client.post(
                 url, content=body, headers=headers, timeout=SEND_SECONDS
             )
+        except (UnicodeError, httpx.InvalidURL):  # a host that is none, as xn--a
+            return False
         except httpx.HTTPError as error:
             raise UnavailableError("a push service does not answer") from error
         if answer.status_code in GONE:
