@@ -104,3 +104,10 @@ async def test_a_night_that_is_long_over_is_in_no_calendar(alone: Alone) -> None
     await alone.use_cases.events.save(long_ago)
     assert await read(alone, path) == {}
     assert await read(alone, f"/organizations/{club.id}/calendar") == {}
+
+
+async def test_a_place_at_the_meridian_has_no_exponent(alone: Alone) -> None:
+    place = {"name": "Observatory", "lat": 51.5, "lon": -0.00005}
+    event_id = await alone.create_event(await alone.register("organization"), location=place)
+    answer = await alone.events("GET", f"/{event_id}/calendar")
+    assert "GEO:51.500000;-0.000050" in answer.text.splitlines()

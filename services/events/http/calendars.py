@@ -145,7 +145,8 @@ def _component(night: Night) -> icalendar.Event:
         categories=event.tags,
     )
     if place and place.lat is not None and place.lon is not None:
-        component.add("geo", (place.lat, place.lon))
+        # The library would write 5e-05, which is no number of RFC 5545.
+        component["GEO"] = icalendar.prop.vInline(f"{place.lat:.6f};{place.lon:.6f}")
     return component
 
 

@@ -6,24 +6,34 @@ from importlib import resources
 
 import tzfpy
 
+# Of these countries, zone.tab names a zone at their edge first.
+MOST_POPULOUS = {
+    "AU": "Australia/Sydney",
+    "BR": "America/Sao_Paulo",
+    "CA": "America/Toronto",
+    "RU": "Europe/Moscow",
+    "UA": "Europe/Kyiv",
+}
+
 
 def zone_at(lat: float, lon: float) -> str | None:
     """Return the IANA name of the zone at a position in degrees, ``None`` where there is none."""
     return tzfpy.get_tz(lon, lat) or None
 
 
-@cache
 def zone_of(country_code: str) -> str | None:
     """Return the IANA name of the zone that most people of a country live in, by its ISO 3166 code.
 
     ``None`` for an unknown one.
     """
-    for line in resources.files("tzdata.zoneinfo").joinpath("zone.tab").open(encoding="utf-8"):
-        # A country's zones stand in the order of how many live there.
-        code, *rest = line.split()
-        if code == country_code.upper():
-            return rest[1]
-    return None
+    return _zones_by_country().get(country_code.upper())
+
+
+@cache
+def _zones_by_country() -> dict[str, str]:
+    table = resources.files("tzdata.zoneinfo").joinpath("zone.tab").read_text(encoding="utf-8")
+    rows = [line.split() for line in table.splitlines() if not line.startswith("#")]
+    return {code: zone for code, _, zone, *_ in reversed(rows)} | MOST_POPULOUS
 
 
 async def prepare() -> None:
