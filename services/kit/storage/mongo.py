@@ -47,6 +47,7 @@ DISK_CHECK_SECONDS = 30.0
 SELECTION_MS = 3_000
 POOL_SIZE = 50
 MAX_TOGETHER = 100
+MAX_ID = 1_000
 # NotWritablePrimary and its kin, shutdowns, writes that an administrator blocks, a disk without
 # room, and an account (11, 13, 18) that is as it should be again soon: the server cannot, for now.
 OUTAGE_CODES = frozenset(
@@ -196,6 +197,11 @@ class WriteBuffer:
         for collection, totals in self._counts.values():
             updates = [_increment(key, fields) for key, fields in totals.items()]
             await collection.bulk_write(updates, session=self._opened)
+
+
+def may_be_id(text: str) -> bool:
+    """Tell whether a text is short enough: huge ones would fail a read for all who share it."""
+    return len(text) <= MAX_ID
 
 
 class SharedRead(Generic[Key, Found]):

@@ -46,7 +46,7 @@ class MongoReplica(Generic[T]):
 
     async def get(self, key: str) -> T | None:
         """Return a copy, ``None`` where there is none, for many callers at once."""
-        return await self._together(key)
+        return await self._together(key) if mongo.may_be_id(key) else None
 
     async def _get_each(self, keys: Sequence[str]) -> Sequence[T | None]:
         found = await self.get_many(list(dict.fromkeys(keys)))

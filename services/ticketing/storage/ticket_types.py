@@ -65,7 +65,7 @@ class MongoTicketTypes:
 
     async def look(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
         """Do what `get_many` does, for many callers at once: in a rush all want the same."""
-        return await self._together(type_ids)
+        return await self._together([one for one in type_ids if mongo.may_be_id(one)])
 
     async def _of_many(
         self, wanted: Sequence[Collection[str]]

@@ -1,5 +1,7 @@
 """Replicas take the newest version of what is published, and nothing of what was deleted."""
 
+import asyncio
+
 import msgspec
 import pytest
 
@@ -44,3 +46,8 @@ async def test_replica_recreates_nothing_after_a_deletion(replica: MongoReplica[
     await replica.put("u", Profile("a"), 9)
     assert await replica.get("u") is None
     assert await replica.is_deleted("u")
+
+
+async def test_huge_ids_fail_nobody_who_shares_their_read(replica: MongoReplica[Profile]) -> None:
+    huge = [str(number) * 1_000_000 for number in range(20)]
+    assert await asyncio.gather(*map(replica.get, [*huge, "nobody"])) == [None] * 21
