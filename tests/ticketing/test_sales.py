@@ -23,6 +23,7 @@ from ticketing.test_orders import order_of, told
         ("Zoë;=1+1;", "Zoë;'=1+1;"),
         ("x; =cmd|' /C calc'!A0;", "x;' =cmd|' /C calc'!A0;"),
         ("\uff1d1+1", "'\uff1d1+1"),
+        ('x;"=1+1;', "x;'\"=1+1;"),
         ("Ada-Marie; Bob", "Ada-Marie; Bob"),
     ],
 )
@@ -131,3 +132,20 @@ async def test_revenue_is_what_the_ledger_has_for_good_tickets(
     booked = -balances(order)["tickets"] if news.received else 3_000
     good = [total.amount for total in await sales.totals("event") if total.status in SOLD]
     assert (good, [day.amount for day in await sales.days("event", "UTC")]) == ([booked], [booked])
+
+
+async def test_a_type_that_was_withdrawn_has_no_places_left(product: Client) -> None:
+    club = await product.register("organization")
+    event_id = await product.create_event(club)
+    withdrawn = await product.sell(club, event_id, quantity=500)
+    await product.ticketing("DELETE", f"/ticket-types/{withdrawn}", headers=club.auth)
+    sales = await product.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
+    assert [one["free"] for one in sales.json()["types"]] == [0]
+
+
+async def test_days_are_counted_in_a_zone_that_is_newer_than_the_database(product: Client) -> None:
+    club, buyer = await product.register("organization"), await product.register()
+    event_id = await product.create_event(club, timeZone="America/Coyhaique")
+    await product.buy(buyer, await product.sell(club, event_id))
+    sales = await product.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
+    assert [day["sold"] for day in sales.json()["days"]] == [1]

@@ -35,6 +35,27 @@ test("an organization still gets to the door once its night has begun", async ({
   await expect(page).toHaveURL(new RegExp(`/verify/next\\?event=${eventId}$`));
 });
 
+test("everybody can be paid back for a night that is broken off", async ({ page }) => {
+  const id = await signIn(page, "organization");
+  const found = await page.request.get(`/api/events/search?organizationId=${id}&other=upcoming`);
+  const { eventId } = (await found.json()).items[0];
+  await begin(page, eventId);
+  // Other tests need the tickets of the demo, so none is taken back.
+  const revenue = { amount: 1500.5, currency: "HUF" };
+  await page.route("**/api/ticketing/events/*/sales", (route) =>
+    route.fulfill({ json: { eventId, sold: 1, revenue, types: [], days: [] } }),
+  );
+  await page.route("**/api/ticketing/events/*/refund", (route) => {
+    revenue.amount = 0;
+    return route.fulfill({ status: 202, json: {} });
+  });
+  await page.goto(`/en/events/${eventId}/sales`);
+  await expect(page.getByText(/1,500\.50/)).toBeVisible();
+  await page.getByRole("button", { name: "Pay everybody back" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Pay everybody back" }).click();
+  await expect(page.getByText(/1,500\.50/)).toBeHidden({ timeout: 10_000 });
+});
+
 test("at the door a scanner's keys are a code, wherever the focus is", async ({ page }) => {
   await signIn(page, "organization");
   await page.goto("/en/verify/next");

@@ -22,7 +22,7 @@ CSV = "text/csv"
 COLUMNS = ("ticket", "attendee", "type", "price", "currency", "status", "bought", "admitted")
 # What a spreadsheet would run as a formula: at the beginning of a cell, and after a semicolon, too,
 # which separates cells where a comma is the decimal point.
-FORMULA = re.compile(r"(^|;)(?=\s*[=+\-@\t\r\uff1d\uff0b\uff0d\uff20])")
+FORMULA = re.compile(r"(^|;)(?=[\s\"]*[=+\-@\t\r\uff1d\uff0b\uff0d\uff20])")
 # By which spreadsheets know the encoding.
 MARK = "\ufeff"
 Reports = NamedDependency[SalesUseCases]

@@ -87,7 +87,7 @@ def _type_sales(one: TicketType, totals: Sequence[Total]) -> TypeSalesView:
         id=one.id,
         type=one.name,
         capacity=one.capacity,
-        free=one.free,
+        free=0 if one.is_withdrawn else one.free,
         held=one.held,
         sold=one.sold,
         admitted=sum(total.admitted for total in own.values()),

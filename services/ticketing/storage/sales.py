@@ -1,6 +1,10 @@
 """Orders, read by event for those who make it."""
 
 from collections.abc import AsyncIterator, Sequence
+from datetime import datetime
+from zoneinfo import ZoneInfo
+
+from pymongo.errors import OperationFailure
 
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
@@ -11,6 +15,7 @@ from services.ticketing.storage import orders
 
 # Of a year, and the day on which it began.
 MAX_DAYS = 366
+UNKNOWN_TIME_ZONE = 40485
 # Who was let in is inside, paid back or not.
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
 GUESTS: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
@@ -42,6 +47,15 @@ class MongoSales:
 
     async def days(self, event_id: str, time_zone: str) -> Sequence[Day]:
         """Return the last days with a sale, the first first."""
+        try:
+            return await self._days(event_id, time_zone)
+        except OperationFailure as error:
+            if error.code != UNKNOWN_TIME_ZONE:
+                raise
+        # The zone is newer than the database's list of them.
+        return await self._days(event_id, f"{datetime.now(ZoneInfo(time_zone)):%z}")
+
+    async def _days(self, event_id: str, time_zone: str) -> Sequence[Day]:
         day = {"date": "$createdAt", "format": "%Y-%m-%d", "timezone": time_zone}
         stages = [
             *_kept(event_id),

@@ -6,6 +6,9 @@ export function money(amount: number, currency: string): string {
   return new Intl.NumberFormat(locale.value, {
     style: "currency",
     currency,
+    // Browsers would round forints and rupiahs, which are charged with two digits.
+    minimumFractionDigits: 2,
+    maximumFractionDigits: 2,
     trailingZeroDisplay: "stripIfInteger",
   }).format(amount);
 }

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** Pays back everybody whose night was cancelled, once that is confirmed. */
+/** Pays back everybody whose night was cancelled or broken off, once that is confirmed. */
 import { ref } from "vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { useRefundOfAll } from "@/ticketing/sales/sales";
 
-const { eventId } = defineProps<{ eventId: string }>();
+const { eventId, isDue } = defineProps<{ eventId: string; isDue?: boolean }>();
 
 const isOpen = ref(false);
 const { mutate, status } = useRefundOfAll(eventId);
@@ -17,10 +17,11 @@ function refund(): void {
 </script>
 
 <template>
-  <div class="notice stack small">
-    <p>{{ status === "success" ? t("ticketing.refundBegun") : t("ticketing.refundDue") }}</p>
+  <div :class="['stack', 'small', { notice: isDue }]">
+    <p v-if="status === 'success'">{{ t("ticketing.refundBegun") }}</p>
+    <p v-else-if="isDue">{{ t("ticketing.refundDue") }}</p>
     <p v-if="status !== 'success'">
-      <button type="button" class="button danger" @click="isOpen = true">
+      <button type="button" :class="['button', { danger: isDue }]" @click="isOpen = true">
         {{ t("ticketing.refundAll") }}
       </button>
     </p>

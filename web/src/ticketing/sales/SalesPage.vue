@@ -36,9 +36,14 @@ const sales = useSales(id);
         </p>
       </header>
       <LoadedData v-if="!night.collaboratorIds.includes(userId)" v-slot="{ data }" :query="sales">
-        <RefundOfAll v-if="night.status === 'CANCELLED' && data.revenue.amount" :event-id="id" />
+        <RefundOfAll
+          v-if="night.status === 'CANCELLED' && data.revenue.amount"
+          :event-id="id"
+          is-due
+        />
         <SalesByType :sales="data" />
         <SalesByDay v-if="data.days.length" :days="data.days" />
+        <RefundOfAll v-if="night.status === 'COMPLETED' && data.revenue.amount" :event-id="id" />
       </LoadedData>
       <GuestList :event-id="id" :is-seller="night.creatorId === userId" />
     </LoadedData>

@@ -1,5 +1,6 @@
 /** How the sale of an event goes, and who comes. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { onScopeDispose } from "vue";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { t } from "@/kit/language";
@@ -9,6 +10,7 @@ export type Sales = components["schemas"]["SalesView"];
 export type Guest = components["schemas"]["AttendeeView"];
 
 const PAGE = 100;
+const REFRESH_MS = 3_000;
 
 export function useSales(eventId: string) {
   const params = { path: { event_id: eventId } };
@@ -30,14 +32,19 @@ export function useGuests(eventId: string) {
   });
 }
 
-/** Pays everybody back whose night was cancelled. */
+/** Pays everybody back. That happens in the background, so the figures are read again and again. */
 export function useRefundOfAll(eventId: string) {
   const params = { path: { event_id: eventId } };
-  return useMutation({
+  const cache = useQueryCache();
+  const refresh = () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
+  const timer = setInterval(() => refund.status.value === "success" && refresh(), REFRESH_MS);
+  onScopeDispose(() => clearInterval(timer));
+  const refund = useMutation({
     mutation: () => body(ticketing.POST("/events/{event_id}/refund", { params })),
     onSuccess: () => tell(t("ticketing.refundBegun")),
     onError: () => tell(t("problem.notSaved"), "bad"),
   });
+  return refund;
 }
 
 /** Takes one guest's ticket back; the money follows by itself. */
