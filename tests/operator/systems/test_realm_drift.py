@@ -13,6 +13,7 @@ import msgspec
 import pytest
 from joserfc.jwk import RSAKey
 
+from eventonight_operator.engine.fencing import FENCE, LeadershipLostError
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import SecretStore
@@ -818,3 +819,17 @@ async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
         assert re.search(r"realm eventonight \(.*passwordPolicy:", outcome.message)
         assert words in outcome.message
         assert await told(servers) == []
+
+
+async def test_nothing_is_written_where_the_lease_ended_during_the_login(
+    realm: Admin, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def lost_once_logged_in() -> None:
+        if realm.connection.token:
+            raise LeadershipLostError
+
+    assert not realm.connection.token
+    monkeypatch.setattr(FENCE, "_fence", lost_once_logged_in)
+    with pytest.raises(LeadershipLostError):
+        await realm.call("POST", "roles", {"name": "of-a-former-leader"})
+    assert not await realm.read("roles", search="of-a-former-leader")

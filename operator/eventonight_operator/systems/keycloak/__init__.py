@@ -305,8 +305,8 @@ class Keycloak:
             token=self._session[1] if self._session[0] == login else None,
             realm_name=self._realm,
             user_realm_name=reserved.REALM,
-            # Its annotation speaks of files; they would be read at each connection.
-            verify=await verification(self._secrets, place.ca_secret_ref),  # type: ignore[arg-type]
+            # A context: files would be read at each connection.
+            verify=await verification(self._secrets, place.ca_secret_ref),
             timeout=TIMEOUT_SECONDS,
         )
         connection.keycloak_openid.connection.async_s = connection.async_s

@@ -16,7 +16,7 @@ from keycloak.exceptions import (
 )
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.fencing import FENCE
+from eventonight_operator.engine.fencing import FENCE, LeadershipLostError
 from eventonight_operator.runtime import unreachable
 
 T = TypeVar("T")
@@ -24,7 +24,8 @@ NAME: Final = "keycloak"
 TIMEOUT_SECONDS: Final = 20
 MAX_WORDS: Final = 300
 REFUSALS: Final = (KeycloakAuthenticationError, KeycloakOperationError)
-LOGIN: Final = "/realms/master/protocol/openid-connect/token"
+TOKEN: Final = "/protocol/openid-connect/token"  # noqa: S105 - a path
+LOGIN: Final = f"/realms/master{TOKEN}"
 
 
 class MissingError(SystemFaultError):
@@ -38,6 +39,10 @@ class ExistsError(SystemFaultError):
 class Connection(KeycloakOpenIDConnection):
     """An administrator's connection, whose failures are faults of the system."""
 
+    def __init__(self, url: str, **settings: Any) -> None:
+        super().__init__(url, **settings)
+        self.async_s.event_hooks["request"].append(_fence)
+
     async def a_raw_get(self, *args: Any, **query: Any) -> httpx.Response:
         """Read."""
         response = await self._checked(partial(super().a_raw_get, *args, **query))
@@ -47,17 +52,14 @@ class Connection(KeycloakOpenIDConnection):
 
     async def a_raw_post(self, *args: Any, **query: Any) -> httpx.Response:
         """Make something."""
-        FENCE.check(NAME)
         return await self._checked(partial(super().a_raw_post, *args, **query))
 
     async def a_raw_put(self, *args: Any, **query: Any) -> httpx.Response:
         """Change something."""
-        FENCE.check(NAME)
         return await self._checked(partial(super().a_raw_put, *args, **query))
 
     async def a_raw_delete(self, *args: Any, **query: Any) -> httpx.Response:
         """Delete something; what is gone already is deleted."""
-        FENCE.check(NAME)
         try:
             return await self._checked(partial(super().a_raw_delete, *args, **query))
         except MissingError:
@@ -109,6 +111,8 @@ class Connection(KeycloakOpenIDConnection):
             yield
         except KeycloakConnectionError as error:
             cause = error.__cause__
+            if isinstance(cause, LeadershipLostError):
+                raise cause from None
             if not isinstance(cause, httpx.HTTPError):
                 raise
             words = unreachable.in_words(self._address, cause)
@@ -181,6 +185,12 @@ class Admin(KeycloakAdmin):
 
     def _path(self, path: str) -> str:
         return f"admin/realms/{self.connection.realm_name}/{path}".rstrip("/")
+
+
+async def _fence(request: httpx.Request) -> None:
+    """Fence a write as it leaves: the login before it may outlast the lease."""
+    if request.method != "GET" and not request.url.path.endswith(TOKEN):
+        FENCE.check(NAME)
 
 
 async def if_any(call: Awaitable[T]) -> T | None:
