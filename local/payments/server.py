@@ -17,6 +17,7 @@ from local.payments import page
 from local.payments.sessions import RefusedError, Sessions
 from local.payments.store import KeyUsedError, Object, Store
 from local.payments.webhooks import Webhooks
+from local.portal.limits import refusing_long_targets
 
 LIVE_KEYS = ("sk_live_", "rk_live_")
 # What is used of the real API; anything else is refused, so that nothing is used by mistake.
@@ -236,7 +237,7 @@ async def serve(
     """
     secret_key, secret = keys
     store = Store(state / "payments.db")
-    app = build(Provider(store, Sessions(store, address), secret_key))
+    app = refusing_long_targets(build(Provider(store, Sessions(store, address), secret_key)))
     # Idle connections count, too, and each replica of ticketing keeps up to a hundred after a rush.
     server = Server(
         app, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False, backlog=4_096

@@ -18,6 +18,7 @@ from litestar.types import Message, Scope
 
 from local.portal import tonight
 from local.portal.layout import page
+from local.portal.limits import refusing_long_targets
 from local.portal.mailbox import KEPT, Mail, Mailbox
 
 READS = (HttpMethod.GET, HttpMethod.HEAD)
@@ -169,6 +170,7 @@ async def serve(
     """Serve pages and catch mail until cancelled."""
     loop = asyncio.get_running_loop()
     catcher = await loop.create_server(mailbox.smtp, bind, smtp_port)
-    server = Server(app, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False)
+    served = refusing_long_targets(app)
+    server = Server(served, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False)
     async with catcher:
         await server.serve()

@@ -136,3 +136,9 @@ async def test_no_header_parameter_or_field_takes_long(product: Client, service:
             await check_cheap(product, service, method, call.path, **options, headers=headers)
             tried += 1
     assert tried
+
+
+@pytest.mark.parametrize("part", ["portal", "payments"])
+async def test_the_pages_beside_the_services_keep_no_long_query(product: Client, part: str) -> None:
+    answer = await product.http.get(f"{product.servers.url(part)}/health?{'a&' * 5_000}")
+    assert answer.status_code == 414
