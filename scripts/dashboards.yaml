@@ -165,10 +165,14 @@ operator:
   title: Operator
   about: Whether the installation is kept as its resource says.
   panels:
-  - title: Conditions that are not true
+  - title: Conditions that need a look
     says: docs/troubleshoot.md explains each.
     unit: short
-    queries: {"{{name}}: {{type}}": 'eventonight_operator_condition{@,status!="True"} > 0 or vector(0)'}
+    queries:
+      "{{name}}: {{type}} is {{status}}": >-
+        eventonight_operator_condition{@,type!~"Degraded|Paused|DriftDetected|DeletionBlocked",status!="True"} > 0
+        or eventonight_operator_condition{@,type=~"Degraded|Paused|DriftDetected|DeletionBlocked",status="True"} > 0
+        or on () vector(0)
     alert: EvenToNightNotReady
   - title: Since the last look
     says: Each resource is looked at once a minute at least.
@@ -192,7 +196,12 @@ operator:
   - title: Repairs
     says: Changes of others that were undone within an hour.
     unit: short
-    queries: {"{{kind}}": 'sum by (kind) (increase(eventonight_operator_drift_corrections_total{@}[1h]))'}
+    queries:
+      # A series begins at 1, which is no increase.
+      "{{kind}}": >-
+        sum by (kind) ((eventonight_operator_drift_corrections_total{@}
+        unless eventonight_operator_drift_corrections_total{@} offset 1h)
+        or increase(eventonight_operator_drift_corrections_total{@}[1h]))
     alert: EvenToNightNotReady
   - title: Writes
     says: What the operator changes in each system.

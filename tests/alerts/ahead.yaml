@@ -63,6 +63,16 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
+- name: EvenToNightServiceRestarting goes on while the pod waits for its next start
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x6 stale}
+  - {series: 'process_start_time_seconds{namespace="n",instance="a"}', values: 0 0 60 60 120 120 180 stale}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing",alertname="EvenToNightServiceRestarting"})
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightServiceRestarting"}', value: 1}
 - name: EvenToNightMessagesNotPublished fires
   interval: 1m
   input_series:

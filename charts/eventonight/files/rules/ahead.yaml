@@ -15,7 +15,8 @@ groups:
   - alert: EvenToNightServiceRestarting
     expr: >-
       sum by (namespace, service) (changes(process_start_time_seconds[30m])
-      * on (namespace, instance) group_left (service) eventonight_build_info) > 2
+      * on (namespace, instance) group_left (service)
+      topk by (namespace, instance) (1, last_over_time(eventonight_build_info[30m]))) > 2
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.service }} ends and starts again and again"
