@@ -55,6 +55,24 @@ test("a draft that was published in another tab is not deleted", async () => {
   expect((await event.json()).status).toBe("PUBLISHED");
 });
 
+test("two tabs that write one profile keep each other's fields", async () => {
+  for (const page of [one, other]) await page.goto("/en/settings").then(() => settled(page));
+  for (const [page, name] of [
+    [one, "bio"],
+    [other, "name"],
+  ] as const) {
+    await page.locator(`#profile [name=${name}]`).fill(`Another ${name}`);
+    const saved = page.waitForResponse((answer) =>
+      /profileDTO/.test(answer.request().postData() ?? ""),
+    );
+    await page.locator("#profile [name=name]").press("Enter");
+    await saved;
+  }
+  await other.reload();
+  await expect(other.locator("#profile [name=bio]")).toHaveValue("Another bio");
+  await expect(other.locator("#profile [name=name]")).toHaveValue("Another name");
+});
+
 test("one long word makes no page wider than a phone", async () => {
   await one.setViewportSize({ width: 320, height: 640 });
   for (const path of [eventPath, `${eventPath}/edit`, `${eventPath}/sales`, "/en/insights"]) {

@@ -61,7 +61,9 @@ export function useLikeToggle() {
       show(eventId, !liked);
       tell(t("problem.notSaved"), "bad");
     },
-    onSettled: (_data, _error, { eventId }) =>
-      cache.invalidateQueries({ key: ["events", eventId, "likes"] }),
+    onSettled: (_data, _error, { eventId }) => {
+      void cache.invalidateQueries({ key: ["users", userId.value, "likes"] }, false);
+      return cache.invalidateQueries({ key: ["events", eventId, "likes"] });
+    },
   });
 }

@@ -12,7 +12,12 @@ import { accessToken, userId } from "@/users/session";
 
 export interface Push {
   event: string;
-  data: { metadata?: Record<string, unknown>; number?: number; userId?: string };
+  data: { type?: string; metadata?: Record<string, unknown>; number?: number; userId?: string };
+}
+
+/** Tells whether a push changes what somebody's tickets say. */
+export function changesTickets({ data }: Push): boolean {
+  return ["event-changed", "event-cancelled", "order-refunded"].includes(data.type ?? "");
 }
 
 interface Position {

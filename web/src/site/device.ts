@@ -3,6 +3,7 @@ import { watch } from "vue";
 import { useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
+import { changesTickets, usePushes, type Push } from "@/notifications/live";
 import { pageOf } from "@/router";
 import { isOrganization, userId } from "@/users/session";
 
@@ -17,6 +18,7 @@ export function useDevice(): void {
     },
     { immediate: true },
   );
+  usePushes((push) => changesTickets(push) && renew(push).catch(() => undefined));
   if ("serviceWorker" in navigator) useNewVersions(navigator.serviceWorker);
 }
 
@@ -27,6 +29,11 @@ async function keep(): Promise<void> {
   if (isOrganization.value) return;
   const { keepTickets } = await import("@/ticketing/tickets/kept");
   await keepTickets();
+}
+
+async function renew({ data }: Push): Promise<void> {
+  const { renewTickets } = await import("@/ticketing/tickets/kept");
+  await renewTickets(String(data.metadata?.eventId));
 }
 
 /** Says that there is a new version, and takes it with the next page: nothing typed is lost. */

@@ -1,6 +1,6 @@
 /** Keeps what the app has read true: read anew after a push, and gone after a sign-out. */
 import { useQueryCache } from "@pinia/colada";
-import { usePushes } from "@/notifications/live";
+import { changesTickets, usePushes } from "@/notifications/live";
 import { onSignOut } from "@/users/session";
 
 const PAUSES_MS = [1_000, 3_000, 10_000, 30_000];
@@ -20,6 +20,12 @@ export function useCacheUpkeep(): void {
   }
 
   usePushes(({ event }) => refetch(event.startsWith("message") ? "chat" : "notifications"));
+  usePushes((push) => {
+    if (!changesTickets(push)) return;
+    const key = ["events", String(push.data.metadata?.eventId)];
+    cache.invalidateQueries({ key, exact: true }).catch(() => undefined);
+    refetch("ticketing");
+  });
 
   onSignOut(() => {
     for (const entry of cache.getEntries()) {

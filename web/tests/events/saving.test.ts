@@ -3,7 +3,7 @@ import { effectScope, ref } from "vue";
 
 vi.mock("@/users/session", () => ({ userId: { value: "me" } }));
 vi.mock("@/events/editor/saving/backup", () => ({ kept: () => null, keep() {}, forget() {} }));
-vi.mock("@/events/queries", () => ({ eventOf: async () => EVENT }));
+vi.mock("@/events/queries", () => ({ eventOf: vi.fn(async () => EVENT) }));
 vi.mock("@/kit/language", () => ({ t: String }));
 vi.mock("@/kit/pictures", () => ({}));
 vi.mock("@/events/editor/saving/store", () => ({
@@ -21,8 +21,9 @@ vi.mock("@pinia/colada", () => ({
 vi.stubGlobal("window", new EventTarget());
 
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
-import { changeTickets, readTickets } from "@/events/editor/saving/store";
+import { changeEvent, changeTickets, readTickets } from "@/events/editor/saving/store";
 import { newTicket } from "@/events/editor/tickets/tickets";
+import { eventOf, type Event } from "@/events/queries";
 
 const EVENT = { eventId: "1", status: "PUBLISHED", title: "Luna", timeZone: "Europe/Rome" };
 const TYPE = {
@@ -40,9 +41,13 @@ const TYPE = {
   phases: [],
 };
 
+function opened(): Saving {
+  return effectScope().run(() => useSaving({ event: EVENT, types: [TYPE] })) as Saving;
+}
+
 /** Returns an editor whose new title was saved, and whose new ticket type was not. */
 async function halfSaved(): Promise<Saving> {
-  const saving = effectScope().run(() => useSaving({ event: EVENT, types: [TYPE] })) as Saving;
+  const saving = opened();
   saving.form.title = "Luna Nuova";
   saving.form.tickets.push({ ...newTicket("Early"), price: 10 });
   vi.mocked(changeTickets).mockRejectedValueOnce(new Error("no connection"));
@@ -62,4 +67,31 @@ it("leaves alone, on a second try, what was added or changed elsewhere", async (
 
 it("knows that the event was changed although its tickets were not", async () => {
   expect((await halfSaved()).saved.value.title).toBe("Luna Nuova");
+});
+
+it("takes a collaborator out again whose saving got no answer", async () => {
+  const saving = opened();
+  saving.form.collaborators = ["other"];
+  vi.mocked(changeEvent).mockRejectedValueOnce(new Error("no connection"));
+  await saving.save();
+  saving.form.collaborators = [];
+  vi.mocked(eventOf).mockResolvedValueOnce({ ...EVENT, collaboratorIds: ["other"] } as Event);
+  await saving.save();
+  expect(vi.mocked(changeEvent).mock.lastCall?.[1].collaborators).toEqual([]);
+});
+
+it.each([
+  [2, "EUR"],
+  [15, "CZK"],
+])("sets back a price of %d %s whose saving got no answer", async (price, currency) => {
+  const saving = opened();
+  Object.assign(saving.form.tickets[0] ?? {}, { price });
+  saving.form.currency = currency;
+  vi.mocked(changeTickets).mockRejectedValueOnce(new Error("no connection"));
+  await saving.save();
+  Object.assign(saving.form, JSON.parse(JSON.stringify(saving.saved.value)));
+  vi.mocked(readTickets).mockResolvedValue([{ ...TYPE, price, lastPrice: price, currency }]);
+  await saving.save();
+  const [, changes, sent] = vi.mocked(changeTickets).mock.lastCall ?? [];
+  expect([changes?.changed, sent?.currency]).toMatchObject([[{ price: 15 }], "EUR"]);
 });

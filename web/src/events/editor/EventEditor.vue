@@ -92,7 +92,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         :saved="saved"
         :has-poster="poster !== ''"
         :is-draft="isDraft"
-        :is-changed="isUnsent"
+        :is-changed="isUnsent || failure !== null"
         :is-busy="isPublishing"
         @publish="publish"
       />

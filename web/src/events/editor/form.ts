@@ -134,6 +134,23 @@ export function untouched(stored: Form, saved: Form, form: Form): Partial<Form> 
   return Object.fromEntries(names.map((name) => [name, stored[name]]));
 }
 
+/** Returns the stored fields that were typed anew after a save that failed, and may have arrived. */
+export function retyped(stored: Form, tried: Form, form: Form): Partial<Form> {
+  const names = OWN_FIELDS.filter((name) => !isSame(form[name], tried[name]));
+  return Object.fromEntries(names.map((name) => [name, stored[name]]));
+}
+
+/** Returns what a form's types are changes of: one that was set back is a change of what was tried. */
+export function ticketBase(saved: Form, tried: Form, form: Form): Form {
+  const tickets = saved.tickets.map((ticket) => {
+    const [sent, typed] = [tried, form].map((one) =>
+      one.tickets.find(({ id }) => id === ticket.id),
+    );
+    return isSame(typed, ticket) ? (sent ?? ticket) : ticket;
+  });
+  return { ...saved, tickets };
+}
+
 /** Returns types with the ids of those that were saved although no answer came. */
 export function recognized(tickets: TicketFields[], saved: TicketFields[]): TicketFields[] {
   const taken = new Set(tickets.map(({ id }) => id));

@@ -32,6 +32,11 @@ export async function keepTickets(): Promise<void> {
   keepOwn(NAME, { at, lists, answers } satisfies Kept);
 }
 
+/** Keeps the tickets anew if some are for an event; who only likes it hears of its changes, too. */
+export async function renewTickets(eventId: string): Promise<void> {
+  if (JSON.stringify(own<Kept>(NAME)).includes(eventId)) await keepTickets();
+}
+
 /** Keeps the tickets anew if one of them is not among those that are kept: others sold it just now. */
 export async function keepTicket(id: string): Promise<void> {
   if (!JSON.stringify(own<Kept>(NAME)).includes(id)) await keepTickets();

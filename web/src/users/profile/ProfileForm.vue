@@ -13,7 +13,7 @@ import { useUnsaved } from "@/users/profile/unsaved";
 const GENDERS = ["female", "male", "other"] as const;
 const today = new Date().toISOString().slice(0, 10);
 const { account, profile } = session.value ?? {};
-const { values, isRestored, forget } = useUnsaved("profile", {
+const { values, isRestored, typedOf, forget } = useUnsaved("profile", {
   name: profile?.name ?? "",
   bio: profile?.bio ?? "",
   contacts: profile?.contacts?.join("\n") ?? "",
@@ -27,11 +27,11 @@ const { problems, isSending, submit } = useSending(
   async () => {
     const { name, bio, contacts, birthDate, gender } = values;
     await mutateAsync({
-      account: {
+      account: typedOf({
         birthDate: birthDate ? `${birthDate}T00:00:00.000Z` : null,
         gender: gender || null,
-      },
-      profile: { name, bio: bio || null, contacts: linesOf(contacts) },
+      }),
+      profile: typedOf({ name, bio: bio || null, contacts: linesOf(contacts) }),
     });
     forget();
     tell(t("users.saved"));

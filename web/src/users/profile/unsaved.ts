@@ -20,6 +20,19 @@ export function useUnsaved<T extends Record<string, string>>(name: string, saved
   const isRestored = kept?.userId === userId;
   const values = reactive({ ...saved, ...(isRestored ? kept.typed : {}) }) as T;
 
+  const edited = new Set(Object.keys(isRestored ? kept.typed : {}));
+  for (const field of Object.keys(saved))
+    watch(
+      () => values[field],
+      () => edited.add(field),
+    );
+
+  /** Returns those of some fields that were typed in: another device may have changed the rest. */
+  function typedOf<F extends object>(fields: F): Partial<F> {
+    const typed = Object.entries(fields).filter(([field]) => edited.has(field));
+    return Object.fromEntries(typed) as Partial<F>;
+  }
+
   function forget(): void {
     sessionStorage.removeItem(key);
   }
@@ -31,5 +44,5 @@ export function useUnsaved<T extends Record<string, string>>(name: string, saved
     const typed = Object.fromEntries(changes);
     sessionStorage.setItem(key, JSON.stringify({ userId, typed }));
   });
-  return { values, isRestored, forget };
+  return { values, isRestored, typedOf, forget };
 }

@@ -60,7 +60,9 @@ export function useSaving({ event, types }: Start) {
   let timer = 0;
   let wait = RETRY_MS;
   let tried: { title: string; at: number } | undefined;
-  let isTicketLost = false;
+  // What was last sent without a good answer.
+  let triedEvent: Form | undefined;
+  let triedTickets: Form | undefined;
   // A new event has no id to queue by.
   const editor = crypto.randomUUID();
 
@@ -93,6 +95,7 @@ export function useSaving({ event, types }: Start) {
     // What is public is changed when told to only.
     if (wanted === "DRAFT" && !isDraft.value) return tell(t("editor.publishedElsewhere"));
     const sent = copy(next.value);
+    triedEvent = sent;
     const isMove = wanted !== status.value;
     const [before, after] = [saved.value, sent].map((one) => content.eventBody(one, status.value));
     if (!stored) await make(sent);
@@ -112,6 +115,7 @@ export function useSaving({ event, types }: Start) {
     if (isMove) await store.changeEvent(stored ?? (await eventOf(id.value)), sent, wanted);
     status.value = wanted;
     saved.value = sent;
+    triedEvent = undefined;
     for (const service of ["events", "ticketing"]) {
       await cache.invalidateQueries({ key: [service] }, false);
     }
@@ -120,7 +124,9 @@ export function useSaving({ event, types }: Start) {
   /** Takes over what others have changed meanwhile, in fields that were not changed here. */
   async function catchUp(): Promise<Event> {
     const stored = await eventOf(id.value);
-    const theirs = content.untouched(content.formOf(stored, [], ownZone), saved.value, form);
+    const current = content.formOf(stored, [], ownZone);
+    if (triedEvent) saved.value = { ...saved.value, ...content.retyped(current, triedEvent, form) };
+    const theirs = content.untouched(current, saved.value, form);
     Object.assign(form, copy(theirs));
     saved.value = { ...saved.value, ...theirs };
     if (stored.status === "PUBLISHED") status.value = stored.status;
@@ -143,18 +149,21 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function sendTickets(sent: Form): Promise<void> {
-    if (isTicketLost) {
+    if (triedTickets) {
       const found = await store.readTickets(id.value);
       const tickets = found.map((type) => ticketOf(type, sent.when));
+      const isSetBack = triedTickets.currency !== sent.currency;
+      const currency = (isSetBack && found[0]?.currency) || saved.value.currency;
+      const base = content.ticketBase(saved.value, triedTickets, form);
       // What was added elsewhere has to be in the form: one that it lacks is withdrawn, and paid back.
-      const current = { ...saved.value, tickets };
-      form.tickets = copy(content.merged(current, saved.value, form).tickets);
-      sent.tickets = copy(content.merged(current, saved.value, sent).tickets);
+      const current = { ...saved.value, tickets, currency };
+      form.tickets = copy(content.merged(current, base, form).tickets);
+      sent.tickets = copy(content.merged(current, base, sent).tickets);
       saved.value = current;
     }
-    isTicketLost = true;
+    triedTickets = sent;
     await store.changeTickets(id.value, content.ticketChanges(saved.value, sent), sent, ticketDone);
-    isTicketLost = false;
+    triedTickets = undefined;
   }
 
   /** Notes at once that a type is saved, or gone: the next one may fail. */
