@@ -148,9 +148,10 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             # Nobody tells that a chat was read: its delivery looks at once who is connected.
             found["push"] = now if kind in CHAT else self.awake(here)
         if kind in self.mailed:
-            earliest = here + MAIL_DELAY
+            earliest = now + MAIL_DELAY  # in UTC: the clocks of the place may change meanwhile
             if mailed_at is not None:
-                earliest = max(earliest, mailed_at.astimezone(here.tzinfo) + MAIL_PAUSE)
+                earliest = max(earliest, mailed_at + MAIL_PAUSE)
+            earliest = earliest.astimezone(here.tzinfo)
             waits = self.daily and kind not in URGENT
             found["mail"] = self.awake(_next(earliest, DAILY_HOUR) if waits else earliest)
         return found
@@ -206,7 +207,7 @@ class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """What is copied here of an event; dates are texts in UTC.
 
-    Of its place, an empty text says that it has none, ``None`` that nothing was told.
+    Of its place and its end, an empty text says that it has none, ``None`` that nothing was told.
     """
 
     status: str = ""
@@ -226,7 +227,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """Return what people plan by, as it is on the wire."""
         return {
             "date": self.date,
-            "endDate": self.end_date,
+            "endDate": self.end_date or None,
             "locationName": self.location_name or None,
             "locationAddress": self.location_address or None,
         }

@@ -288,7 +288,7 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
         status=message.status,
         name=message.name,
         date=message.date,
-        end_date=message.end_date,
+        end_date=message.end_date or "",
         location_name=message.location_name or "",
         location_address=message.location_address or "",
         time_zone=message.time_zone,

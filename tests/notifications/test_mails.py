@@ -402,3 +402,10 @@ async def test_the_product_mails_that_a_liked_night_is_cancelled(product: Client
 
     await eventually(mailed)
     await database.close()
+
+
+@pytest.mark.parametrize(("hour", "minute"), [(0, 57), (1, 20)])
+def test_a_mail_waits_five_minutes_also_while_the_clocks_go_back(hour: int, minute: int) -> None:
+    now = datetime(2026, 10, 25, hour, minute, tzinfo=UTC)
+    due = Preferences(time_zone="Europe/Athens").due("reminder", now, None)
+    assert due["mail"] == now + timedelta(minutes=5)

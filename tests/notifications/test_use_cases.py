@@ -673,3 +673,12 @@ async def test_a_grouped_list_goes_on_beyond_what_is_grouped_at_once(
         parts.append(await context.notifications.newer(CLUB, parts[-1].before, limit, grouped=True))
     assert all(0 < len(part.items) <= limit for part in parts)
     assert sum(1 + others for part in parts for _, others in part.items) == 12
+
+
+async def test_an_end_that_is_taken_away_is_a_change(context: Context) -> None:
+    date, end = "2026-05-08T20:00:00", "2026-05-09T02:00:00"
+    for message in (replace(updated(date), end_date=end), like(), updated(date)):
+        await context.told(message)
+    await context.announce()
+    (told,) = [push.data["metadata"] for push in context.sockets.of("anna")]
+    assert (told["before"]["endDate"], told.get("endDate")) == (end, None)

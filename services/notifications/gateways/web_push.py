@@ -38,6 +38,7 @@ GONE = frozenset({httpx.codes.NOT_FOUND, httpx.codes.GONE})
 # No other address is ever called: whoever subscribes could name one inside the cluster.
 SERVICES = (
     "fcm.googleapis.com",
+    "jmt17.google.com",  # of Chromium, and of Chrome before its release
     "push.services.mozilla.com",
     "push.apple.com",
     "notify.windows.com",
