@@ -33,7 +33,7 @@ from services.contracts.errors import ConflictError, InvalidError, UnavailableEr
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
 from services.ticketing.gateways import stripe
-from services.ticketing.gateways.stripe import StripePayments, proxy_to_stripe
+from services.ticketing.gateways.stripe import StripePayments, _dispute, proxy_to_stripe
 from ticketing.test_orders import order_of
 
 MOCK = "github.com/stripe/stripe-mock@v0.203.0"
@@ -260,3 +260,10 @@ async def test_what_is_signed_but_no_event_is_refused_in_words(body: bytes) -> N
     signed = hmac.new(b"whsec", b"%d.%s" % (now, body), "sha256").hexdigest()
     with pytest.raises(InvalidError, match="body: expected an event"):
         StripePayments("sk_test_1", "whsec").read(body, f"t={now},v1={signed}")
+
+
+@pytest.mark.parametrize(("case", "state"), [("block", "won"), ("resolution", "lost")])
+def test_a_dispute_that_was_prevented_does_not_stay_open(case: str, state: str) -> None:
+    details = {"card": {"case_type": case}}
+    told = {"id": "du_1", "amount": 1, "status": "prevented", "payment_method_details": details}
+    assert _dispute(told).state == state

@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from threading import Lock
 from typing import Any, Final
+from zoneinfo import ZoneInfo
 
 import manimgx_fonts
 import typst
@@ -124,6 +125,7 @@ def _bytes(compiled: Any) -> bytes:
 
 def _page(one: Printed, language: str) -> dict[str, Any]:
     words, order, ticket = WORDS[language], one.order, one.ticket
+    bought = order.created_at.astimezone(ZoneInfo(one.event.time_zone or "UTC"))
     return {
         "title": title(one),
         "when": when(one.event, language),
@@ -132,7 +134,7 @@ def _page(one: Printed, language: str) -> dict[str, Any]:
         "type": ticket.type_name,
         "facts": [
             [words["price"], price(one, language)],
-            [words["bought"], format_date(order.created_at.date(), "long", locale=language)],
+            [words["bought"], format_date(bought.date(), "long", locale=language)],
             [words["ticket"], ticket.id],
             [words["event"], order.event_id],
         ],

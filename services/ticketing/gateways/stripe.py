@@ -296,6 +296,9 @@ def _payment(session: Mapping[str, Any]) -> Payment:
 
 def _dispute(told: Mapping[str, Any]) -> Dispute:
     state: Any = {"won": "won", "warning_closed": "won", "lost": "lost"}.get(told["status"], "open")
+    if told["status"] == "prevented":  # resolved by giving the money back, or else blocked
+        card = (told.get("payment_method_details") or {}).get("card") or {}
+        state = "lost" if card.get("case_type") == "resolution" else "won"
     return Dispute(id=told["id"], amount=told["amount"], state=state)
 
 
