@@ -158,5 +158,4 @@ def message_id(sender_id: str, key: str | None) -> str:
 
 def contains(search_name: str, part: str) -> bool:
     """Tell whether a name has a text in it; no text is in all, one of mere accents in none."""
-    wanted = texts.folded_query(part)
-    return wanted in search_name if wanted else not part.strip()
+    return not part.strip() or texts.contains(search_name, part)

@@ -4,7 +4,6 @@ A check returns the value as it is to be kept, or raises `InvalidError` with the
 was expected. What nobody can see is no text: a name of zero-width spaces is refused like a blank.
 """
 
-import functools
 import re
 import unicodedata
 from datetime import UTC, datetime
@@ -35,6 +34,14 @@ SPACES: Final = (
 UNSOUND: Final = frozenset({"Cc", "Cs", "Zl", "Zp"})
 # They turn the text around them, too, so that something else is read than what is stored.
 TURNING: Final = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069")
+# Closed embeddings and isolates keep to themselves: phones copy numbers and names within them.
+_ENCLOSED = re.compile(
+    "[\u202a\u202b]([^\n\r\u202a-\u202e\u2066-\u2069]*)\u202c"
+    "|[\u2066-\u2068]([^\n\r\u202a-\u202e\u2066-\u2069]*)\u2069"
+)
+# What `folded` leaves apart, and people type for each other.
+_ALIKE: Final = {one: row for row in ("i\u0131", "oø", "lł", "dđð", "'\u2019\u02bc") for one in row}
+_FIRST_ALIKE: Final = {ord(one): row[0] for one, row in _ALIKE.items()}
 # Never seen whatever their category: joiners and selectors, tags, and what is no character.
 UNSEEN: Final = re.compile(
     "[\u034f\u17b4\u17b5\u180b-\u180f\u2065\ufdd0-\ufdef\ufe00-\ufe0f\ufff0-\ufff8\ufffe\uffff"
@@ -96,7 +103,8 @@ def paragraphs(field: str, value: str, longest: int) -> str:
     text = _of_length(field, value, longest)
     if not shows(text):
         raise InvalidError(f"{field}: must not be blank, expected a visible text", field=field)
-    return sound(field, text, allowed=LINES)
+    sound(field, _ENCLOSED.sub(r"\1\2", text), allowed=LINES)
+    return text
 
 
 def _of_length(field: str, text: str, longest: int, shortest: int = 1) -> str:
@@ -178,7 +186,9 @@ def _is_host(parts: SplitResult) -> bool:
         return IPv6Address(name[1:-1]).scope_id is None
     if name.rstrip(".").rpartition(".")[2].isdecimal():
         return IPv4Address(name) is not None
-    return len(name) <= MAX_HOST and _HOST.fullmatch(name) is not None
+    # The vowel signs of Indian scripts and Thai are no letters to a pattern.
+    letters = "".join(one for one in name if unicodedata.category(one) not in {"Mn", "Mc"})
+    return len(name) <= MAX_HOST and _HOST.fullmatch(letters) is not None
 
 
 def birth_date(field: str, value: datetime, now: datetime) -> datetime:
@@ -199,8 +209,25 @@ def folded(value: str) -> str:
     return bare.casefold().strip()
 
 
-# For what is looked for in thousands of names, one after the other.
-folded_query = functools.lru_cache(maxsize=1)(folded)
+def alike(letter: str) -> str:
+    """Return a folded letter together with those that a search takes for the same: l and ł."""
+    return _ALIKE.get(letter, letter)
+
+
+def pattern(wanted: str) -> str:
+    """Return a regular expression for a folded text, with `alike` letters for each other."""
+    return "".join(f"[{_ALIKE[one]}]" if one in _ALIKE else re.escape(one) for one in wanted)
+
+
+def contains(name: str, part: str) -> bool:
+    """Tell whether a folded name has a typed text in it; one of mere accents is in none."""
+    wanted = _unified(part)
+    return bool(wanted) and wanted in name.translate(_FIRST_ALIKE)
+
+
+@lru_cache(maxsize=1)  # it is looked for in thousands of names, one after the other
+def _unified(part: str) -> str:
+    return folded(part).translate(_FIRST_ALIKE)
 
 
 @cache

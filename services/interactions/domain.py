@@ -217,5 +217,4 @@ def contains(name: str | None, part: str) -> bool:
 
     A text of nothing else is in no name.
     """
-    wanted = texts.folded_query(part)
-    return bool(wanted) and wanted in texts.folded(name or "")
+    return texts.contains(texts.folded(name or ""), part)

@@ -3,10 +3,11 @@
 import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta
+from itertools import product
 from typing import Any
 
 import msgspec
-from bson import ObjectId
+from bson import ObjectId, Regex
 from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
@@ -121,7 +122,7 @@ class MongoUsers:
         """
         query: Document = {} if role is None else {"role": role}
         if prefix:
-            query["folded"] = {"$regex": f"^{re.escape(prefix)}"}
+            query["folded"] = {"$in": _beginnings(prefix)}
         rows = self._rows.find(query).sort([("role", ASCENDING), ("createdOrder", ASCENDING)])
         found = await rows.skip(asked.offset).limit(asked.limit + 1).to_list()
         return cut([from_document(row, User) for row in found], asked)
@@ -252,3 +253,9 @@ def _document(user: User) -> Document:
         "folded": sorted({texts.folded(account.username), texts.folded(name)}),
         "signIn": [sign_in_name(account.username), sign_in_name(account.email)],
     }
+
+
+def _beginnings(prefix: str) -> list[Regex[str]]:
+    """Return patterns for a prefix; its first letters are spelled out, which bounds the index."""
+    heads = map("".join, product(*map(texts.alike, prefix[:3])))
+    return [Regex(f"^{re.escape(head)}{texts.pattern(prefix[3:])}") for head in heads]

@@ -1,11 +1,13 @@
 """What counts as a text, a web address and a date of birth."""
 
+import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from error_assertions import refusal
 from services.contracts import texts
+from services.contracts.errors import InvalidError
 
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)
 NOTHING_TO_SEE = (
@@ -187,3 +189,24 @@ def test_nobody_is_born_before_1900_or_tomorrow() -> None:
         assert found == expected
     for born in (datetime(1900, 1, 1, tzinfo=UTC), NOW):
         assert texts.birth_date("birthDate", born, NOW) == born
+
+
+def test_what_a_phone_copies_between_closed_marks_of_direction_is_a_text() -> None:
+    pasted = "call \u202a+20 100 123\u202c, @\u2068Ana\u2069"
+    assert texts.paragraphs("content", pasted, 100) == pasted
+    for turning in ("a\u202egpj.exe\u202c", "a\u2067\u202eb\u2069", "a\u202a\0\u202c"):
+        with pytest.raises(InvalidError):
+            texts.paragraphs("content", turning, 100)
+
+
+def test_a_host_may_have_vowel_signs() -> None:
+    assert texts.web_address("link", "https://उदाहरण.भारत")
+
+
+@pytest.mark.parametrize(
+    ("name", "typed"), [("Iş\u0131k", "\u0131şik"), ("Łukasz", "luk"), ("O\u2019Brien", "o'b")]
+)
+def test_a_name_is_found_by_the_letters_of_any_keyboard(name: str, typed: str) -> None:
+    assert texts.contains(texts.folded(name), typed)
+    assert re.match(texts.pattern(texts.folded(typed)), texts.folded(name))
+    assert not re.match(texts.pattern(".*"), texts.folded(name))

@@ -196,3 +196,10 @@ async def test_a_prefix_that_no_name_has_finds_nobody(product: Client, prefix: s
     assert (found.status_code, found.json()["data"]) == (200, [])
     blank = await product.users("GET", "/search", params={"prefix": " "})
     assert blank.json()["data"] != []
+
+
+async def test_a_name_is_found_without_its_own_keyboard(product: Client) -> None:
+    mark = uuid.uuid4().hex[:8]
+    person = await product.register("member", f"Łukasz Søren {mark}")
+    found = await product.users("GET", "/search", params={"prefix": f"lukasz soren {mark}"})
+    assert [one["id"] for one in found.json()["data"]] == [person.id]

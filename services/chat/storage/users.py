@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from pymongo import ASCENDING, IndexModel
 
 from services.chat.domain import Party, User
+from services.contracts import texts
 from services.kit.storage.mongo import Document, Indexes
 from services.kit.storage.replica import PEOPLE, MongoPeople
 
@@ -23,7 +24,7 @@ class MongoUsers(MongoPeople[User]):
         """Return users of a role by name, besides some."""
         query: Document = {
             "role": role,
-            "searchName": {"$regex": re.escape(name)},
+            "searchName": {"$regex": texts.pattern(name)},
             "_id": {"$nin": list(besides), "$regex": f"^{re.escape(prefix)}"},
         }
         order = [("searchName", ASCENDING), ("_id", ASCENDING)]
