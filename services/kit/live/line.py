@@ -28,6 +28,8 @@ MAX_REQUEST_SECONDS = 40.0
 MAX_POST_SECONDS = 20.0
 # Besides answers to pings. Engine.IO answers some by itself, into a queue without a limit.
 MAX_FRAMES_PER_SECOND = 200
+# ASGI's connect, the probe and the upgrade: Engine.IO has a timeout for later ones only.
+OPENING_MESSAGES = 3
 
 
 class Line:
@@ -43,6 +45,7 @@ class Line:
         self._send = send
         self._is_stalled = False
         self._second = self._frames = self._unanswered_pings = 0
+        self._opening = OPENING_MESSAGES
         self.has_left = False
 
     async def send(self, message: Message) -> None:
@@ -59,9 +62,7 @@ class Line:
         """Return what the client says; one that stalls, floods or talks nonsense counts as gone."""
         gone = {"type": "websocket.disconnect", "code": ABNORMAL_CLOSURE}
         try:
-            # Engine.IO would wait for ever for the probe of an upgrade.
-            async with asyncio.timeout(MAX_REQUEST_SECONDS):
-                message = await self._receive()
+            message = await (self._receive_in_time() if self._opening else self._receive())
         except TimeoutError:
             return gone
         if self._is_stalled or self._frames > MAX_FRAMES_PER_SECOND:
@@ -75,6 +76,11 @@ class Line:
         else:
             self._count_frame()
         return message
+
+    async def _receive_in_time(self) -> Message:
+        self._opening -= 1
+        async with asyncio.timeout(MAX_REQUEST_SECONDS):
+            return await self._receive()
 
     def _count_frame(self) -> None:
         second = int(asyncio.get_running_loop().time())

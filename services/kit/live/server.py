@@ -1,5 +1,7 @@
 """The HTTP server of services with sockets: it ends although clients stay connected."""
 
+import asyncio
+import gc
 import socket
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -14,6 +16,9 @@ CLOSE_SECONDS = 3
 BACKLOG = 1_024
 # As much as the other services read: which of the headers is too long is for the service to say.
 HEADER_BYTES = 400_000
+COLLECTION_SECONDS = 60.0
+# Collections of younger objects after which a full one comes sooner; Python's own number is 10.
+FULL_COLLECTION_THRESHOLD = 100
 
 Drain = Callable[[Callable[[], None]], Awaitable[None]]
 
@@ -70,6 +75,22 @@ class SocketServer:
     def stop(self) -> None:
         """Take no more connections, and close those that there are."""
         self._server.should_exit = True
+
+
+async def collect_garbage() -> None:
+    """Make full collections rare, and have one each minute for closed sockets; until cancelled.
+
+    The timers of heartbeats live long enough to count as old. Among 5,000 sockets they set off a
+    full collection every few seconds, which stopped the process for a second and found nothing.
+    """
+    young, middle, old = gc.get_threshold()
+    gc.set_threshold(young, middle, FULL_COLLECTION_THRESHOLD)
+    try:
+        while True:
+            await asyncio.sleep(COLLECTION_SECONDS)
+            gc.collect()
+    finally:
+        gc.set_threshold(young, middle, old)
 
 
 class _Server(uvicorn.Server):

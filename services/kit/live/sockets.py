@@ -43,7 +43,7 @@ from services.kit.live.line import WRITE_SECONDS, App, guarded, is_polling_hands
 from services.kit.live.presence import Presence
 from services.kit.live.presence_updates import PresenceUpdates
 from services.kit.live.pushes import Journal, Position, Push, Readers
-from services.kit.live.server import SocketServer
+from services.kit.live.server import SocketServer, collect_garbage
 from services.kit.live.session_affinity import SessionAffinity
 from services.kit.live.session_audit import SessionAudit
 from services.kit.runtime import logs, metrics
@@ -195,6 +195,7 @@ class Sockets:
             "broadcasts": self._broadcasts.send,
             "subscription": self._broadcasts.listen,
             "presence updates": self._updates.tell_everybody,
+            "garbage collection": collect_garbage,
         }
 
     async def check(self) -> None:
