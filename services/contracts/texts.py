@@ -186,9 +186,13 @@ def _is_host(parts: SplitResult) -> bool:
         return IPv6Address(name[1:-1]).scope_id is None
     if name.rstrip(".").rpartition(".")[2].isdecimal():
         return IPv4Address(name) is not None
-    # The vowel signs of Indian scripts and Thai are no letters to a pattern.
-    letters = "".join(one for one in name if unicodedata.category(one) not in {"Mn", "Mc"})
+    # The vowel signs of Indian scripts and Thai are no letters to a pattern; none comes first.
+    letters = ".".join(label[:1] + _without_marks(label[1:]) for label in name.split("."))
     return len(name) <= MAX_HOST and _HOST.fullmatch(letters) is not None
+
+
+def _without_marks(text: str) -> str:
+    return "".join(one for one in text if unicodedata.category(one) not in {"Mn", "Mc"})
 
 
 def birth_date(field: str, value: datetime, now: datetime) -> datetime:

@@ -140,6 +140,7 @@ def test_web_addresses_are_kept_as_they_are(address: str) -> None:
         "http://example.it/a b",
         "http://ex\u200bample.it",
         "http://example.it/\u202ea",
+        "http://\u0301example.it",
         "http://exa\nmple.it",
         "https://user:pw@host",
         "https://user@host",

@@ -63,6 +63,7 @@ def test_two_typos_are_worse_than_one() -> None:
 def test_short_runs_between_signs_are_one_word() -> None:
     assert tokenizer.query_tokens("r&b a.b.c rock") == ["rb", "abc", "rock"]
     assert tokenizer.query_tokens("ab-cd") == ["abcd"]
+    assert tokenizer.query_tokens('ת"א') == ["תא"]
     assert tokenizer.query_tokens("東京、渋谷") == ["東京", "渋谷"]
     assert tokenizer.query_tokens("حف\u0640\u0640لة") == ["حفلة"]
     assert tokenizer.query_tokens("hip-hop-la") == ["hip", "hop", "la"]

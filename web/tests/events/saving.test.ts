@@ -95,3 +95,20 @@ it.each([
   const [, changes, sent] = vi.mocked(changeTickets).mock.lastCall ?? [];
   expect([changes?.changed, sent?.currency]).toMatchObject([[{ price: 15 }], "EUR"]);
 });
+
+it("keeps a colleague's changes where what is set back had never arrived", async () => {
+  const saving = opened();
+  saving.form.title = "Luna Nuova";
+  Object.assign(saving.form.tickets[0] ?? {}, { price: 2 });
+  vi.mocked(changeEvent).mockRejectedValueOnce(new Error("no connection"));
+  await saving.save();
+  saving.form.title = EVENT.title;
+  vi.mocked(eventOf).mockResolvedValueOnce({ ...EVENT, title: "Sole" } as Event);
+  vi.mocked(changeTickets).mockRejectedValueOnce(new Error("no connection"));
+  await saving.save();
+  expect(saving.form.title).toBe("Sole");
+  Object.assign(saving.form.tickets[0] ?? {}, { price: TYPE.price });
+  vi.mocked(readTickets).mockResolvedValue([]);
+  await saving.save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[1].made).toEqual([]);
+});

@@ -98,7 +98,7 @@ def query_tokens(text: str) -> list[str]:
         runs, pictures = _parts(chunk)
         together = "".join(runs)
         short = len(runs) > 1 and max(map(len, runs)) <= SHORT and len(together) <= MAX_WORD
-        short = short and not _is_caseless(together)  # two ideographs are a whole word
+        short = short and not _is_wide(together)  # two ideographs are a whole word
         found += [together] if short else [one for run in runs for one in _windows(run, STRIDE)]
         found += pictures
     return list(dict.fromkeys(found))
@@ -117,14 +117,14 @@ def _windows(run: str, length: int) -> list[str]:
 
     Chinese, Japanese and Thai have no spaces: one run may be a whole title.
     """
-    if len(run) <= length or not _is_caseless(run):
+    if len(run) <= length or all(unicodedata.category(one) != "Lo" for one in run):
         return [run[:MAX_WORD]]
     last = len(run) - length
     return [run[start : start + length] for start in (*range(0, last, STRIDE), last)]
 
 
-def _is_caseless(run: str) -> bool:
-    return any(unicodedata.category(one) == "Lo" for one in run)
+def _is_wide(run: str) -> bool:
+    return any(unicodedata.east_asian_width(one) == "W" for one in run)
 
 
 def _parts(chunk: str) -> tuple[list[str], list[str]]:

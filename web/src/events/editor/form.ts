@@ -134,19 +134,22 @@ export function untouched(stored: Form, saved: Form, form: Form): Partial<Form> 
   return Object.fromEntries(names.map((name) => [name, stored[name]]));
 }
 
-/** Returns the stored fields that were typed anew after a save that failed, and may have arrived. */
+/** Returns the fields that a save without an answer has stored, and that were typed anew since. */
 export function retyped(stored: Form, tried: Form, form: Form): Partial<Form> {
-  const names = OWN_FIELDS.filter((name) => !isSame(form[name], tried[name]));
+  const hasArrived = (name: keyof Form) =>
+    isSame(eventBody({ ...stored, [name]: tried[name] }, ""), eventBody(stored, ""));
+  const names = OWN_FIELDS.filter((name) => !isSame(form[name], tried[name]) && hasArrived(name));
   return Object.fromEntries(names.map((name) => [name, stored[name]]));
 }
 
-/** Returns what a form's types are changes of: one that was set back is a change of what was tried. */
-export function ticketBase(saved: Form, tried: Form, form: Form): Form {
+/** Returns what was saved, with the types that a save without an answer has changed. */
+export function withArrived(saved: Form, tried: Form, stored: Form): Form {
+  const terms = (ticket?: TicketFields) => ticket && ticketBody(ticket, tried.when, tried.currency);
   const tickets = saved.tickets.map((ticket) => {
-    const [sent, typed] = [tried, form].map((one) =>
+    const [sent, found] = [tried, stored].map((one) =>
       one.tickets.find(({ id }) => id === ticket.id),
     );
-    return isSame(typed, ticket) ? (sent ?? ticket) : ticket;
+    return sent && isSame(terms(sent), terms(found)) ? sent : ticket;
   });
   return { ...saved, tickets };
 }

@@ -13,7 +13,7 @@ import { useUnsaved } from "@/users/profile/unsaved";
 const GENDERS = ["female", "male", "other"] as const;
 const today = new Date().toISOString().slice(0, 10);
 const { account, profile } = session.value ?? {};
-const { values, isRestored, typedOf, forget } = useUnsaved("profile", {
+const { values, isRestored, typedOf, noteSaved } = useUnsaved("profile", {
   name: profile?.name ?? "",
   bio: profile?.bio ?? "",
   contacts: profile?.contacts?.join("\n") ?? "",
@@ -33,7 +33,7 @@ const { problems, isSending, submit } = useSending(
       }),
       profile: typedOf({ name, bio: bio || null, contacts: linesOf(contacts) }),
     });
-    forget();
+    noteSaved({ name, bio, contacts, birthDate, gender });
     tell(t("users.saved"));
   },
 );

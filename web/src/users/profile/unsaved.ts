@@ -33,6 +33,12 @@ export function useUnsaved<T extends Record<string, string>>(name: string, saved
     return Object.fromEntries(typed) as Partial<F>;
   }
 
+  /** Notes values as saved; what was typed while they were on their way is not. */
+  function noteSaved(sent: T): void {
+    for (const field of edited) if (values[field] === sent[field]) edited.delete(field);
+    forget();
+  }
+
   function forget(): void {
     sessionStorage.removeItem(key);
   }
@@ -44,5 +50,5 @@ export function useUnsaved<T extends Record<string, string>>(name: string, saved
     const typed = Object.fromEntries(changes);
     sessionStorage.setItem(key, JSON.stringify({ userId, typed }));
   });
-  return { values, isRestored, typedOf, forget };
+  return { values, isRestored, typedOf, noteSaved };
 }

@@ -152,11 +152,11 @@ export function useSaving({ event, types }: Start) {
     if (triedTickets) {
       const found = await store.readTickets(id.value);
       const tickets = found.map((type) => ticketOf(type, sent.when));
-      const isSetBack = triedTickets.currency !== sent.currency;
-      const currency = (isSetBack && found[0]?.currency) || saved.value.currency;
-      const base = content.ticketBase(saved.value, triedTickets, form);
+      const { currency } =
+        found[0]?.currency === triedTickets.currency ? triedTickets : saved.value;
       // What was added elsewhere has to be in the form: one that it lacks is withdrawn, and paid back.
       const current = { ...saved.value, tickets, currency };
+      const base = content.withArrived(saved.value, triedTickets, current);
       form.tickets = copy(content.merged(current, base, form).tickets);
       sent.tickets = copy(content.merged(current, base, sent).tickets);
       saved.value = current;
