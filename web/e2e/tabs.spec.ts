@@ -62,8 +62,8 @@ test("two tabs that write one profile keep each other's fields", async () => {
     [other, "name"],
   ] as const) {
     await page.locator(`#profile [name=${name}]`).fill(`Another ${name}`);
-    const saved = page.waitForResponse((answer) =>
-      /profileDTO/.test(answer.request().postData() ?? ""),
+    const saved = page.waitForResponse(
+      (answer) => answer.request().method() === "PUT" && !answer.url().endsWith("/session"),
     );
     await page.locator("#profile [name=name]").press("Enter");
     await saved;

@@ -19,8 +19,8 @@ export function useCacheUpkeep(): void {
     });
   }
 
-  usePushes(({ event }) => refetch(event.startsWith("message") ? "chat" : "notifications"));
   usePushes((push) => {
+    refetch(push.event.startsWith("message") ? "chat" : "notifications");
     if (!changesTickets(push)) return;
     const key = ["events", String(push.data.metadata?.eventId)];
     cache.invalidateQueries({ key, exact: true }).catch(() => undefined);

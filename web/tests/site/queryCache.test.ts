@@ -4,7 +4,10 @@ import { expect, it, vi } from "vitest";
 import { createApp, effectScope } from "vue";
 
 const { usePushes, onSignOut } = vi.hoisted(() => ({ usePushes: vi.fn(), onSignOut: vi.fn() }));
-vi.mock("@/notifications/live", () => ({ usePushes }));
+vi.mock("@/notifications/live", () => ({
+  usePushes,
+  changesTickets: ({ event }: { event: string }) => event === "notification-v2",
+}));
 vi.mock("@/users/session", () => ({ onSignOut }));
 vi.useFakeTimers();
 
@@ -15,9 +18,9 @@ app.runWithContext(useCacheUpkeep);
 const push = usePushes.mock.lastCall?.[0];
 const signOut = onSignOut.mock.lastCall?.[0];
 
-function shown(name: string, query: () => Promise<number>) {
+function shown(name: string, query: () => Promise<number>, about = "chat") {
   const scope = effectScope();
-  const read = () => useQuery({ key: ["chat", name], query, gcTime: 60_000 });
+  const read = () => useQuery({ key: [about, name], query, gcTime: 60_000 });
   return { scope, ...(scope.run(() => app.runWithContext(read)) as ReturnType<typeof read>) };
 }
 
@@ -42,6 +45,15 @@ it("follows pushes long after somebody signed out and in again", async () => {
   await vi.advanceTimersByTimeAsync(61_000);
   query.mockResolvedValue(2);
   push({ event: "message" });
+  await vi.advanceTimersByTimeAsync(0);
+  expect(data.value).toBe(2);
+});
+
+it.each(["events", "ticketing"])("reads %s anew when a night has changed", async (about) => {
+  const query = vi.fn().mockResolvedValueOnce(1).mockResolvedValue(2);
+  const { data, refresh } = shown("night", query, about);
+  await refresh();
+  push({ event: "notification-v2", data: { metadata: { eventId: "night" } } });
   await vi.advanceTimersByTimeAsync(0);
   expect(data.value).toBe(2);
 });
