@@ -1,5 +1,6 @@
 """Real servers for every test that asks for them."""
 
+import gc
 import os
 import signal
 import uuid
@@ -56,6 +57,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Func
         items[:] = halves.pop(wanted)
         config.hook.pytest_deselected(items=[item for half in halves.values() for item in half])
     items.sort(key=lambda item: "servers" in item.fixturenames)
+
+
+def pytest_collection_finish() -> None:
+    """Keep the garbage collector off all modules and tests: looking at them stops a test 0.4 s."""
+    gc.freeze()
 
 
 @pytest.fixture(scope="session")

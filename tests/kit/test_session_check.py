@@ -1,6 +1,7 @@
 """Whether the sessions of those who change something still live."""
 
 import asyncio
+import time
 from collections.abc import AsyncIterator, Iterator
 
 import httpx
@@ -27,6 +28,7 @@ class Realm(httpx.AsyncBaseTransport):
 
     def __init__(self) -> None:
         self.asked = 0
+        self.is_asked = asyncio.Event()
         self.ended: set[str] = set()
         self.status = 200
         self.away = False
@@ -35,6 +37,7 @@ class Realm(httpx.AsyncBaseTransport):
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         self.asked += 1
+        self.is_asked.set()
         if self.away:
             raise httpx.ConnectError("away", request=request)
         if self.silent:
@@ -137,6 +140,18 @@ async def test_a_crowd_that_waits_for_its_turn_does_not_switch_the_check_off(
         *crowd, sessions.check(CALLER, "stolen"), return_exceptions=True
     )
     assert isinstance(last, UnauthenticatedError)
+
+
+async def test_a_stall_of_the_own_process_does_not_switch_the_check_off(
+    sessions: SessionCheck, realm: Realm
+) -> None:
+    realm.seconds = session_check.ASK_SECONDS / 100
+    realm.ended.add("stolen")
+    checking = asyncio.create_task(sessions.check(CALLER, "stolen"))
+    await realm.is_asked.wait()
+    asyncio.get_running_loop().call_soon(time.sleep, session_check.ASK_SECONDS)
+    with pytest.raises(UnauthenticatedError):
+        await checking
 
 
 async def test_a_crowd_waits_for_a_silent_keycloak_once(

@@ -16,6 +16,7 @@ import httpx
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
+from services.kit.runtime.cancellation import timeout_excluding_pauses
 
 ALIVE_SECONDS = 60.0
 ASK_SECONDS = 1.0
@@ -92,8 +93,8 @@ class SessionCheck:
 
     async def _ask(self, token: str) -> _Answer:
         until, headers = self._clock() + ALIVE_SECONDS, {"Authorization": f"Bearer {token}"}
-        async with asyncio.timeout(ASK_SECONDS):
-            response = await self._client.get(self._url, headers=headers, timeout=ASK_SECONDS)
+        async with timeout_excluding_pauses(ASK_SECONDS):
+            response = await self._client.get(self._url, headers=headers, timeout=QUEUE_SECONDS)
         if response.is_server_error:
             response.raise_for_status()
         return _Answer(response.status_code != httpx.codes.UNAUTHORIZED, until)

@@ -1,10 +1,12 @@
 """Cancelling tasks reliably, and telling our own cancellations from a library's."""
 
 import asyncio
-from collections.abc import Awaitable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Sequence
+from contextlib import asynccontextmanager
 from typing import Any, TypeVar
 
 ASK_AGAIN_SECONDS = 1.0
+TIMEOUT_TICKS = 10
 T = TypeVar("T")
 
 
@@ -35,3 +37,30 @@ async def wait_for(work: Awaitable[T], timeout: float | None) -> T:  # noqa: ASY
     """
     async with asyncio.timeout(timeout):
         return await work
+
+
+@asynccontextmanager
+async def timeout_excluding_pauses(seconds: float) -> AsyncIterator[None]:
+    """Limit a block as `asyncio.timeout` does, by ten timers of which each starts the next.
+
+    A pause of this process (garbage collection, throttling) uses up one of them however long it
+    is. For callers that conclude from a timeout that the other side is away.
+
+    Raises:
+        TimeoutError: the block took longer; it was cancelled.
+    """
+    loop, step = asyncio.get_running_loop(), seconds / TIMEOUT_TICKS
+
+    def tick(left: int) -> None:
+        nonlocal timer
+        if left:
+            timer = loop.call_later(step, tick, left - 1)
+        else:
+            limit.reschedule(loop.time())
+
+    async with asyncio.timeout(None) as limit:
+        timer = loop.call_later(step, tick, TIMEOUT_TICKS - 1)
+        try:
+            yield
+        finally:
+            timer.cancel()
