@@ -94,7 +94,8 @@ class MongoUsers:
     async def expect_reset(self, subject: str, since: int, seconds: int) -> None:
         """Note that an account's password may be reset by mail, since an epoch second."""
         until = utc_now() + timedelta(seconds=seconds)
-        change = {"$set": {"since": since, "expiresAt": until}}
+        # A second mail must not hide a reset by the first that nobody has seen yet.
+        change = {"$min": {"since": since}, "$set": {"expiresAt": until}}
         await self._resets.update_one({"_id": subject}, change, upsert=True)
 
     async def expected_resets(self) -> Mapping[str, int]:

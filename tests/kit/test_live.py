@@ -45,10 +45,11 @@ class Tokens:
         ends = time.time() + float(seconds or 60)
         return Identity("s", user_id, frozenset(), "web", ends, session=f"of {user_id}")
 
-    async def check(self, caller: Identity, token: str) -> None:
+    async def check(self, caller: Identity, token: str) -> bool:
         assert token.startswith(caller.as_user())
         if caller.user_id == SIGNED_OUT:
             raise UnauthenticatedError("this session has ended")
+        return True
 
 
 class Journal:
@@ -662,9 +663,9 @@ async def test_a_socket_ends_with_its_token_unless_that_is_renewed(
     monkeypatch.setattr(live, "SWEEP_SECONDS", 0.1)
     async with (
         replicas(Journal(), cache, 1) as (only,),
-        phone(only.url, token="anna 1", cursor=0) as forgetful,
-        phone(only.url, token="anna 1", cursor=0) as careful,
-        phone(only.url, token="anna 1") as older,
+        phone(only.url, token="anna 3") as older,
+        phone(only.url, token="anna 3", cursor=0) as careful,
+        phone(only.url, token="anna 3", cursor=0) as forgetful,
     ):
         answer = await careful.line.call("authenticate", {"token": "bruno"})
         assert answer == {"error": "userId: is not yours"}

@@ -9,11 +9,15 @@ import pytest
 from litestar import Litestar, delete, get
 from litestar.testing import TestClient
 
+from client import eventually
 from services.contracts.errors import UnauthenticatedError
 from services.events.http.calendars import CalendarController
 from services.kit.identity import session_check
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier
+from services.kit.live import session_audit
+from services.kit.live.session_audit import SessionAudit
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.health import Health
 from services.kit.web import http
 from services.kit.web.error_responses import problem
@@ -170,6 +174,50 @@ async def test_token_that_keycloak_tells_nothing_about_stops_no_other_question(
     realm.ended.add("other")
     with pytest.raises(UnauthenticatedError):
         await sessions.check(Identity("s", "u2", frozenset(), "web", 7_200.0, "another"), "other")
+
+
+async def test_the_refusal_of_an_expiring_token_says_nothing_about_the_next(
+    sessions: SessionCheck, realm: Realm, clock: Time
+) -> None:
+    realm.ended.add("expired")
+    with pytest.raises(UnauthenticatedError):
+        await sessions.check(Identity("s", "u1", frozenset(), "web", clock(), "session"), "expired")
+    assert await sessions.check(CALLER, "token")
+
+
+@pytest.mark.parametrize(
+    ("statuses", "seconds_left", "outcome"),
+    [
+        ([200], 0.2, []),
+        ([401], 0.2, ["socket"]),
+        ([503], 0.2, ["socket"]),
+        ([503, 200], 600, []),
+        ([503, 401], 600, ["session"]),
+    ],
+)
+async def test_only_a_socket_that_keycloak_vouched_for_outlives_its_token(
+    monkeypatch: pytest.MonkeyPatch, statuses: list[int], seconds_left: float, outcome: list[str]
+) -> None:
+    monkeypatch.setattr(session_check, "AWAY_SECONDS", 0.0)
+    monkeypatch.setattr(session_audit, "PAUSE_SECONDS", 0.01)
+    answers = iter(statuses)
+    realm = httpx.MockTransport(lambda _: httpx.Response(next(answers, statuses[-1])))
+    ended: list[str] = []
+
+    async def end_session(session: str) -> None:
+        ended.append(session)
+
+    async def is_settled() -> bool:
+        return not audit._waiting
+
+    async with httpx.AsyncClient(transport=realm) as client:
+        audit = SessionAudit(SessionCheck("http://k/realms/r", client), end_session, ended.append)
+        who = Identity("s", "u1", frozenset(), "web", time.time() + seconds_left, "session")
+        audit.add("socket", who, "token")
+        running = asyncio.create_task(audit.run())
+        await eventually(is_settled, every=0.01)
+        await cancel_and_wait(running)
+    assert ended == outcome
 
 
 class Verdict(TokenVerifier):

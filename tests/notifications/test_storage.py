@@ -309,3 +309,15 @@ async def test_each_bookmark_is_taken_once_and_by_its_own_session(database: Mong
     others = {"d": Bookmark("s", 1, "here"), "e": Bookmark("another", 1), "left": None}
     await store.keep_bookmarks(others)
     assert [await store.take_bookmark("s", "here") for _ in range(4)] == [*lost, elsewhere, None]
+
+
+async def test_a_replica_that_could_not_read_for_a_while_misses_no_sign_out(
+    database: Mongo,
+) -> None:
+    clock = Clock()
+    cut_off, other = (MongoNotifications(database, clock=clock) for _ in range(2))
+    assert not await cut_off.ended_sessions()
+    await other.end_session("stolen")
+    clock.advance(minutes=5)
+    assert await cut_off.ended_sessions() == {"stolen"}
+    assert not await cut_off.ended_sessions()

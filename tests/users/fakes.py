@@ -66,7 +66,7 @@ class Users:
 
     async def expect_reset(self, subject: str, since: int, seconds: int) -> None:
         del seconds
-        self._resets[subject] = since
+        self._resets.setdefault(subject, since)
 
     async def expected_resets(self) -> Mapping[str, int]:
         return dict(self._resets)
@@ -254,13 +254,17 @@ class Accounts(Remote):
         await self._called()
         self.mails.append(("verification", self.accounts[subject].credential.email))
 
-    async def send_password_reset(self, email: str) -> str | None:
+    async def subject_of(self, email: str) -> str | None:
         await self._called()
         for subject, one in self.accounts.items():
             if email == sign_in_name(one.credential.email):
-                self.mails.append(("reset", email))
                 return subject
         return None
+
+    async def send_password_reset(self, subject: str) -> None:
+        await self._called()
+        self.mails.append(("reset", self.accounts[subject].credential.email))
+        await self._wrote()
 
 
 def _check_policy(password: str) -> None:

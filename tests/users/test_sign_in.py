@@ -1,6 +1,7 @@
 """The right password always works; who guesses is slowed down, and nobody else."""
 
 import asyncio
+import time
 import unicodedata
 import uuid
 from collections.abc import Callable
@@ -24,7 +25,7 @@ from services.users import domain
 from services.users.application.ports import REGISTRATION, Device
 from services.users.application.throttle import ACCOUNT, ADDRESS, PAIR, Limit, Throttle
 from services.users.gateways.keycloak import Keycloak
-from services.users.storage import MongoCounters
+from services.users.storage import MongoCounters, MongoUsers
 
 Body = dict[str, str]
 FORMS: Final = ("NFC", "NFD", "NFKC", "NFKD")
@@ -224,11 +225,11 @@ async def test_guesses_at_once_learn_little_more_than_one_after_another(database
 async def test_waits_double_up_to_the_longest_and_end_with_a_success(database: Mongo) -> None:
     failures = MongoCounters(database)
     limit = Limit(2, timedelta(seconds=10), timedelta(seconds=30), timedelta(hours=1))
-    waits = []
-    for _ in range(5):
+    for seconds in (0, 10, 20, 30, 30):
+        started = time.time()
         await failures.add({"k": limit})
-        waits.append(round((await failures.wait(["k"])).total_seconds()))
-    assert waits == [0, 10, 20, 30, 30]
+        left = (await failures.wait(["k"])).total_seconds()
+        assert left == pytest.approx(seconds, abs=time.time() - started + 0.002)
     await failures.forget("k")
     assert await failures.wait(["k"]) == timedelta(0)
 
@@ -268,3 +269,10 @@ async def test_the_typos_of_a_shared_address_keep_out_only_strangers_and_only_th
         pass
     with pytest.raises(TooManyRequestsError):
         await throttle.attempt("stranger", OWNER).__aenter__()
+
+
+async def test_a_second_mail_hides_no_reset_by_the_first(database: Mongo) -> None:
+    users = MongoUsers(database)
+    for since in (1_000, 2_000):
+        await users.expect_reset("subject", since, 600)
+    assert await users.expected_resets() == {"subject": 1_000}

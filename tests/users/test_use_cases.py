@@ -744,6 +744,19 @@ async def test_change_password_ends_every_session_but_the_callers(context: Conte
         await context.sign_in.refresh(other.refresh)
 
 
+@pytest.mark.parametrize(("new", "stays"), [("a new password", False), ("short", True)])
+async def test_a_change_that_failed_ends_other_sessions_if_the_password_is_new(
+    context: Context, new: str, *, stays: bool
+) -> None:
+    caller, thief = await context.register(), await context.login()
+    context.clock.advance(minutes=1)
+    context.keycloak.answers_too_late = True
+    with pytest.raises((UnavailableError, InvalidError)):
+        await context.passwords.change(caller, id_of(caller), [PASSWORD, new, new], ADDRESS)
+    await context.sweep()
+    assert await context.keycloak.has_session(thief.subject, thief.session) is stays
+
+
 async def test_ask_verification_sends_a_few_mails_and_then_refuses(context: Context) -> None:
     caller = await context.register()
     for _ in range(MAILS_TO_TARGET):
@@ -768,8 +781,12 @@ async def test_forgot_mails_who_is_known_a_few_times_and_refuses_nobody(context:
     assert await sent_resets(context) == [("reset", "anna@example.com")] * MAILS_TO_TARGET
 
 
-async def test_a_reset_ends_the_sessions_of_before(context: Context) -> None:
+@pytest.mark.parametrize("answers_too_late", [False, True])
+async def test_a_reset_ends_the_sessions_of_before(
+    context: Context, *, answers_too_late: bool
+) -> None:
     await context.register()
+    context.keycloak.answers_too_late = answers_too_late
     (subject,) = context.keycloak.accounts
     account = context.keycloak.accounts[subject]
     await context.passwords.forgot("anna@example.com", ADDRESS)

@@ -26,13 +26,20 @@ AWAY_SECONDS = 5.0
 # httpx looks at each connection for each request: with twenty, a question costs twice as much.
 AT_ONCE = 8
 MAX_SESSIONS = 10_000
+# Keycloak refuses a token that has expired by its own clock, whatever became of the session.
+SKEW_SECONDS = 30.0
 
 log = logs.get(__name__)
 
 
 class _Answer(NamedTuple):
-    is_alive: bool
+    is_alive: bool | None
     until: float
+
+
+def is_expiring(caller: Identity, now: float) -> bool:
+    """Tell whether Keycloak may refuse a token for its age alone; `now` in epoch seconds."""
+    return caller.expires_at - SKEW_SECONDS <= now
 
 
 class SessionCheck:
@@ -57,19 +64,28 @@ class SessionCheck:
         self._answers: OrderedDict[str, asyncio.Task[_Answer]] = OrderedDict()
         self._away_until = 0.0
 
-    async def check(self, caller: Identity, token: str) -> None:
+    async def check(self, caller: Identity, token: str) -> bool:
         """Check that a caller's session was alive within the last minute.
 
         Services have none, and a token that was issued within the minute proves it by itself.
 
+        Returns:
+            ``False`` if it only counts as alive because Keycloak does not answer.
+
         Raises:
             UnauthenticatedError: it has ended, or the account is disabled or gone.
         """
-        age = self._clock() - caller.issued_at
-        if caller.session and not 0 <= age < ALIVE_SECONDS:
-            answer = await self._answer(caller.session, token)
-            if not answer.is_alive:
-                raise UnauthenticatedError("this session has ended; sign in again")
+        now = self._clock()
+        if not caller.session or 0 <= now - caller.issued_at < ALIVE_SECONDS:
+            return True
+        # The refusal of a token at its end must not count for the other tokens of its session.
+        key = (
+            f"{caller.session} {caller.expires_at}" if is_expiring(caller, now) else caller.session
+        )
+        answer = await self._answer(key, token)
+        if answer.is_alive is False:
+            raise UnauthenticatedError("this session has ended; sign in again")
+        return answer.is_alive is True
 
     async def _answer(self, session: str, token: str) -> _Answer:
         """Return what is known of a session; who needs it at the same moment shares one call."""
@@ -89,7 +105,7 @@ class SessionCheck:
         except (httpx.HTTPError, TimeoutError) as error:
             log.warning("Keycloak does not say whether a session lives", error=repr(error))
             self._away_until = self._clock() + AWAY_SECONDS
-        return _Answer(is_alive=True, until=self._away_until)
+        return _Answer(is_alive=None, until=self._away_until)
 
     async def _ask(self, token: str) -> _Answer:
         until, headers = self._clock() + ALIVE_SECONDS, {"Authorization": f"Bearer {token}"}

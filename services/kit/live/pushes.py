@@ -57,7 +57,7 @@ class Journal(BookmarkStore, Protocol):
         ...
 
     async def ended_sessions(self) -> Collection[str]:
-        """Return the sessions that ended within the last half minute."""
+        """Return the sessions that ended since the last call that succeeded, or just before."""
         ...
 
     async def apart(self, user_id: str) -> Collection[str]:

@@ -1,7 +1,8 @@
 """Asks Keycloak once for each socket whether its session lives.
 
 Keycloak tells of a logout once, and to nobody while no replica is up. The token that outlives such
-a session would open a socket that stays for twelve hours.
+a session would open a socket that stays for twelve hours. A socket for which Keycloak has not
+vouched ends with its token.
 """
 
 import asyncio
@@ -14,8 +15,6 @@ from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity
 
 PAUSE_SECONDS = 1.0
-# Keycloak refuses a token that has expired by its own clock, whatever became of the session.
-SKEW_SECONDS = 30.0
 
 
 class SessionAudit:
@@ -24,13 +23,18 @@ class SessionAudit:
     Args:
         sessions: asks Keycloak.
         end_session: does for a session what its logout would have, on every replica.
+        hang_up: begins to close a socket.
     """
 
     def __init__(
-        self, sessions: SessionCheck, end_session: Callable[[str], Awaitable[None]]
+        self,
+        sessions: SessionCheck,
+        end_session: Callable[[str], Awaitable[None]],
+        hang_up: Callable[[str], object],
     ) -> None:
         self._sessions = sessions
         self._end_session = end_session
+        self._hang_up = hang_up
         self._waiting: dict[str, tuple[Identity, str]] = {}
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
@@ -44,18 +48,32 @@ class SessionAudit:
     async def run(self) -> None:
         """Check the sockets that are due, until cancelled."""
         while True:
-            old = time.time() - session_check.ALIVE_SECONDS
-            due = [socket for socket, (who, _) in self._waiting.items() if who.issued_at <= old]
+            due = [socket for socket, (who, _) in self._waiting.items() if _is_due(who)]
             for socket in due:
                 if waiting := self._waiting.get(socket):
-                    await self._check(*waiting)
-                    # Only now: a store that failed is written to again.
-                    self.discard(socket)
+                    await self._audit(socket, *waiting)
             await asyncio.sleep(PAUSE_SECONDS)
 
-    async def _check(self, identity: Identity, token: str) -> None:
+    async def _audit(self, socket: str, identity: Identity, token: str) -> None:
+        if await self._check(identity, token):
+            # Only now: a store that failed is written to again.
+            self.discard(socket)
+        elif identity.expires_at <= time.time():
+            self.discard(socket)
+            self._hang_up(socket)
+
+    async def _check(self, identity: Identity, token: str) -> bool:
+        """End a session that Keycloak refuses; tell whether its answer left no doubt."""
         try:
-            if time.time() < identity.expires_at - SKEW_SECONDS:
-                await self._sessions.check(identity, token)
+            return await self._sessions.check(identity, token)
         except UnauthenticatedError:
+            if session_check.is_expiring(identity, time.time()):
+                return False
             await self._end_session(identity.session)
+            return True
+
+
+def _is_due(identity: Identity) -> bool:
+    now = time.time()
+    is_old = identity.issued_at <= now - session_check.ALIVE_SECONDS
+    return is_old or session_check.is_expiring(identity, now)

@@ -116,7 +116,7 @@ class Sockets:
         self._service = service
         self._journal = journal
         self._verifier = verifier
-        self._audit = SessionAudit(sessions, journal.end_session)
+        self._audit = SessionAudit(sessions, journal.end_session, self._send_away)
         self._cache = cache
         self._presence = Presence(cache)
         self._readers = Readers(journal, self._send, self._admit)
@@ -174,14 +174,14 @@ class Sockets:
         # Who polls may need a new connection for the last pong; the others are to find none.
         everybody = self._connections.items()
         if polling := [socket for socket, one in everybody if not self._server.line(one.engine_id)]:
-            gone = [self._begin(self._hang_up(socket)) for socket in polling]
+            gone = [self._send_away(socket) for socket in polling]
             await asyncio.wait(gone, timeout=SETTLE_SECONDS)
         stop_listening()
         leaving = list(self._connections)
         step = max(MIN_PER_DRAIN_STEP, math.ceil(len(leaving) / MAX_DRAIN_STEPS))
         for start in range(0, len(leaving), step):
             for socket in leaving[start : start + step]:
-                self._begin(self._hang_up(socket))
+                self._send_away(socket)
             await asyncio.sleep(DRAIN_STEP_SECONDS)
         if self._tasks:
             await asyncio.wait(self._tasks, timeout=SETTLE_SECONDS)
@@ -355,7 +355,7 @@ class Sockets:
             return None
         connection.requests += 1
         if connection.requests > MAX_REQUESTS:
-            self._begin(self._hang_up(socket))
+            self._send_away(socket)
             return None
         try:
             return await self._ask(event, socket, connection, parse_arguments(data or {}))
@@ -406,7 +406,7 @@ class Sockets:
                 connection.correspondents.clear()
                 is_over = connection.ends_at <= now or connection.identity.session in ended
                 if is_over or self._server.backlog(connection.engine_id).qsize() > MAX_BACKLOG:
-                    self._begin(self._hang_up(socket))
+                    self._send_away(socket)
             self._end_strangers(now)
             await self._readers.catch_up()
             await self._keep_bookmarks()
@@ -446,7 +446,7 @@ class Sockets:
                 await self._server.emit(signal.event, signal.data, to=signal.user_id)
         else:
             for socket in self._readers.sockets(signal.user_id):
-                self._begin(self._hang_up(socket))
+                self._send_away(socket)
 
     async def _announce(self, event: str, user_id: str) -> None:
         """Tell everybody who may know it that a user came or went; nobody while that is unclear."""
@@ -460,6 +460,9 @@ class Sockets:
     async def _admit(self, user_id: str, socket: str) -> None:
         if socket in self._connections:
             await self._server.enter_room(socket, user_id)
+
+    def _send_away(self, socket: str) -> asyncio.Task[None]:
+        return self._begin(self._hang_up(socket))
 
     async def _hang_up(self, socket: str) -> None:
         """Close a connection once it is known what arrived on it: the rest is sent again."""

@@ -50,6 +50,7 @@ async def timeout_excluding_pauses(seconds: float) -> AsyncIterator[None]:
         TimeoutError: the block took longer; it was cancelled.
     """
     loop, step = asyncio.get_running_loop(), seconds / TIMEOUT_TICKS
+    timer: asyncio.TimerHandle
 
     def tick(left: int) -> None:
         nonlocal timer

@@ -69,6 +69,7 @@ class MongoNotifications:
         self._removals = database[REMOVALS]
         self._bookmarks = database[BOOKMARKS]
         self._ended = database[ENDED]
+        self._ended_read_at = clock()
         self._locks = database[LOCKS]
         self._has_ended = mongo.SharedRead(self._find_ended)
         self._tombstones = Tombstones(database)
@@ -135,9 +136,12 @@ class MongoNotifications:
         await self._subscriptions.forget_session(session)
 
     async def ended_sessions(self) -> Collection[str]:
-        """Return the sessions that ended within the last half minute."""
-        rows = self._ended.find({"endedAt": {"$gt": self._clock() - ABSENCE}})
-        return {row["_id"] async for row in rows.limit(MAX_ENDED)}
+        """Return the sessions that ended since half a minute before the last whole read."""
+        now = self._clock()
+        rows = self._ended.find({"endedAt": {"$gt": self._ended_read_at - ABSENCE}})
+        found = {row["_id"] async for row in rows.limit(MAX_ENDED)}
+        self._ended_read_at = now
+        return found
 
     async def apart(self, user_id: str) -> Collection[str]:
         """Return whom somebody blocks, and who blocks them."""

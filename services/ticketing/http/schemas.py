@@ -21,7 +21,7 @@ from services.ticketing.domain.ticket_types import MAX_NAME, MAX_QUANTITY, Ticke
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
 EXAMPLE_TICKET = f"ticket_{EXAMPLE_ID}"
-EXAMPLE_TIME = "2026-12-31T23:00:00Z"
+EXAMPLE_TIME = "2099-12-31T23:00:00Z"
 
 Price = Annotated[float, about("In the currency's major unit.", 15.0)]
 Quantity = Annotated[
@@ -48,7 +48,7 @@ class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
         str | UnsetType, about("ISO 4217; one for the whole event, by default USD.", "EUR")
     ] = UNSET
     sale_start: Annotated[
-        datetime | UnsetType | None, about("From when on it is sold.", EXAMPLE_TIME)
+        datetime | UnsetType | None, about("From when on it is sold.", "2026-01-01T09:00:00Z")
     ] = UNSET
     sale_end: Annotated[
         datetime | UnsetType | None, about("Until when it is sold.", EXAMPLE_TIME)

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Any
 
 from services.contracts import texts
 from services.contracts.errors import (
@@ -79,15 +80,27 @@ class PasswordUseCases:
             raise InvalidError("confirmPassword: differs from newPassword", field="confirmPassword")
         async with self._intents.hold(PASSWORD, user_id):
             await self._check_current(await self._user(user_id), current, address, otp)
+            before = await self._accounts.password_changed_at(caller.subject)
+            await self._intents.open(PASSWORD, user_id, before=before)
             try:
                 await self._accounts.set_password(caller.subject, wanted)
             except InvalidError as error:
+                # The intent stays: it may stand for an earlier change, too.
                 words = error.message.removeprefix("password: ")
                 raise InvalidError(f"newPassword: {words}", field="newPassword") from error
             changed_at = await self._accounts.password_changed_at(caller.subject)
             change = PasswordChange(session=caller.session, at=changed_at)
             await self._users.keep_password_change(user_id, change)
             await self._accounts.end_sessions(caller.subject, but=caller.session)
+            await self._intents.close(PASSWORD, user_id)
+
+    async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
+        """End all sessions that are older than the password, if a change was cut off after it."""
+        known = await self._accounts.by_user_id(user_id)
+        if known is not None:
+            changed_at = await self._accounts.password_changed_at(known.subject)
+            if changed_at != intent_data["before"]:
+                await self._accounts.end_sessions(known.subject, until=changed_at)
 
     async def _check_current(self, user: User, current: str, address: str, otp: str) -> None:
         domain.line("currentPassword", current, domain.MAX_NAME)
@@ -168,13 +181,13 @@ class PasswordUseCases:
         while True:
             target = await self._resets.get()
             try:
-                since = int(utc_now().timestamp())
-                subject = await self._accounts.send_password_reset(target)
+                if subject := await self._accounts.subject_of(target):
+                    # First: a mail may go out though Keycloak's answer does not come.
+                    since = int(utc_now().timestamp())
+                    await self._users.expect_reset(subject, since, PASSWORD_RESET_SECONDS)
+                    await self._accounts.send_password_reset(subject)
             except UnavailableError as error:
                 log.warning("a mail could not be sent", error=str(error))
-            else:
-                if subject is not None:
-                    await self._users.expect_reset(subject, since, PASSWORD_RESET_SECONDS)
 
     async def follow_resets(self) -> None:
         """End the older sessions of whoever used such a mail, until cancelled.

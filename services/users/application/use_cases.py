@@ -64,5 +64,6 @@ class UseCases:
         return {
             ports.REGISTRATION: self.sign_in.recover_registration,
             ports.REMOVAL: self.account_deletion.recover,
+            ports.PASSWORD: self.passwords.recover,
             ports.AVATAR: self.accounts.avatar.recover,
         }

@@ -226,9 +226,11 @@ class Keycloak:
                 if _words(error) == REQUIRED_ACTION:
                     message = f"this account has a step to finish first, at {self._account_page}"
                     raise ForbiddenError(message, code="required-action") from error
-        if not otp and await self._has_otp(name):
-            message = "this account signs in with a one-time code as well"
-            raise UnauthenticatedError(message, code="otp-required", field="otp")
+        # The guess was made and has to count, also while the administration does not answer.
+        with contextlib.suppress(UnavailableError):
+            if not otp and await self._has_otp(name):
+                message = "this account signs in with a one-time code as well"
+                raise UnauthenticatedError(message, code="otp-required", field="otp")
         wrong = ", or a wrong or used one-time code" if otp else ""
         raise UnauthenticatedError(f"wrong username or password{wrong}")
 
@@ -341,19 +343,16 @@ class Keycloak:
         sent = self._admin.connection.a_raw_put(path, "", **self._link(VERIFICATION_SECONDS))
         await _answer_if_any(_read(sent))
 
-    async def send_password_reset(self, email: str) -> str | None:
-        """Have Keycloak mail a link that sets a new password, and return to which account.
-
-        Returns:
-            ``None`` where Keycloak does not know the address.
-        """
+    async def subject_of(self, email: str) -> str | None:
+        """Return the account that has an address."""
         rows = await _answer(self._admin.a_get_users({"exact": True, "email": email}))
-        if not rows:
-            return None
-        subject, options = str(rows[0]["id"]), self._link(PASSWORD_RESET_SECONDS)
+        return str(rows[0]["id"]) if rows else None
+
+    async def send_password_reset(self, subject: str) -> None:
+        """Have Keycloak mail a link that sets a new password."""
+        options = self._link(PASSWORD_RESET_SECONDS)
         sent = self._admin.a_send_update_account(subject, ["UPDATE_PASSWORD"], **options)
         await _answer_if_any(sent)
-        return subject
 
     def _link(self, seconds: int) -> dict[str, Any]:
         # Of the client, Keycloak takes where the link's last page leads back to.

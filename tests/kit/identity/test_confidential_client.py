@@ -26,11 +26,12 @@ class Realm(httpx.AsyncBaseTransport):
         self.secret = secret
         self.error = "unauthorized_client"
         self.status = 401
+        self.admin_status = 200
         self.tried: list[str] = []
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.method == "GET":  # of accounts that sign in with a code as well: there are none
-            return httpx.Response(200, json=[])
+            return httpx.Response(self.admin_status, json=[] if self.admin_status == 200 else {})
         form = {key: one[0] for key, one in parse_qs((await request.aread()).decode()).items()}
         login = base64.b64decode(request.headers["Authorization"].removeprefix("Basic "))
         self.tried.append(login.decode().removeprefix("users-service:"))
@@ -76,7 +77,11 @@ async def test_a_refused_client_is_an_outage_and_never_a_wrong_password(
     assert set(realm.tried) == {"old"}
 
 
-async def test_a_refused_grant_is_still_the_callers(http: httpx.AsyncClient) -> None:
+@pytest.mark.parametrize("admin_status", [200, 403, 503])
+async def test_a_refused_grant_is_still_the_callers(
+    realm: Realm, http: httpx.AsyncClient, admin_status: int
+) -> None:
+    realm.admin_status = admin_status
     accounts = keycloak(http)
     with pytest.raises(UnauthenticatedError):
         await accounts.sign_in("anna", "wrong")

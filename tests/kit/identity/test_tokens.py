@@ -437,8 +437,9 @@ async def test_a_refused_service_token_is_replaced_and_the_request_sent_again(
 
 
 async def test_service_tokens_that_are_all_refused_are_asked_for_now_and_then(
-    desk: TokenDesk, client: httpx.AsyncClient, mine: ServiceTokens
+    desk: TokenDesk, client: httpx.AsyncClient, mine: ServiceTokens, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(service_tokens, "RENEWAL_SECONDS", 60.0)
     desk.refused = {f"t{n}" for n in range(99)}
     for _ in range(5):
         assert (await client.get("http://media/", auth=mine)).status_code == 401

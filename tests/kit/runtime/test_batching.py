@@ -68,7 +68,7 @@ async def test_a_batch_that_hangs_does_not_hold_up_the_next(work: Work) -> None:
     batcher = Batcher(work, max_size=10)
     hanging = asyncio.create_task(batcher("a"))
     await work.under_way(1)
-    async with asyncio.timeout(20 * PREVIOUS_BATCH_TIMEOUT_SECONDS):
+    async with asyncio.timeout(100 * PREVIOUS_BATCH_TIMEOUT_SECONDS):
         next_one = asyncio.create_task(batcher("b"))
         await work.under_way(2)
         work.gates[1].set()

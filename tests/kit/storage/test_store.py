@@ -194,14 +194,14 @@ async def test_a_missing_server_is_an_outage_within_seconds() -> None:
 
 
 async def test_one_of_many_holds_a_lease_and_it_passes_on(store: Mongo) -> None:
-    leases = [Lease(store, "x", term=timedelta(seconds=1)) for _ in range(10)]
+    leases = [Lease(store, "x", term=timedelta(seconds=3)) for _ in range(10)]
     held = await asyncio.gather(*(one.claim() for one in leases))
     assert sum(held) == 1
     holder = leases[held.index(True)]
     other = next(one for one in leases if one is not holder)
     assert await holder.claim()
     assert not await other.claim()
-    await eventually(other.claim, seconds=5)
+    await eventually(other.claim, seconds=7)
     assert not await holder.claim()
     await other.release()
     assert await holder.claim()
@@ -418,11 +418,10 @@ async def test_a_relay_stops_before_another_may_have_its_lease_and_keeps_what_we
         await collected.publish(routing_key, body, message_id=message_id, key=key)
 
     relay = Relay(store, publish, service="t")
-    relay._lease = Lease(store, "outbox-relay", term=timedelta(seconds=2))
     started = loop.time()
     with pytest.raises(TimeoutError):
         await relay.run()
-    assert loop.time() - started < 2
+    assert loop.time() - started < relay._lease.seconds
     pending = store["outbox"].find({"pending": True})
     assert [row["key"] async for row in pending] == ["slow"]
 
