@@ -68,7 +68,11 @@ class Phone:
 
     async def connect(self) -> None:
         await self.line.connect(
-            self.url, headers=self.headers, auth=lambda: self.auth, transports=TRANSPORTS
+            self.url,
+            headers=self.headers,
+            auth=lambda: self.auth,
+            transports=TRANSPORTS,
+            wait_timeout=20,
         )
         await self.has_heard("registered")
 

@@ -49,6 +49,9 @@ async def test_offered_bodies_are_taken(product: Client) -> None:
     event = json.loads(offered("events", "post", "/")["event"])
     answer = await product.post_event(organizer, **{**event, "creatorId": organizer.id})
     assert answer.status_code == 201, answer.text
+    await product.sell(
+        organizer, event_id, **offered("ticketing", "post", "/events/{event_id}/ticket-types")
+    )
 
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)

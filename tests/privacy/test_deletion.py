@@ -199,7 +199,7 @@ async def test_a_second_look_takes_what_was_under_way(product: Client) -> None:
 async def test_a_past_event_is_kept_as_completed(product: Client) -> None:
     known = await somebody(product)
     event_id = await product.create_event(
-        known.person, date=local_date(seconds=2), endDate=local_date(seconds=3)
+        known.person, date=local_date(seconds=4), endDate=local_date(seconds=5)
     )
 
     async def past() -> bool:

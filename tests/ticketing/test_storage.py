@@ -1,6 +1,7 @@
 """The sale on a real database: a rush on several replicas, and the race for one ticket."""
 
 import asyncio
+import dataclasses
 from collections import Counter
 from collections.abc import AsyncIterator
 from datetime import timedelta
@@ -12,7 +13,6 @@ from msgspec.structs import replace
 from prometheus_client import REGISTRY
 from pymongo.errors import ConnectionFailure, ExecutionTimeout
 
-from client import eventually
 from fakes import Clock
 from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
@@ -223,14 +223,15 @@ async def test_nobody_holds_more_than_they_may_by_buying_at_once(replicas: list[
 
 
 async def test_events_are_found_by_the_price_that_counts_now(replicas: list[Replica]) -> None:
-    first = replicas[0]
-    soon = utc_now() + timedelta(seconds=0.5)
-    await sell(first, phases=[PhaseTerms(soon, 9.0)])
-    types, whole = first.ports["types"], Window(10, 0)
+    first, clock = replicas[0], Clock()
+    types, whole = MongoTicketTypes(first.database, clock=clock), Window(10, 0)
+    first.selling = dataclasses.replace(first.selling, types=types, clock=clock)
+    await sell(first, phases=[PhaseTerms(clock() + timedelta(minutes=1), 9.0)])
     now, later = ([PriceRange("USD", cents, cents)] for cents in (900, 1_500))
     assert await types.events_priced(now, whole) == [EVENT]
-    assert await types.repriced(utc_now() - timedelta(hours=1)) is None
-    await eventually(first.selling.reprice_next)
+    assert not await first.selling.reprice_next()
+    clock.advance(minutes=2)
+    assert await first.selling.reprice_next()
     assert await types.events_priced(now, whole) == []
     assert await types.events_priced(later, whole) == [EVENT]
     assert not await first.selling.reprice_next()

@@ -14,6 +14,9 @@ test("the way back from an event ends where it began, far down a list", async ({
 
 for (const path of ["", "explore", "EVENT"]) {
   test(`what strangers see first comes with the page: /${path}`, async ({ page }) => {
+    // A search that takes over a quarter of a second is left to the browser; a quicker one is kept.
+    const served = async () => (await page.request.get(`/en/${path}`)).text();
+    if (path !== "EVENT") await expect.poll(served).toContain("data-answer=");
     const asked: string[] = [];
     page.on("request", (request) => {
       if (request.resourceType() !== "image") asked.push(request.url());
