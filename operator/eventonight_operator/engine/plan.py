@@ -20,6 +20,8 @@ SECRET_FIELDS = frozenset({"password", "secret", "values"})
 
 # How the removal of an account begins that a rotation has replaced.
 RETIRED = "no pod has it any more"
+# And the making of the one that replaces it.
+ROTATED = "replaces the account of before"
 
 
 class Action(msgspec.Struct, frozen=True):

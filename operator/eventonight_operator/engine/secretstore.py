@@ -2,7 +2,7 @@
 
 import secrets
 import ssl
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, Protocol
 
 import msgspec
@@ -13,6 +13,7 @@ from eventonight_operator.engine.errors import (
     SystemFaultError,
 )
 from eventonight_operator.engine.inventory import entry
+from eventonight_operator.engine.plan import ROTATED, Action, Objects
 from eventonight_operator.runtime import authorities
 from eventonight_operator.runtime.authorities import CA_KEY
 from eventonight_operator.spec import Spec
@@ -105,6 +106,21 @@ def other_login(name: str, login: str) -> str:
     """Return the account of a user that is not in force."""
     first, second = logins(name)
     return first if login == second else second
+
+
+def with_rotations(steps: Iterable[Action], observed: Objects) -> list[Action]:
+    """Return the steps, of which those that make the next account of a rotation say so.
+
+    An operator that starts in the middle of one would else take the missing account for drift.
+    """
+
+    def is_next(step: Action) -> bool:
+        before = observed.get(("user", other_login(step.name.removesuffix(SECOND), step.name)), {})
+        return step.verb == "create" and step.kind in {"user", "permission"} and "used" in before
+
+    return [
+        msgspec.structs.replace(one, changes=(ROTATED,)) if is_next(one) else one for one in steps
+    ]
 
 
 # Why credentials cannot be had, where the store itself answers.

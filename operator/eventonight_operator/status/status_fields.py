@@ -5,7 +5,7 @@ from typing import Any
 
 import msgspec
 
-from eventonight_operator.engine.plan import RETIRED, Action
+from eventonight_operator.engine.plan import RETIRED, ROTATED, Action
 from eventonight_operator.spec.status import (
     MAX_DRIFT,
     Converged,
@@ -98,7 +98,7 @@ def is_repair(action: Action, *, secret_changed: bool) -> bool:
         action: the step.
         secret_changed: whether credentials are new, so that passing them on is no repair.
     """
-    if action.kind in UNCOUNTED:
+    if action.kind in UNCOUNTED or ROTATED in action.changes:
         return False
     if action.secret_only or (action.verb == "create" and action.kind in ACCOUNTS):
         return not secret_changed

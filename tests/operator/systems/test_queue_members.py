@@ -7,7 +7,8 @@ import pytest
 
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
-from eventonight_operator.engine.plan import Action
+from eventonight_operator.engine.plan import Action, Key
+from eventonight_operator.status.status_fields import is_repair
 from eventonight_operator.systems.rabbitmq import planning, topology
 
 
@@ -98,3 +99,36 @@ def test_a_queue_is_critical_when_one_more_member_stops_it() -> None:
     }
     seen["queue", "alone"] = {"members": ["1"], "online": ["1"]}
     assert [planning.critical_queues([name], seen) for _, name in seen] == [0, 1, 1, 0]
+
+
+def plan_without(*missing: Key, also: dict[Key, Any]) -> list[Action]:
+    """Return the plan for a broker that is as desired but for that."""
+    wanted = spec.decode(DOCUMENT).spec.messaging
+    desired = topology.desired(wanted, "admin")
+    seen: dict[Key, Any] = {key: one for key, one in desired.items() if key not in missing}
+    seen |= {planning.BROKER: {"running": ["n"]}, **also}
+    owned = [f"rabbitmq/user/{name}" for kind, name in seen if kind == "user"]
+    return planning.plan(wanted, spec.Unsafe(allow_single_member=True), desired, seen, owned)
+
+
+HALF_MADE: dict[Key, Any] = {("queue", "media_queue"): {"members": ["n"], "silent": 1.0}}
+RETIRED: dict[Key, Any] = {
+    ("user", "chat~2"): {"used": True},
+    ("permission", "chat~2"): topology.EVERYTHING,
+}
+
+
+def test_no_service_is_let_in_while_a_queue_cannot_be_bound() -> None:
+    plan = plan_without(("permission", "chat"), also=HALF_MADE)
+    assert [one.verb for one in plan if one.kind == "permission"] == ["waiting"]
+
+
+def test_a_rotation_goes_on_beside_it_and_is_no_drift_to_an_operator_that_just_started() -> None:
+    plan = plan_without(("user", "chat"), ("permission", "chat"), also=HALF_MADE | RETIRED)
+    steps = [one for one in plan if one.doable and not is_repair(one, secret_changed=False)]
+    assert [(one.kind, one.name) for one in steps] == [("user", "chat"), ("permission", "chat")]
+
+
+def test_the_account_of_before_a_rotation_writes_to_no_unbound_exchange_either() -> None:
+    plan = plan_without(("exchange", "eventonight"), also=RETIRED)
+    assert {"chat", "chat~2"} <= {one.name for one in plan if one.revokes}

@@ -3,6 +3,8 @@
 import asyncio
 import base64
 import json
+from contextlib import suppress
+from functools import partial
 from typing import Any
 
 import aio_pika
@@ -10,20 +12,23 @@ import httpx
 import msgspec
 import pytest
 from aio_pika.abc import AbstractIncomingMessage
+from aio_pika.exceptions import AMQPError
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from client import Client, eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
-from eventonight_operator.engine.plan import MASK, Fields, Key, diff
+from eventonight_operator.engine.plan import MASK, Action, Fields, Key, diff
 from eventonight_operator.reconcile import Terms, attempt, dry_run, reconcile
 from eventonight_operator.spec import Messaging
 from eventonight_operator.systems import keycloak
-from eventonight_operator.systems.rabbitmq import RabbitMQ
+from eventonight_operator.systems.rabbitmq import RabbitMQ, planning
 from eventonight_operator.systems.rabbitmq.api import is_responsive
 from eventonight_operator.systems.rabbitmq.planning import SILENT_SECONDS
 from eventonight_operator.systems.rabbitmq.topology import QUEUE_ARGUMENTS
 from servers import Servers
+from services.kit.messaging.broker import Broker
 from topology import OWNER, SINGLE, messaging_of
 
 names = st.text("abc", min_size=1, max_size=3)
@@ -133,6 +138,54 @@ async def publish(admin: httpx.AsyncClient, exchange: str, **headers: str) -> An
     }
     answer = await admin.post(f"exchanges/{exchange}/publish", json=body)
     return answer.json()["routed"]
+
+
+@pytest.mark.parametrize("guarded", [True, False])
+@pytest.mark.parametrize("lost", ["vhost", "exchange", "its type"])
+async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
+    servers: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch, lost: str, *, guarded: bool
+) -> None:
+    """A service with a backlog tries to publish before each binding of the repair."""
+    if not guarded:
+        monkeypatch.setattr(planning, "_grant_last", lambda _, steps, *__: steps)
+    name = vhost.rpartition("/")[2]
+    system, terms = await with_account(servers, vhost), Terms(InMemoryInventory(), OWNER)
+    assert (await attempt(system, terms)).ready
+    service = Broker(f"amqp://{name}:{name}@{vhost.partition('@')[2]}", service="test")
+    send = partial(service.publish, "a.b", b"{}", message_id="m", key="k")
+    await send()
+    apply, too_early = system.apply, []
+
+    async def send_and_apply(step: Action) -> None:
+        with suppress(AMQPError, OSError):
+            if step.kind == "binding":
+                await send()
+                too_early.append(str(step))
+        await apply(step)
+
+    monkeypatch.setattr(system, "apply", send_and_apply)
+    async with await servers.rabbitmq() as admin:
+        if lost == "its type":
+            fanout = replace(system._declared.exchanges[0], type="fanout")
+            system._declared = replace(system._declared, exchanges=[fanout])
+        else:
+            path = f"vhosts/{name}" if lost == "vhost" else f"exchanges/{name}/eventonight"
+            (await admin.delete(path, timeout=60)).raise_for_status()
+        assert (await attempt(system, terms)).ready
+        await send()
+        await service.close()
+        await admin.delete(f"users/{name}")
+    assert (too_early == []) is guarded, too_early
+
+
+async def with_account(servers: Servers, vhost: str) -> RabbitMQ:
+    """Return a broker with a queue and an account whose name and password are the vhost's name."""
+    wanted = messaging_of(servers, vhost, [{"name": "read", "owner": "users"}])
+    name, secrets = wanted.vhost, servers.setup.site.secrets
+    await secrets.put("publisher", {"username": name, "password": name})
+    model = servers.setup.resource.spec.messaging.users[0]
+    user = replace(model, name=name, secret_ref=replace(model.secret_ref, name="publisher"))
+    return RabbitMQ(replace(wanted, users=[user]), SINGLE, secrets)
 
 
 async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(

@@ -47,14 +47,15 @@ ORDER = (
     "realm-scope",
     "claim",
     "scope-mapper",
+    # Before any service can make accounts: attributes that the profile lacks are dropped silently.
+    "profile",
+    "required-action",
     "client",
     "client-scope",
     "client-account",
     "client-role",
     built_in.CLIENT,
     built_in.POLICY[0],
-    "profile",
-    "required-action",
     "texts",
 )
 

@@ -9,7 +9,7 @@ from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of, names
 from eventonight_operator.engine.ownership import Mark
 from eventonight_operator.engine.plan import RETIRED, Action, Fields, Key, Objects, diff
-from eventonight_operator.engine.secretstore import Pods, SecretStore
+from eventonight_operator.engine.secretstore import Pods, SecretStore, with_rotations
 from eventonight_operator.spec import MongoDB, reserved
 from eventonight_operator.systems.mongodb import members
 from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, user_name
@@ -83,7 +83,7 @@ class Mongo:
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
-        steps = diff(NAME, desired, observed)
+        steps = with_rotations(diff(NAME, desired, observed), observed)
         steps += [
             Action(NAME, "create", "database", one)
             for one in sorted(names(owned, NAME, "database"))

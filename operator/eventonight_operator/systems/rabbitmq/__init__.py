@@ -261,6 +261,8 @@ class RabbitMQ:
         careful = classic and not self._unsafe.allow_non_empty_queue_deletion
         path = paths.of_object(action, self._wanted.vhost)
         await call(client, "DELETE", path + ("?if-empty=true" if careful else ""))
+        if action.kind == "permission":  # open channels remember what they were allowed
+            await call(client, "DELETE", f"connections/username/{quote(action.name, safe='')}")
         if action.kind in {"vhost", "user"}:
             await call(client, "DELETE", marks.path(f"{action.kind}/{action.name}"))
 

@@ -12,6 +12,7 @@ from eventonight_operator.engine.plan import (
     Verb,
     diff,
 )
+from eventonight_operator.engine.secretstore import with_rotations
 from eventonight_operator.spec import Messaging, Unsafe, reserved
 from eventonight_operator.systems.rabbitmq import accounts, policies
 from eventonight_operator.systems.rabbitmq.topology import NAME, group_sizes, logical
@@ -53,6 +54,7 @@ def plan(
     steps = [_anew(key, desired[key], observed[key]) for key in halves] + steps
     sizes = group_sizes(wanted)
     kept = [_careful(action, unsafe, sizes, observed) for action in steps]
+    kept = with_rotations(_grant_last(wanted, kept, desired, observed, owned), observed)
     surplus = list(_surplus(wanted, unsafe, outranking, observed, owned))
     told = [
         *accounts.notices(observed, wanted.vhost, surplus),
@@ -62,6 +64,50 @@ def plan(
     ]
     # Limits go first: they may forbid what is to be made.
     return [*_undeclared(observed), *kept, *_growth(sizes, observed), *surplus, *told]
+
+
+def _grant_last(
+    wanted: Messaging,
+    steps: list[Action],
+    desired: Objects,
+    observed: Objects,
+    owned: Collection[str],
+) -> list[Action]:
+    """Return the steps so that no account of ours writes to a new exchange before it is bound.
+
+    The broker confirms what reaches no queue, so the backlog of an outbox would be gone.
+    """
+    exchanges = {one.name for one in steps if one.kind == "exchange"}
+    exchanges &= {one.exchange for one in wanted.bindings}
+    declared = [key for one in wanted.users if (key := ("permission", one.name)) in desired]
+    retired = [
+        ("permission", key[1]) for key in observed if key[0] == "user" and "used" in observed[key]
+    ]
+    ours, words = names(owned, NAME, "user"), ("until the queues are bound",)
+    revoked = [
+        Action(NAME, "delete", *key, words, revokes=True)
+        for key in (*declared, *retired)
+        if key[1] in ours and _may_write(observed.get(key, {}), exchanges)
+    ]
+    # During a rotation, waiting would be of no use: the accounts of before publish all the same.
+    is_unbound = observed.keys().isdisjoint(retired) and any(
+        _is_half_created(observed, key) for key in desired if key[0] == "queue"
+    )
+    # Only the next round shows whether an exchange was made, and which bindings went with the old.
+    grants = {
+        key: Action(NAME, "waiting", *key, words)
+        if is_unbound or _may_write(desired[key], exchanges)
+        else Action(NAME, "create", *key, (), desired[key])
+        for key in declared
+        if key not in observed or any(one.name == key[1] for one in revoked)
+    }
+    rest = [one for one in steps if (one.kind, one.name) not in grants]
+    return [*revoked, *rest, *grants.values()]
+
+
+def _may_write(permission: Fields, exchanges: Collection[str]) -> bool:
+    pattern = permission.get("write", "")
+    return pattern not in accounts.NOTHING and policies.may_match(pattern, exchanges)
 
 
 def _undeclared(observed: Objects) -> Iterator[Action]:
