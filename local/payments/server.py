@@ -132,6 +132,24 @@ def expire_session(request: AnyRequest, session_id: FromPath[str]) -> Object:
         return provider.sessions.expire(session_id)
 
 
+@get("/v1/checkout/sessions", sync_to_thread=False)
+def list_sessions(request: AnyRequest, status: FromQuery[str]) -> Object:
+    """Return the pages of a status that were made in a span of time, all at once."""
+    provider = _provider(request)
+    provider.check(request)
+    span = (int(request.query_params[f"created[{bound}]"]) for bound in ("gte", "lte"))
+    found = [one for one in provider.store.created_between(*span) if one["status"] == status]
+    return {"object": "list", "data": found, "has_more": False}
+
+
+@get("/v1/payment_intents/{payment_id:str}", sync_to_thread=False)
+def get_payment(request: AnyRequest, payment_id: FromPath[str]) -> Object:
+    """Return what became of a payment."""
+    provider = _provider(request)
+    provider.check(request)
+    return provider.sessions.payment_intent(payment_id)
+
+
 @get("/v1/charges", sync_to_thread=False)
 def list_charges(request: AnyRequest, payment_intent: FromQuery[str]) -> Object:
     """Return what was charged for a payment, and how much of it is paid back."""
@@ -177,9 +195,9 @@ def health() -> dict[str, str]:
 
 def build(provider: Provider) -> Litestar:
     """Return the application."""
-    session_routes = (create_session, get_session, expire_session)
+    session_routes = (create_session, get_session, list_sessions, expire_session)
     app = Litestar(
-        [*session_routes, list_charges, create_refund, payment_page, choose, health],
+        [*session_routes, get_payment, list_charges, create_refund, payment_page, choose, health],
         exception_handlers={RefusedError: _refused, KeyUsedError: _key_used},
         openapi_config=None,
         logging_config=None,

@@ -165,6 +165,13 @@ class Sessions:
         self._store.tell("charge.refunded", self.charge(payment_id))
         return {**_refund(payment_id, amount or left), "currency": payment["currency"]}
 
+    def payment_intent(self, payment_id: str) -> Object:
+        """Return a payment, with whether its money has come, will not, or may yet."""
+        session = self.get(self._payment(payment_id)["session"])
+        unpaid = "requires_payment_method" if _is_decided(session) else "processing"
+        status = "succeeded" if session["payment_status"] == "paid" else unpaid
+        return {"id": payment_id, "object": "payment_intent", "status": status}
+
     def charges(self, payment_id: str) -> list[Object]:
         """Return the charges of a payment."""
         return [] if self._is_forgotten(payment_id) else [self.charge(payment_id)]

@@ -59,6 +59,11 @@ class Store:
         row = self._rows.execute("SELECT body FROM objects WHERE id = ?", (object_id,)).fetchone()
         return None if row is None else json.loads(row[0])
 
+    def created_between(self, first: int, last: int) -> list[Object]:
+        """Return the sessions that were made from one epoch second to another."""
+        words = "SELECT body FROM objects WHERE json_extract(body, '$.created') BETWEEN ? AND ?"
+        return [json.loads(body) for (body,) in self._rows.execute(words, (first, last))]
+
     def put(self, one: Object) -> Object:
         """Store an object and return it."""
         words = (one["id"], json.dumps(one))

@@ -112,6 +112,7 @@ async def test_stripe_takes_every_parameter_that_is_sent(provider: StripePayment
     assert ended.page
     refunded = await provider.refund(order)
     assert refunded.refunded == 1_000
+    assert (await provider._with_outcome(Payment(id="pi_1", is_processing=True))).has_ended
 
 
 async def test_a_parameter_that_stripe_does_not_know_is_refused(
@@ -122,6 +123,8 @@ async def test_a_parameter_that_stripe_does_not_know_is_refused(
     monkeypatch.setattr(stripe, "_session", lambda *given: known(*given) | {"expires_in": 5})
     with pytest.raises(ConflictError):
         await provider.open(paid_order(), CANCEL)
+    # With the page refused, the list is asked for; it would raise for a wrong parameter.
+    assert await provider._find_page(paid_order(), CANCEL) is None
 
 
 async def test_the_provider_is_down_from_a_call_that_fails_until_it_answers() -> None:
@@ -163,7 +166,7 @@ async def answering(status: int, error: str, header: str = "") -> AsyncIterator[
 
     async def answer(request: web.BaseRequest) -> web.Response:
         if request.method == "GET":
-            return web.json_response({"object": "list", "data": []})
+            return web.json_response({"object": "list", "data": [], "has_more": False})
         headers = {header: "true"} if header else {}
         return web.json_response({"error": {"type": error}}, status=status, headers=headers)
 
@@ -181,7 +184,12 @@ async def test_a_hold_ends_whose_page_stripe_will_never_make() -> None:
         assert await provider.end(order, CANCEL) == Payment(has_ended=True)
 
 
-async def test_a_refund_whose_answer_was_lost_is_found_and_not_made_again(tmp_path: Path) -> None:
+Simulation = tuple[StripePayments, sessions.Sessions]
+
+
+@pytest.fixture
+async def simulation(tmp_path: Path) -> AsyncIterator[Simulation]:
+    """The simulated provider, which delivers no webhook here, and its client."""
     store, port = Store(tmp_path / "payments.db"), free_port()
     simulated = sessions.Sessions(store, "http://pay.test")
     app = server.build(server.Provider(store, simulated, "sk_test_123"))
@@ -189,17 +197,43 @@ async def test_a_refund_whose_answer_was_lost_is_found_and_not_made_again(tmp_pa
     task = asyncio.create_task(serving.serve([socket.create_server(("127.0.0.1", port))]))
     try:
         async with provider_at(port) as provider:
-            payment_id = simulated.pay((await provider.open(paid_order(), CANCEL)).id)[
-                "payment_intent"
-            ]
-            order = replace(paid_order(), payment=Payment(id=payment_id, received=3_000))
-            await provider.refund(order)
-            assert (await provider.refund(replace(order, refund_due=2_000))).refunded == 1_000
-        assert simulated.charge(payment_id)["amount_refunded"] == 1_000
+            yield provider, simulated
     finally:
         serving.should_exit = True
         await task
         store.close()
+
+
+async def test_a_refund_whose_answer_was_lost_is_found_and_not_made_again(
+    simulation: Simulation,
+) -> None:
+    provider, simulated = simulation
+    payment_id = simulated.pay((await provider.open(paid_order(), CANCEL)).id)["payment_intent"]
+    order = replace(paid_order(), payment=Payment(id=payment_id, received=3_000))
+    await provider.refund(order)
+    assert (await provider.refund(replace(order, refund_due=2_000))).refunded == 1_000
+    assert simulated.charge(payment_id)["amount_refunded"] == 1_000
+
+
+async def test_a_payment_is_found_when_the_key_of_its_page_is_forgotten(
+    simulation: Simulation, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    provider, simulated = simulation
+    order = replace(paid_order(), payment=Payment(), created_at=datetime.now(UTC))
+    simulated.pay((await provider.open(order, CANCEL)).id)
+    monkeypatch.setattr(Store, "answer", lambda *_: None)
+    over = replace(order, checkout=replace(order.checkout, ends_at=order.created_at))
+    assert (await provider.end(over, CANCEL)).received == 3_000
+    assert await provider.end(replace(over, id="another"), CANCEL) == Payment(has_ended=True)
+
+
+async def test_a_slow_payment_that_failed_ends_without_its_webhook(simulation: Simulation) -> None:
+    provider, simulated = simulation
+    order = replace(paid_order(), payment=Payment())
+    page = simulated.pay_slowly((await provider.open(order, CANCEL)).id)
+    assert not (await provider.end(order, CANCEL)).has_ended
+    simulated.finish(page["id"], comes=False)
+    assert (await provider.end(order, CANCEL)).has_ended
 
 
 def failed_refunds() -> float:

@@ -23,6 +23,10 @@ from services.ticketing.domain.orders import Checkout, Dispute, Order, Payment
 
 TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
+MAX_LISTED: Final = 100
+# A page can only be made within a minute of its order; clocks differ besides.
+PAGE_SECONDS: Final = 120
+FAILED_PAYMENTS: Final = frozenset({"requires_payment_method", "canceled"})
 SESSIONS: Final = frozenset(
     f"checkout.session.{event}"
     for event in ("completed", "expired", "async_payment_succeeded", "async_payment_failed")
@@ -146,19 +150,43 @@ class StripePayments:
         """
         sessions = self._client.v1.checkout.sessions
         try:
-            # The page of an order is found by the key with which it was made.
-            checkout_id = order.payment.page or (await self.open(order, cancel_url)).id
+            checkout_id = order.payment.page or await self._find_page(order, cancel_url)
+            if checkout_id is None:
+                return Payment(has_ended=True)
             try:
                 session = await sessions.expire_async(checkout_id)
             except stripe.InvalidRequestError:  # it is paid, or has ended
                 session = await sessions.retrieve_async(checkout_id)
-        except ConflictError:  # there never was a page, and now it is too late for one
-            return Payment(has_ended=True)
+            return await self._with_outcome(_payment(session.to_dict()))
         except stripe.InvalidRequestError:  # a page of another account, from before a change
             return Payment(has_ended=True)
         except stripe.StripeError as error:
             raise self._unavailable(error) from error
-        return _payment(session.to_dict())
+
+    async def _find_page(self, order: Order, cancel_url: str) -> str | None:
+        """Return the id of an order's page, by the key that it was made with.
+
+        Stripe forgets a key after a day. Then a page that was completed is among those of its time.
+        """
+        with contextlib.suppress(ConflictError):  # it is too late for a new one
+            return (await self.open(order, cancel_url)).id
+        at = int(order.created_at.timestamp())
+        created = {"gte": at - PAGE_SECONDS, "lte": at + PAGE_SECONDS}
+        wanted: Any = {"created": created, "status": "complete", "limit": MAX_LISTED}
+        found = await self._client.v1.checkout.sessions.list_async(wanted)
+        async for session in found.auto_paging_iter():
+            if session.client_reference_id == order.id:
+                return str(session.id)
+        return None
+
+    async def _with_outcome(self, payment: Payment) -> Payment:
+        """Return a slow payment as ended if it failed: its page looks the same either way."""
+        if payment.is_processing and payment.id:
+            # With a restricted key that may not read them, the webhook alone tells.
+            with contextlib.suppress(stripe.PermissionError):
+                intent = await self._client.v1.payment_intents.retrieve_async(payment.id)
+                return replace(payment, has_ended=intent.status in FAILED_PAYMENTS)
+        return payment
 
     async def refund(self, order: Order) -> Payment:
         """Pay back what an order owes, once however often it is called, and return what is known.
