@@ -39,7 +39,7 @@ def build(settings: Settings) -> Service:
     background = BackgroundChanges(events, context.outbox, database.transaction)
     data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
     erasures = context.erasure(data), context.event_erasure(feed.forget)
-    handled = messaging.UseCases(background, feed, *erasures)
+    handled = messaging.UseCases(background, feed, data, *erasures)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled, commits),

@@ -29,6 +29,7 @@ from services.contracts.messages import (
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, TicketType, Tie, TieKind
+from services.events.application.user_data import UserData
 from services.kit.erasure import Erasure, EventErasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
@@ -40,6 +41,7 @@ class UseCases(NamedTuple):
 
     background: BackgroundChanges
     feed: FeedUseCases
+    user_data: UserData
     erasure: Erasure
     event_erasure: EventErasure
 
@@ -55,7 +57,8 @@ async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Del
 
 
 @subscriptions.on(UserDeleted)
-async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) -> None:
+async def _user_deleted(use_cases: UseCases, message: UserDeleted, delivery: Delivery) -> None:
+    await use_cases.user_data.cancel_ended_since(message.id, parse_instant(delivery.occurred_at))
     await use_cases.erasure.user_deleted(message.id)
 
 

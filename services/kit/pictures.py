@@ -252,7 +252,9 @@ class OwnedPicture(Generic[T]):
 
     async def _drop(self, owner_id: str, get: Callable[[str], Awaitable[T]]) -> None:
         async def work() -> None:
-            # Without the version of before, recovery adopts nothing.
+            await self.intents.open(self.kind, owner_id)  # refused while one is being recovered
+            # Anew: with the version that a failed upload noted, recovery would adopt its picture.
+            await self.intents.close(self.kind, owner_id)
             await self.intents.open(self.kind, owner_id)
             owner = await get(owner_id)
             if self.address_of(owner) is not None:  # else an earlier try got as far as that

@@ -116,6 +116,12 @@ class Events:
         mine = [one for one in self._rows.values() if one.creator_id == user_id]
         return [one.id for one in mine if one.status in open_ or one.ongoing_at(now)]
 
+    async def ended_between(
+        self, user_id: str, since: datetime, until: datetime
+    ) -> Sequence[Event]:
+        mine = [one for one in self._rows.values() if one.creator_id == user_id]
+        return [one for one in mine if one.changes_at(since) and not one.changes_at(until)]
+
     async def clear_creator(self, user_id: str) -> int:
         created = [one async for one in self.created_by(user_id)]
         self._rows |= {one.id: replace(one, creator_id=NOBODY) for one in created}

@@ -61,6 +61,7 @@ from services.events.domain.search.criteria import Criteria
 from services.kit.erasure import ERASURE, Erasure, EventErasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
+from services.kit.runtime.clock import instant_text
 from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Window
 
@@ -156,9 +157,13 @@ class Context:
     async def handle(self, message: Message, version: int = 1, *, second: int = 0) -> None:
         """Handle a message as the consumer does, in one transaction."""
         of_events = EventErasure(self.feed.forget, self.intents, self.database.transaction)
-        use_cases = messaging.UseCases(self.background, self.feed, self.erasure, of_events)
+        use_cases = messaging.UseCases(
+            self.background, self.feed, self.user_data, self.erasure, of_events
+        )
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
-        delivery = Delivery("m", "k", version, f"2026-05-01T20:00:{second:02}Z")
+        delivery = Delivery(
+            "m", "k", version, instant_text(self.clock() + timedelta(seconds=second))
+        )
         await self.database.transaction(lambda: handler(message, delivery))
 
 
@@ -231,6 +236,20 @@ async def test_create_with_the_token_of_a_deleted_account_is_refused(
     with pytest.raises(ForbiddenError, match="this account is gone"):
         await context.use_cases.create(CLUB, "club", draft, poster)
     assert (context.posters.stored, context.outbox.types) == ({}, told)
+
+
+async def test_a_removed_poster_does_not_come_back_by_an_upload_that_failed_before(
+    context: Context,
+) -> None:
+    event_id = await context.create()
+    context.posters.answers_too_late = True
+    with pytest.raises(UnavailableError):
+        await context.use_cases.set_poster(CLUB, event_id, PICTURE + b"new")
+    context.posters.answers_too_late, context.posters.away = False, True
+    await context.use_cases.set_poster(CLUB, event_id, None)
+    context.posters.away = False
+    await context.sweep()
+    assert ((await context.stored(event_id)).poster, context.posters.stored) == (None, {})
 
 
 async def test_create_without_media_stores_the_event_and_tells_of_its_poster(
@@ -589,6 +608,15 @@ async def test_user_message_after_the_deletion_brings_nobody_back(context: Conte
     await context.handle(UserDeleted(id="new"), version=3)
     await context.handle(profile(UserUpdated, "late"), version=2)
     assert await context.profiles.get("new") is None
+
+
+async def test_a_night_is_cancelled_whose_maker_left_before_it_however_late_that_is_heard(
+    context: Context,
+) -> None:
+    event_id = await context.create()
+    context.clock.advance(days=10)
+    await context.handle(UserDeleted(id="club"), second=-10 * 86_400)
+    assert (await context.stored(event_id)).status is Status.CANCELLED
 
 
 async def test_deleted_user_leaves_no_draft_and_events_that_name_nobody(context: Context) -> None:

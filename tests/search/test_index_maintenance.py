@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Callable
 from datetime import datetime, timedelta
+from unittest.mock import patch
 
 import pytest
 from msgspec.structs import replace
@@ -125,5 +126,20 @@ async def test_events_without_their_words_are_found_as_soon_as_they_are_indexed_
     await stored.insert(EVENT, 1.0)
     await database["words"].delete_many({})
     assert await finds(stored, "elettronica") == []
+    await stored.index_maintenance.prepare()
+    assert await finds(stored, "eletronica") == ["e1"]
+
+
+async def test_indexing_anew_that_was_cut_off_is_done_again(
+    stored: MongoEvents, database: Mongo
+) -> None:
+    await stored.insert(EVENT, 1.0)
+    await database["words"].delete_many({})
+    with (
+        patch.object(stored.index_maintenance, "index", side_effect=TimeoutError),
+        pytest.raises(TimeoutError),
+    ):
+        await stored.index_maintenance.prepare()
+    await database["words"].insert_one({"_id": "first"})
     await stored.index_maintenance.prepare()
     assert await finds(stored, "eletronica") == ["e1"]

@@ -232,6 +232,7 @@ async def test_no_change_of_an_event_scans_a_collection(
         await written.past(NOW, 10)
         await written.move(night.event.id, P, C)
         await user_events.open_ids("somebody", NOW)
+        await user_events.ended_between("somebody", NOW - timedelta(days=1), NOW)
         assert [event async for event in user_events.created_by("somebody")]
         assert not [event async for event in user_events.collaborated_by("nobody")]
         await user_events.remove_collaborator("somebody")
@@ -259,3 +260,6 @@ async def test_whose_night_is_on_is_found_though_it_counts_as_completed(
         await written.insert(event, 1.0)
     found = await MongoUserEvents(database).open_ids("club", NOW)
     assert sorted(found) == ["ahead", "on"]
+    for days, expected in ((3, ["over"]), (0.1, [])):
+        ended = await MongoUserEvents(database).ended_between("club", NOW - timedelta(days), NOW)
+        assert [event.id for event in ended] == expected

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 
 from msgspec.structs import asdict, replace
@@ -31,6 +32,11 @@ class UserData:
     background: BackgroundChanges
     feed: FeedPorts
     calendars: Calendars
+
+    async def cancel_ended_since(self, user_id: str, left_at: datetime) -> None:
+        """Cancel what `erase` would have, had the news of a user's leaving come at once."""
+        for event in await self.user_events.ended_between(user_id, left_at, self.feed.clock()):
+            await self.use_cases.cancel(event)
 
     async def erase(self, user_id: str) -> Erased:
         """Delete a user's drafts, cancel their events, and take their name off the others.

@@ -12,6 +12,8 @@ from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
+MAX_ENDED = 100
+
 
 class MongoUserEvents:
     """Queries and updates of events by user."""
@@ -25,6 +27,15 @@ class MongoUserEvents:
         query = {"creatorId": user_id, "$or": [ahead, {"status": "COMPLETED", **on}]}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session())
         return [row["_id"] async for row in rows]
+
+    async def ended_between(
+        self, user_id: str, since: datetime, until: datetime
+    ) -> Sequence[Event]:
+        """Return somebody's public events that ended in a span of time, at most `MAX_ENDED`."""
+        public, span = {"$in": ["PUBLISHED", "COMPLETED"]}, {"$gt": since, "$lte": until}
+        query = {"creatorId": user_id, "status": public, "endsAt": span}
+        rows = self._rows.find(query, DERIVED, session=mongo.session()).limit(MAX_ENDED)
+        return [documents.event(row) async for row in rows]
 
     async def clear_creator(self, user_id: str) -> int:
         """Take somebody's name off the events they made and return how many there were."""

@@ -33,13 +33,20 @@ class IndexMaintenance:
         self._events = events
         self._term_index = term_index
         self._places = places
+        self._reindexing = database["reindexing"]
         self._backfill = Backfill(events)
         self._lease = Lease(database, "vocabulary", term=timedelta(seconds=2 * PAUSE_SECONDS))
 
     async def prepare(self) -> None:
-        """Index the terms and places of all events where the collection of terms was lost."""
-        if await self._term_index.is_empty():
+        """Index the terms and places of all events where the collection of terms was lost.
+
+        A mark stands for as long as that takes, so that it is done again after a crash.
+        """
+        mark = {"_id": "terms"}
+        if await self._term_index.is_empty() or await self._reindexing.find_one(mark):
+            await self._reindexing.replace_one(mark, mark, upsert=True)
             await self._reindex()
+            await self._reindexing.delete_one(mark)
 
     async def run(self) -> None:
         """Recount terms and places, and backfill, until cancelled."""
