@@ -3,7 +3,7 @@
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, get_args
 from unittest.mock import AsyncMock
@@ -33,6 +33,7 @@ from services.notifications.domain import (
     Event,
     Interest,
     ListedKind,
+    Preferences,
     Privacy,
     Subscription,
 )
@@ -321,3 +322,20 @@ async def test_a_replica_that_could_not_read_for_a_while_misses_no_sign_out(
     clock.advance(minutes=5)
     assert await cut_off.ended_sessions() == {"stolen"}
     assert not await cut_off.ended_sessions()
+
+
+async def test_what_waits_for_the_daily_mail_goes_soon_when_that_is_turned_off(
+    database: Mongo,
+) -> None:
+    clock = Clock()
+    stored, due = (
+        MongoNotifications(database, clock=clock),
+        MongoRecipients(database, "mail", clock=clock),
+    )
+    await stored.prefer("anna", Preferences(daily=True))
+    waiting = {"number": 1, "mail.at": clock() + timedelta(hours=12)}
+    await database["readers"].update_one({"_id": "anna"}, {"$set": waiting})
+    await stored.prefer("anna", Preferences())
+    assert await due.claim() is None
+    clock.advance(minutes=15)
+    assert await due.claim() is not None

@@ -90,7 +90,7 @@ def preferences(reader: Document) -> Preferences:
 
 
 def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
-    """Return how a reader's document changes by wishes whose quiet hours end sooner, if at all."""
+    """Return how a reader's document changes by wishes that let waiting news go sooner."""
     waits_until, awake = preferences(reader).awake(now), chosen.awake(now)
     # With its pause, so that switching quiet hours on and off brings no more mails than news does.
     earliest = {"mail": max(awake, now + MAIL_PAUSE), "push": awake}
@@ -99,6 +99,8 @@ def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
         for channel, at in earliest.items()
         if at < waits_until and waits_until in map(reader.get(channel, {}).get, ("at", "retryAt"))
     }
+    if preferences(reader).daily and not chosen.daily and "at" in reader.get("mail", {}):
+        due["mail.at"] = earliest["mail"]
     return {"$min": due} if due else {}
 
 

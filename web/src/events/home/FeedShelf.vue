@@ -13,6 +13,8 @@ const PAGE = 12;
 const feed = useQuery({
   key: () => ["events", "feed", userId.value],
   query: () => body(events.GET("/feed", { params: { query: { limit: PAGE } } })),
+  // Whom one mutes, blocks or follows on other pages changes it.
+  staleTime: 0,
 });
 const { data: known } = feed;
 </script>

@@ -17,6 +17,8 @@ import { state } from "@/ticketing/states";
 /** `isSeller`: who made the event, and so pays back. */
 const { eventId, isSeller } = defineProps<{ eventId: string; isSeller: boolean }>();
 
+const REFUNDABLE = new Set(["ACTIVE", "USED"]);
+
 const guests = useGuests(eventId);
 const words = ref("");
 const refunded = ref<Guest>();
@@ -72,7 +74,7 @@ function download(): Promise<void> {
               </span>
             </span>
             <button
-              v-if="isSeller && guest.price.amount && guest.status.value === 'ACTIVE'"
+              v-if="isSeller && guest.price.amount && REFUNDABLE.has(guest.status.value)"
               type="button"
               class="button plain"
               @click="refunded = guest"
