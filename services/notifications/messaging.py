@@ -218,6 +218,7 @@ async def _holds_tickets(
     # Versions count the changes of one order: each has an interest of its own.
     reason = f":{message.order_id}"
     await _interested(use_cases, *ids, delivery=delivery, active=active, reason=reason)
+    await use_cases.announcements.tell_if_cancelled(message.event_id, message.user_id)
 
 
 @subscriptions.on(AttendanceCreated)
@@ -226,6 +227,8 @@ async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) ->
     # What somebody did just before they hid it may be told after that.
     privacy = await use_cases.notifications.privacy.get(message.user_id)
     if privacy is not None and privacy.hides_attendance:
+        return
+    if await use_cases.announcements.is_over(message.event_id):
         return
     metadata = {
         "eventId": message.event_id,
@@ -272,6 +275,8 @@ async def _withdrawn(use_cases: UseCases, message: MessageDeleted, _: Delivery) 
     both = message.receiver_id, message.sender_id
     about = message.sender_id, message.message_id
     await use_cases.notifications.tell("message-deleted", both, _place(message), *about)
+    # Leaves a tombstone: its text may still come back from the dead letters.
+    await use_cases.notifications.interests.delete(message.message_id)
 
 
 def _place(message: MessageUpdated | MessageDeleted) -> dict[str, str]:
@@ -300,6 +305,8 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(status="PUBLISHED", name=message.name)
     await use_cases.announcements.events.put(message.event_id, event, delivery.version)
+    if await use_cases.announcements.is_over(message.event_id):
+        return
     metadata = {
         "creatorId": message.creator_id,
         "creatorName": message.creator_name,

@@ -19,6 +19,7 @@ from services.contracts.messages import (
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.domain import events
@@ -68,5 +69,5 @@ async def _completed(use_cases: UseCases, message: EventRef, delivery: Delivery)
 
 
 @subscriptions.on(EventDeleted)
-async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.events.deleted(message.event_id)
+async def _event_deleted(use_cases: UseCases, message: EventDeleted, delivery: Delivery) -> None:
+    await use_cases.events.deleted(message.event_id, parse_instant(delivery.occurred_at))

@@ -1,5 +1,7 @@
 """The use cases of notifications on fakes: who is told what, once, and what is left of whom."""
 
+from typing import Any
+
 import msgspec
 import pytest
 from msgspec.structs import replace
@@ -254,6 +256,7 @@ async def test_what_is_changed_or_taken_back_in_a_chat_is_not_told_later(context
     words = [row.metadata.get("message") for row in stored.rows.values()]
     assert words == ["Buonasera"] * 4
     await context.told(MessageDeleted(**about))
+    await context.told(WRITTEN)  # as from the dead letters
     assert {row.type for row in stored.rows.values()} == {"message-deleted"}
     events = [push.event for push in context.sockets.of("club")]
     assert events == ["message", "message-updated", "message-deleted"]
@@ -682,3 +685,37 @@ async def test_an_end_that_is_taken_away_is_a_change(context: Context) -> None:
     await context.announce()
     (told,) = [push.data["metadata"] for push in context.sockets.of("anna")]
     assert (told["before"]["endDate"], told.get("endDate")) == (end, None)
+
+
+@pytest.mark.parametrize(
+    "order",
+    [
+        "cancelled announced bought",
+        "bought cancelled refunded announced",
+        "bought cancelled announced refunded",
+    ],
+)
+async def test_a_buyer_hears_once_of_a_cancellation_in_any_order(
+    context: Context, order: str
+) -> None:
+    ids: Any = {"order_id": "o", "user_id": "anna", "event_id": "e"}
+    messages = {
+        "bought": OrderConfirmed(**ids),
+        "refunded": OrderRefunded(**ids, keeps_tickets=False),
+        "cancelled": EventCancelled(event_id="e"),
+    }
+    for step in order.split():
+        await (context.announce() if step == "announced" else context.told(messages[step]))
+    listed = await context.notifications.newer(ANNA, None, 9)
+    assert [one.type for one, _ in listed.items].count("event-cancelled") == 1
+
+
+async def test_late_messages_invite_nobody_to_a_cancelled_night(context: Context) -> None:
+    for followed in ("anna", "club"):
+        await context.told(follow("carla", followed))
+    await context.told(EventCancelled(event_id="e"), version=9)
+    await context.told(published(), version=2)
+    names = {"event_name": "Notte", "user_name": "Anna", "user_avatar": ""}
+    await context.told(AttendanceCreated(event_id="e", user_id="anna", **names))
+    await context.announce()
+    assert (await context.notifications.newer(as_caller("carla"), None, 9)).items == []

@@ -123,6 +123,7 @@ async def test_a_parameter_that_stripe_does_not_know_is_refused(
     monkeypatch.setattr(stripe, "_session", lambda *given: known(*given) | {"expires_in": 5})
     with pytest.raises(ConflictError):
         await provider.open(paid_order(), CANCEL)
+    monkeypatch.setattr(stripe, "KEY_LIFETIME", timedelta.min)
     # With the page refused, the list is asked for; it would raise for a wrong parameter.
     assert await provider._find_page(paid_order(), CANCEL) is None
 
@@ -223,6 +224,8 @@ async def test_a_payment_is_found_when_the_key_of_its_page_is_forgotten(
     simulated.pay((await provider.open(order, CANCEL)).id)
     monkeypatch.setattr(Store, "answer", lambda *_: None)
     over = replace(order, checkout=replace(order.checkout, ends_at=order.created_at))
+    assert await provider._find_page(over, CANCEL) is None  # no list while a key would be known
+    monkeypatch.setattr(stripe, "KEY_LIFETIME", timedelta(0))
     assert (await provider.end(over, CANCEL)).received == 3_000
     assert await provider.end(replace(over, id="another"), CANCEL) == Payment(has_ended=True)
 

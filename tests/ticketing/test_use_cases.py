@@ -158,7 +158,7 @@ class Context:
     async def hear(self, message: Any) -> None:
         self._version += 1
         handler = messaging.subscriptions.handlers(self.handled)[type(message)]
-        delivery = Delivery("m", "k", self._version, "2026-05-01T20:00:00Z")
+        delivery = Delivery("m", "k", self._version, self.clock().isoformat())
 
         async def work() -> None:
             await handler(message, delivery)
@@ -725,6 +725,41 @@ async def test_who_leaves_their_buyers_behind_pays_them_back(
     for message in news if is_told_first else reversed(news):
         await context.hear(message)
     assert context.types.to_close == {sold.id: "REFUNDED"}
+
+
+async def test_a_late_message_brings_back_nobody_who_has_left(context: Context) -> None:
+    sold = await context.sell()
+    await context.paid(sold.id)
+    for user_id in ("club", "band"):
+        await context.hear(UserDeleted(id=user_id))
+    await context.publish()
+    assert (await context.events.event(EVENT)).collaborator_ids == ()
+    with pytest.raises(InvalidError, match="not on sale"):
+        await context.buy(sold.id)
+    await context.hear(EventCancelled(event_id=EVENT))
+    assert context.types.to_close == {sold.id: "REFUNDED"}
+
+
+async def test_the_sale_ends_when_the_night_begins_though_no_message_says_so(
+    context: Context,
+) -> None:
+    await context.publish(date="2026-05-09T21:00:00")
+    sold = await context.sell()
+    await context.paid(sold.id)
+    context.clock.advance(days=9)
+    with pytest.raises(InvalidError, match="not on sale"):
+        await context.buy(sold.id)
+
+
+async def test_a_night_deleted_ahead_of_it_is_paid_back_however_late_that_is_heard(
+    context: Context,
+) -> None:
+    await context.publish(date="2026-05-09T21:00:00")
+    sold, deleted_at = await context.sell(), context.clock()
+    await context.paid(sold.id)
+    context.clock.advance(days=9)
+    await context.database.transaction(lambda: context.events.deleted(EVENT, deleted_at))
+    assert context.types.to_close == {sold.id: "CANCELLED"}
 
 
 async def test_an_unpaid_order_is_given_up_by_its_own_link_only(context: Context) -> None:

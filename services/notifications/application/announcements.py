@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from services.contracts.messages import NOBODY
 from services.kit.erasure import ROWS_PER_PASS
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import local_text
@@ -71,9 +72,23 @@ class AnnouncementUseCases(Ports):
         """Announce that an event does not take place."""
         after = await self.events.put(event_id, Event(status="CANCELLED"), version)
         if after is not None:
-            metadata = {"eventId": event_id, "eventName": after.name, "date": after.date}
             # About nothing that could be deleted: who counted on the night may read it later.
-            await self.announce(CANCELLED, event_id, metadata, key=event_id)
+            await self.announce(CANCELLED, event_id, _cancellation(event_id, after), key=event_id)
+
+    async def tell_if_cancelled(self, event_id: str, user_id: str) -> None:
+        """Tell a buyer whom the announcement may miss: the order came after it, or ended before."""
+        event = await self.events.get(event_id)
+        if event is None or event.status != "CANCELLED":
+            return
+        if user_id != NOBODY and not await self.interests.deleted(user_id):
+            # With the announcement's id as its key, so that nobody is told twice.
+            metadata, key = _cancellation(event_id, event), f"{CANCELLED}:{event_id}"
+            await self.deliver([notification(CANCELLED, user_id, metadata, (), self.clock(), key)])
+
+    async def is_over(self, event_id: str) -> bool:
+        """Tell whether an event was cancelled or has begun, so that late news of it is none."""
+        event = await self.events.get(event_id)
+        return event is not None and event.status in {"CANCELLED", "COMPLETED"}
 
     async def event_deleted(self, event_id: str) -> None:
         """Forget an event: nobody is told of it any more, but that it was cancelled."""
@@ -126,3 +141,7 @@ class AnnouncementUseCases(Ports):
         position = user_ids[-1] if user_ids else one.position
         await self.announcements.advance(one, None if is_last else position)
         return True
+
+
+def _cancellation(event_id: str, event: Event) -> Mapping[str, Any]:
+    return {"eventId": event_id, "eventName": event.name, "date": event.date}

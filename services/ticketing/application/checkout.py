@@ -209,7 +209,7 @@ class CheckoutUseCases(PaymentUseCases):
         if len(event_ids) > 1:
             raise InvalidError("items: expected tickets of one event", field="items")
         event = await self.event(event_ids.pop())
-        if not event.is_on_sale:
+        if not event.is_on_sale_at(self.clock()):
             raise InvalidError("ticketTypeId: the event is not on sale", field="ticketTypeId")
         return event
 

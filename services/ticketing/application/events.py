@@ -1,5 +1,7 @@
 """What happens to events, and what follows for their tickets."""
 
+from datetime import datetime
+
 from services.contracts.errors import ConflictError
 from services.contracts.messages import NOBODY
 from services.kit.identity.verifier import Identity
@@ -30,7 +32,7 @@ class EventUseCases(Ports):
         The payment pages of a cancelled one end. One that ends with its creator's account
         is paid back by itself.
         """
-        known = await self.events.put(event_id, event, version)
+        known = await self.keep_event(event_id, event, version)
         if known is None:
             return
         await self.types.set_open(event_id, is_open=known.is_on_sale)
@@ -39,14 +41,14 @@ class EventUseCases(Ports):
             if known.creator_id == NOBODY:
                 await self.pay_back(event_id, "REFUNDED")
 
-    async def deleted(self, event_id: str) -> None:
-        """Sell nothing any more; tickets for an event that did not take place are paid back.
+    async def deleted(self, event_id: str, at: datetime) -> None:
+        """Sell nothing any more; tickets for an event that had not begun by then are paid back.
 
         One that did is still known if it has orders: its tickets open the door as before, and can
         be paid back one by one.
         """
         event = await self.events.get(event_id)
-        has_begun = event is not None and event.has_begun(self.clock())
+        has_begun = event is not None and event.has_begun(at)
         await self.orders.end_holds(event_id)
         if event is not None and not has_begun:
             await self.pay_back(event_id, "CANCELLED")

@@ -394,6 +394,11 @@ class Ports:
             await self.outbox.append(*messages, key=changed.id, version=changed.version)
         return True
 
+    async def keep_event(self, event_id: str, event: Event, version: int) -> Event | None:
+        """Store a copy as `Replica.put` does, without those who have left since it was told."""
+        gone = await self.users.deleted(event.creator_id, *(event.collaborator_ids or ()))
+        return await self.events.put(event_id, event.without(gone), version)
+
     async def pay_back(self, event_id: str, ticket_status: str) -> None:
         """Have all tickets of an event taken back and paid back, in the background."""
         types = await self.types.every(event_id)

@@ -278,7 +278,7 @@ class TicketTypeUseCases(Ports):
             return
 
         async def work() -> None:
-            await self.events.put(event_id, event, 0)
+            await self.keep_event(event_id, event, 0)
 
         await self.transaction(work)
 

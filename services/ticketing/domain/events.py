@@ -1,11 +1,12 @@
 """What the sale knows of an event, and who may do what about it."""
 
+from collections.abc import Collection
 from datetime import datetime, timedelta
 
 import msgspec
 
 from services.contracts.errors import ForbiddenError
-from services.contracts.messages import EventCreated, EventDetails, EventStatus
+from services.contracts.messages import NOBODY, EventCreated, EventDetails, EventStatus
 
 # One without an end of its own is over in the morning after it began.
 MAX_DURATION = timedelta(days=1)
@@ -40,6 +41,19 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def is_over(self) -> bool:
         """Whether nothing is sold for it ever again: it was cancelled, or has begun."""
         return self.status in {"CANCELLED", "COMPLETED"}
+
+    def is_on_sale_at(self, now: datetime) -> bool:
+        """Tell whether tickets can be bought, though the message that ends the sale may be late."""
+        return self.is_on_sale and self.creator_id != NOBODY and not self.has_begun(now)
+
+    def without(self, user_ids: Collection[str]) -> "Event":
+        """Return it without these users among those who make it."""
+        helpers = self.collaborator_ids
+        return msgspec.structs.replace(
+            self,
+            creator_id=NOBODY if self.creator_id in user_ids else self.creator_id,
+            collaborator_ids=helpers and tuple(one for one in helpers if one not in user_ids),
+        )
 
     def has_begun(self, now: datetime) -> bool:
         """Tell whether it took place, or does now."""

@@ -6,6 +6,7 @@ Which one it is, the address and the keys say; nothing else differs.
 import contextlib
 from collections import Counter
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Any, Final
 from urllib.parse import urlsplit
 from urllib.request import getproxies, proxy_bypass
@@ -18,12 +19,14 @@ from prometheus_client import Counter as Metric
 
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.kit.runtime import logs
+from services.kit.runtime.clock import utc_now
 from services.ticketing.application.ports import News
 from services.ticketing.domain.orders import Checkout, Dispute, Order, Payment
 
 TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
 MAX_LISTED: Final = 100
+KEY_LIFETIME: Final = timedelta(hours=23)
 # A page can only be made within a minute of its order; clocks differ besides.
 PAGE_SECONDS: Final = 120
 FAILED_PAYMENTS: Final = frozenset({"requires_payment_method", "canceled"})
@@ -170,6 +173,8 @@ class StripePayments:
         """
         with contextlib.suppress(ConflictError):  # it is too late for a new one
             return (await self.open(order, cancel_url)).id
+        if utc_now() - order.created_at < KEY_LIFETIME:
+            return None
         at = int(order.created_at.timestamp())
         created = {"gte": at - PAGE_SECONDS, "lte": at + PAGE_SECONDS}
         wanted: Any = {"created": created, "status": "complete", "limit": MAX_LISTED}
