@@ -45,7 +45,7 @@ class Tokens:
         ends = time.time() + float(seconds or 60)
         return Identity("s", user_id, frozenset(), "web", ends, session=f"of {user_id}")
 
-    async def check(self, caller: Identity, token: str) -> bool:
+    async def ask(self, caller: Identity, token: str) -> bool:
         assert token.startswith(caller.as_user())
         if caller.user_id == SIGNED_OUT:
             raise UnauthenticatedError("this session has ended")

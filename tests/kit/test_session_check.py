@@ -182,7 +182,7 @@ async def test_the_refusal_of_an_expiring_token_says_nothing_about_the_next(
     realm.ended.add("expired")
     with pytest.raises(UnauthenticatedError):
         await sessions.check(Identity("s", "u1", frozenset(), "web", clock(), "session"), "expired")
-    assert await sessions.check(CALLER, "token")
+    assert await sessions.ask(CALLER, "token")
 
 
 @pytest.mark.parametrize(
@@ -212,7 +212,16 @@ async def test_only_a_socket_that_keycloak_vouched_for_outlives_its_token(
 
     async with httpx.AsyncClient(transport=realm) as client:
         audit = SessionAudit(SessionCheck("http://k/realms/r", client), end_session, ended.append)
-        who = Identity("s", "u1", frozenset(), "web", time.time() + seconds_left, "session")
+        issued_at = time.time() - (100 if seconds_left > 1 else 0)
+        who = Identity(
+            "s",
+            "u1",
+            frozenset(),
+            "web",
+            time.time() + seconds_left,
+            "session",
+            issued_at=issued_at,
+        )
         audit.add("socket", who, "token")
         running = asyncio.create_task(audit.run())
         await eventually(is_settled, every=0.01)

@@ -36,7 +36,7 @@ class Action(msgspec.Struct, frozen=True):
         changes: ``field: old -> new`` per differing field, secrets hidden.
         fields: the desired fields, whole.
         reason: why it is blocked or waiting.
-        revokes: whether it takes back a right that nobody declared, for which nothing else comes.
+        revokes: whether it takes back a right, which must not wait for any other step.
     """
 
     system: str

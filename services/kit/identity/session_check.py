@@ -64,10 +64,19 @@ class SessionCheck:
         self._answers: OrderedDict[str, asyncio.Task[_Answer]] = OrderedDict()
         self._away_until = 0.0
 
-    async def check(self, caller: Identity, token: str) -> bool:
+    async def check(self, caller: Identity, token: str) -> None:
         """Check that a caller's session was alive within the last minute.
 
         Services have none, and a token that was issued within the minute proves it by itself.
+
+        Raises:
+            UnauthenticatedError: as `ask`.
+        """
+        if not 0 <= self._clock() - caller.issued_at < ALIVE_SECONDS:
+            await self.ask(caller, token)
+
+    async def ask(self, caller: Identity, token: str) -> bool:
+        """Check a session by Keycloak's word of the last minute, however new the token is.
 
         Returns:
             ``False`` if it only counts as alive because Keycloak does not answer.
@@ -76,7 +85,7 @@ class SessionCheck:
             UnauthenticatedError: it has ended, or the account is disabled or gone.
         """
         now = self._clock()
-        if not caller.session or 0 <= now - caller.issued_at < ALIVE_SECONDS:
+        if not caller.session:
             return True
         # The refusal of a token at its end must not count for the other tokens of its session.
         key = (

@@ -38,7 +38,7 @@ class SessionAudit:
         self._waiting: dict[str, tuple[Identity, str]] = {}
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
-        """Have a socket checked, as soon as its token is too old to prove the session by itself."""
+        """Have a socket checked, when its token is a minute old or about to expire."""
         self._waiting[socket] = identity, token
 
     def discard(self, socket: str) -> None:
@@ -65,7 +65,7 @@ class SessionAudit:
     async def _check(self, identity: Identity, token: str) -> bool:
         """End a session that Keycloak refuses; tell whether its answer left no doubt."""
         try:
-            return await self._sessions.check(identity, token)
+            return await self._sessions.ask(identity, token)
         except UnauthenticatedError:
             if session_check.is_expiring(identity, time.time()):
                 return False

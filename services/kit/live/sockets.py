@@ -377,6 +377,7 @@ class Sockets:
             if await self._journal.has_left(connection.user_id, identity.session):
                 raise UnauthenticatedError("you are not signed in any more")
             connection.identity, connection.ends_at = identity, identity.expires_at
+            self._audit.add(socket, identity, given.token)
             return {"expiresAt": identity.expires_at}
         if event == "typing" and given.recipient_id:
             return await self._tell_typing(connection, given.recipient_id)

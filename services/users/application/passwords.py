@@ -95,12 +95,14 @@ class PasswordUseCases:
             await self._intents.close(PASSWORD, user_id)
 
     async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
-        """End all sessions that are older than the password, if a change was cut off after it."""
+        """End the sessions that are older than the password, if a change was cut off after it."""
         known = await self._accounts.by_user_id(user_id)
         if known is not None:
             changed_at = await self._accounts.password_changed_at(known.subject)
             if changed_at != intent_data["before"]:
-                await self._accounts.end_sessions(known.subject, until=changed_at)
+                kept = await self._users.password_change(user_id)
+                own = kept.session if kept and kept.at == changed_at else ""
+                await self._accounts.end_sessions(known.subject, but=own, until=changed_at)
 
     async def _check_current(self, user: User, current: str, address: str, otp: str) -> None:
         domain.line("currentPassword", current, domain.MAX_NAME)

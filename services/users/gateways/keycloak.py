@@ -226,13 +226,19 @@ class Keycloak:
                 if _words(error) == REQUIRED_ACTION:
                     message = f"this account has a step to finish first, at {self._account_page}"
                     raise ForbiddenError(message, code="required-action") from error
-        # The guess was made and has to count, also while the administration does not answer.
-        with contextlib.suppress(UnavailableError):
-            if not otp and await self._has_otp(name):
-                message = "this account signs in with a one-time code as well"
-                raise UnauthenticatedError(message, code="otp-required", field="otp")
-        wrong = ", or a wrong or used one-time code" if otp else ""
-        raise UnauthenticatedError(f"wrong username or password{wrong}")
+        raise await self._refusal(name, otp)
+
+    async def _refusal(self, name: str, otp: str) -> UnauthenticatedError:
+        wrong = "wrong username or password"
+        if otp:
+            return UnauthenticatedError(f"{wrong}, or a wrong or used one-time code")
+        try:
+            if not await self._has_otp(name):
+                return UnauthenticatedError(wrong)
+        except UnavailableError:  # the guess was made all the same, and has to count
+            return UnauthenticatedError(f"{wrong}, or a one-time code is missing")
+        message = "this account signs in with a one-time code as well"
+        return UnauthenticatedError(message, code="otp-required", field="otp")
 
     def _headers(self, device: Device) -> dict[str, str]:
         """Return what Keycloak notes of a session; else each would have our address and client."""
