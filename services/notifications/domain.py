@@ -223,6 +223,11 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """Whether everybody sees it."""
         return self.status == "PUBLISHED"
 
+    @property
+    def is_over(self) -> bool:
+        """Whether it was cancelled or has begun, so that a late invitation is no news."""
+        return self.status in {"CANCELLED", "COMPLETED"}
+
     def when_and_where(self) -> Mapping[str, str | None]:
         """Return what people plan by, as it is on the wire."""
         return {

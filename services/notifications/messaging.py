@@ -228,7 +228,8 @@ async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) ->
     privacy = await use_cases.notifications.privacy.get(message.user_id)
     if privacy is not None and privacy.hides_attendance:
         return
-    if await use_cases.announcements.is_over(message.event_id):
+    event = await use_cases.announcements.events.get(message.event_id)
+    if event is not None and event.is_over:
         return
     metadata = {
         "eventId": message.event_id,
@@ -304,8 +305,8 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(status="PUBLISHED", name=message.name)
-    await use_cases.announcements.events.put(message.event_id, event, delivery.version)
-    if await use_cases.announcements.is_over(message.event_id):
+    known = await use_cases.announcements.events.put(message.event_id, event, delivery.version)
+    if known is not None and known.is_over:
         return
     metadata = {
         "creatorId": message.creator_id,

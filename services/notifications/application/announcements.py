@@ -10,7 +10,6 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from services.contracts.messages import NOBODY
 from services.kit.erasure import ROWS_PER_PASS
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import local_text
@@ -78,17 +77,10 @@ class AnnouncementUseCases(Ports):
     async def tell_if_cancelled(self, event_id: str, user_id: str) -> None:
         """Tell a buyer whom the announcement may miss: the order came after it, or ended before."""
         event = await self.events.get(event_id)
-        if event is None or event.status != "CANCELLED":
-            return
-        if user_id != NOBODY and not await self.interests.deleted(user_id):
+        if event is not None and event.status == "CANCELLED":
             # With the announcement's id as its key, so that nobody is told twice.
-            metadata, key = _cancellation(event_id, event), f"{CANCELLED}:{event_id}"
-            await self.deliver([notification(CANCELLED, user_id, metadata, (), self.clock(), key)])
-
-    async def is_over(self, event_id: str) -> bool:
-        """Tell whether an event was cancelled or has begun, so that late news of it is none."""
-        event = await self.events.get(event_id)
-        return event is not None and event.status in {"CANCELLED", "COMPLETED"}
+            key = f"{CANCELLED}:{event_id}"
+            await self.tell(CANCELLED, [user_id], _cancellation(event_id, event), key=key)
 
     async def event_deleted(self, event_id: str) -> None:
         """Forget an event: nobody is told of it any more, but that it was cancelled."""

@@ -1,18 +1,17 @@
 """What users are told, and reading it."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import NotFoundError
-from services.contracts.messages import NOBODY
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Page, Window, counted
 from services.notifications.application.ports import Ports
-from services.notifications.domain import Kind, Notification, Preferences, notification
+from services.notifications.domain import Notification, Preferences
 
 # How many are looked at for a part of a list that is grouped.
 MAX_GROUPED = 500
@@ -39,30 +38,6 @@ class Newer(msgspec.Struct, frozen=True):
 
 class NotificationUseCases(Ports):
     """The use cases, on ports."""
-
-    async def tell(
-        self,
-        kind: Kind,
-        user_ids: Collection[str],
-        metadata: Mapping[str, Any],
-        *about: str,
-        key: str = "",
-    ) -> None:
-        """Tell users something; whoever left is told nothing, and nothing of what is deleted.
-
-        Args:
-            kind: of what they are told.
-            user_ids: whom.
-            metadata: what they are told.
-            about: ids of who did it and of what it is about; together they tell it from others.
-            key: tells one time from another where each is news.
-        """
-        gone = await self.interests.deleted(*user_ids, *about)
-        if any(one in gone for one in about):
-            return
-        at = self.clock()
-        told = [one for one in user_ids if one not in gone and one != NOBODY]
-        await self.deliver([notification(kind, one, metadata, about, at, key) for one in told])
 
     async def page(self, caller: Identity, asked: Window, *, unread_only: bool) -> Listed:
         """Return a part of the caller's list, newest first; it is read by that."""

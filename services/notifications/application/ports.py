@@ -3,11 +3,12 @@
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Protocol
+from typing import Any, Protocol
 
 import msgspec
 
 from services.contracts.contact import Contact
+from services.contracts.messages import NOBODY
 from services.kit.live.pushes import Push
 from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.kit.storage.ports import Blocks, Replica, Transaction
@@ -26,6 +27,7 @@ from services.notifications.domain import (
     Privacy,
     PushedKind,
     Subscription,
+    notification,
 )
 
 NEWER_EVENT = "notification-v2"
@@ -338,6 +340,30 @@ class Ports:
     live: Live
     transaction: Transaction
     clock: Clock = utc_now
+
+    async def tell(
+        self,
+        kind: Kind,
+        user_ids: Collection[str],
+        metadata: Mapping[str, Any],
+        *about: str,
+        key: str = "",
+    ) -> None:
+        """Tell users something; whoever left is told nothing, and nothing of what is deleted.
+
+        Args:
+            kind: of what they are told.
+            user_ids: whom.
+            metadata: what they are told.
+            about: ids of who did it and of what it is about; together they tell it from others.
+            key: tells one time from another where each is news.
+        """
+        gone = await self.interests.deleted(*user_ids, *about)
+        if any(one in gone for one in about):
+            return
+        at = self.clock()
+        told = [one for one in user_ids if one not in gone and one != NOBODY]
+        await self.deliver([notification(kind, one, metadata, about, at, key) for one in told])
 
     async def deliver(self, news: Sequence[Notification]) -> None:
         """Store what users are told, in the caller's transaction, and have them hear of it."""
