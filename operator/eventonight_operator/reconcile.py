@@ -314,9 +314,10 @@ class _Attempt:
         marks = await self._ownership.marking(system, observed, held, kept)
         # A unit is marked as soon as it is there: a neighbour could adopt an unmarked one.
         units = system.marks(observed)
-        makes = [one for one in steps if entry(system.name, one.kind, one.name) in units]
-        rest = [one for one in steps if one not in makes]
-        self.left = self._refusals.applied_to([*makes, *marks, *rest])
+        first = [one for one in steps if one.prerequisite]
+        first += [one for one in steps if entry(system.name, one.kind, one.name) in units]
+        rest = [one for one in steps if one not in first]
+        self.left = self._refusals.applied_to([*first, *marks, *rest])
         return unmanaged, rights
 
     def _without_conflicts(

@@ -37,6 +37,7 @@ class Action(msgspec.Struct, frozen=True):
         fields: the desired fields, whole.
         reason: why it is blocked or waiting.
         revokes: whether it takes back a right, which must not wait for any other step.
+        prerequisite: whether nothing may be writable before it, not even an owner's mark.
     """
 
     system: str
@@ -47,6 +48,7 @@ class Action(msgspec.Struct, frozen=True):
     fields: Fields = {}
     reason: Reason = "Progressing"
     revokes: bool = False
+    prerequisite: bool = False
 
     @property
     def doable(self) -> bool:

@@ -16,6 +16,8 @@ from eventonight_operator.spec.value_types import (
     StatefulSetName,
 )
 
+# MongoDB allows no more that vote.
+MAX_MEMBERS = 7
 SEEDS = 3
 
 
@@ -44,10 +46,13 @@ class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
     """A MongoDB replica set with authentication."""
 
     name: Annotated[Name, Meta(description="Replica set name.")] = "rs0"
-    members: Annotated[int, Meta(ge=1, le=7, description="1, 3, 5 or 7 members.")] = 3
+    members: Annotated[int, Meta(ge=1, le=MAX_MEMBERS, description="1, 3, 5 or 7 members.")] = 3
     hosts: Annotated[
         list[Endpoint],
-        Meta(max_length=7, description="host:port of each member, if not the StatefulSet's pods."),
+        Meta(
+            max_length=MAX_MEMBERS,
+            description="host:port of each member, if not the StatefulSet's pods.",
+        ),
     ] = field(default_factory=list)
     stateful_set: (
         Annotated[

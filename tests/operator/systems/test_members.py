@@ -85,6 +85,39 @@ def test_without_a_primary_nothing_moves() -> None:
         assert (step.verb, step.reason) == ("waiting", "NoPrimary")
 
 
+@pytest.mark.parametrize("goal", [1, 3, 5])
+def test_configured_members_get_their_pods_back_before_all_else(goal: int) -> None:
+    states = dict.fromkeys(HOSTS[:3], "DOWN") | {HOSTS[0]: "SECONDARY"}
+    (step,) = next_step("rs", HOSTS[:goal], ReplicaSetView(states, pods=Pods(1, 1), pods_needed=3))
+    assert (step.fields, step.prerequisite) == ({"replicas": 3}, True)
+    stranded = ReplicaSetView(pods=Pods(1, 1), stranded=HOSTS[0], pods_needed=3)
+    assert not_yet("rs", HOSTS[:goal], stranded) == [step]
+
+
+def test_no_pod_goes_while_the_members_are_not_known() -> None:
+    assert next_step("rs", HOSTS[:1], ReplicaSetView({HOSTS[0]: "UNKNOWN"}, pods=Pods(3, 3))) == []
+
+
+def test_a_dead_member_leaves_before_a_healthy_one() -> None:
+    seen = ReplicaSetView({"a": "PRIMARY", "b": "DOWN", "c": "SECONDARY"})
+    (step,) = next_step("rs", ["a"], seen)
+    assert (step.verb, step.name) == ("delete", "rs/b")
+
+
+def test_a_replaced_member_leaves_when_its_successor_votes() -> None:
+    def step(members: str, reachable: str = "", learners: int = 0) -> str:
+        states = dict.fromkeys(members, "SECONDARY") | {"a": "PRIMARY"}
+        seen = ReplicaSetView(states, tuple(reachable), learners=learners)
+        (found,) = next_step("rs", ["a", "d", "e"], seen)
+        return f"{found.verb} {found.name}"
+
+    assert step("abc") == "waiting rs/d"
+    assert step("abc", "de") == "create rs/d"
+    assert step("abcd", "e", learners=1) == "waiting rs/c"
+    assert step("abcd", "e") == "delete rs/c"
+    assert step("abd", "e") == "create rs/e"
+
+
 def test_a_member_counts_once_it_votes() -> None:
     states = dict.fromkeys(HOSTS[:2], "SECONDARY") | {HOSTS[0]: "PRIMARY"}
     seen = ReplicaSetView(states, tuple(HOSTS[2:]), learners=1)
@@ -132,8 +165,10 @@ async def test_a_stateful_set_is_its_first_declarers() -> None:
 
 
 def test_a_set_is_not_made_twice_because_its_members_are_away() -> None:
-    fresh = ReplicaSetView({}, (HOSTS[0],), Pods(1, 1))
-    assert not_yet("rs", HOSTS[:3], fresh) == []
+    # A new StatefulSet may stand on old volumes.
+    (step,) = not_yet("rs", HOSTS[:3], ReplicaSetView({}, (HOSTS[0],), Pods(1, 1)))
+    assert step.fields == {"replicas": 3}
+    assert not_yet("rs", HOSTS[:3], ReplicaSetView({}, tuple(HOSTS[:3]), Pods(3, 3))) == []
     # Three pods were desired, so a set was there; the one that answers has lost its disk.
     emptied = ReplicaSetView({}, (HOSTS[0],), Pods(3, 3))
     (step,) = not_yet("rs", HOSTS[:3], emptied)

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import itertools
 import secrets as randomness
+import shutil
 import subprocess
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -80,6 +81,14 @@ class Pods5:
         for number in range(count):
             self._start(number, "--setParameter", 'failpoint.failIsSelfCheck={"mode":"alwaysOn"}')
 
+    async def reinstall(self, *lost: int) -> None:
+        """Begin again with one pod, as the chart does, on the volumes that are not lost."""
+        self.stop()
+        self.running = []
+        for number in lost:
+            shutil.rmtree(self.folder / str(number))
+        await self.scale("mongodb", 1)
+
     def stop(self) -> None:
         for process in self.running:
             process.kill()
@@ -120,11 +129,13 @@ def admin(pods: Pods5) -> AsyncMongoClient[dict[str, Any]]:
     return AsyncMongoClient(pods.hosts[:3], replicaSet="rs0", **ADMIN, timeoutMS=20_000)  # type: ignore[arg-type]
 
 
-async def reach(pods: Pods5, store: Secrets, members: int) -> list[Outcome]:
+async def reach(
+    pods: Pods5, store: Secrets, members: int, owner: Ownership = OWNER
+) -> list[Outcome]:
     wanted, outcomes = system(pods, store, members), []
 
     async def settled() -> bool:
-        outcomes.append(await attempt(wanted, Terms(InMemoryInventory(), OWNER)))
+        outcomes.append(await attempt(wanted, Terms(InMemoryInventory(), owner)))
         return outcomes[-1].ready
 
     await eventually(settled, seconds=120, every=0.5)
@@ -143,7 +154,7 @@ async def pods(tmp_path: Path) -> AsyncIterator[Pods5]:
 async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
     store = Secrets(pods.key)
     await reach(pods, store, 3)
-    assert pods.desired == [1, 2, 3]
+    assert pods.desired == [3]
     acknowledged: list[int] = []
     stop = asyncio.Event()
     gap = 0.0
@@ -176,13 +187,31 @@ async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
     step_down = next(n for n, one in enumerate(done) if "steps down" in one)
     left = next(n for n, one in enumerate(done) if f"delete member rs0/{pods.hosts[2]}" in one)
     assert step_down < left
-    assert pods.desired == [1, 2, 3, 4, 5, 4, 3, 2, 1]
+    assert pods.desired == [3, 4, 5, 4, 3, 2, 1]
     # No pod went while its member was still configured.
     assert pods.orphaned == []
     async with admin(pods) as client:
         kept = await client["d"]["rows"].count_documents({"_id": {"$in": acknowledged}})
     assert kept == len(acknowledged) > 0
     assert gap <= 20
+
+
+@pytest.mark.apiserver  # for its length
+@pytest.mark.parametrize("lost", [(), (0,)], ids=["all volumes", "without the first volume"])
+async def test_three_members_come_back_after_a_reinstallation(
+    pods: Pods5, lost: tuple[int, ...]
+) -> None:
+    """The one pod has no majority, or knows of no set; the new resource has marks to write."""
+    store = Secrets(pods.key)
+    await reach(pods, store, 3)
+    async with admin(pods) as client:
+        durable = WriteConcern(3, j=True)
+        await client["d"].get_collection("rows", write_concern=durable).insert_one({})
+    await pods.reinstall(*lost)
+    outcomes = await reach(pods, store, 3, Ownership("default/test", "another-uid"))
+    assert {one.kind for outcome in outcomes for one in outcome.done} == {"pods", "owner"}
+    async with admin(pods) as client:
+        assert await client["d"]["rows"].count_documents({}) == 1
 
 
 async def test_a_new_member_is_waited_for_until_it_votes(pods: Pods5) -> None:

@@ -93,7 +93,7 @@ class Mongo:
             seen = observed_set(observed, name)
             steps += members.next_step(name, one.addresses, seen)
             if ("replica-set", name) not in observed:
-                held = members.not_yet(name, one.addresses, seen)
+                held = members.not_yet(name, one.hosts(seen.pods), seen)
                 own = [step for step in steps if step.name.partition("/")[0] == name]
                 steps = [step for step in steps if step not in own] + (held or own)
         gone = names(owned, NAME, "user") - {name for kind, name in desired if kind == "user"}

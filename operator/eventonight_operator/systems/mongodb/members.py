@@ -7,6 +7,7 @@ import msgspec
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.plan import Action, Verb
 from eventonight_operator.engine.pods import Pods
+from eventonight_operator.spec.mongodb import MAX_MEMBERS
 from eventonight_operator.spec.status import Reason
 
 NAME = "mongodb"
@@ -28,6 +29,7 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
         stranded: where no host is a member, the one that has stored the newest configuration, else
             empty. A server that starts while its name is not known does not find itself in it.
         configured: the members of that configuration.
+        pods_needed: the replicas of the StatefulSet with which every configured member has its pod.
     """
 
     states: dict[str, str] = {}
@@ -38,6 +40,7 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
     blocked: str = ""
     stranded: str = ""
     configured: tuple[str, ...] = ()
+    pods_needed: int = 0
 
     @property
     def primary(self) -> str | None:
@@ -56,6 +59,8 @@ def next_step(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Ac
     """
     if seen.pods is not None and seen.pods.owner:
         return _left_to(seen.pods.owner, name, wanted, seen)
+    if restart := _at_least(name, seen.pods, seen.pods_needed):
+        return [restart]
     steps = (_rename, _shrink, _drop_pod, _grow)
     return [step for step in (one(name, wanted, seen) for one in steps) if step][:1]
 
@@ -68,23 +73,26 @@ def _left_to(owner: str, name: str, wanted: Sequence[str], seen: ReplicaSetView)
     return [Action(NAME, "blocked", "member", f"{name}/pods", (words,), reason="AdoptionConflict")]
 
 
-def not_yet(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Action]:
+def not_yet(name: str, hosts: Sequence[str], seen: ReplicaSetView) -> list[Action]:
     """Return what holds up the first start of a set, nothing if it may be initiated now.
 
     A set that was made before must not be made twice because the members that know of it are away.
+    A new StatefulSet may stand on old volumes, so all `hosts` are started and asked first.
     """
+    if start := _at_least(name, seen.pods, seen.pods_needed if seen.stranded else len(hosts)):
+        return [start]
     if seen.stranded:
         return [_reload(name, seen)]
-    pods = seen.pods
-    if pods is not None and pods.desired == 0:
-        return [_pods(name, pods, 1)]
-    if wanted[0] not in seen.reachable:
-        return [_wait(name, wanted[0], "Progressing", "until it answers")]
-    fresh = pods is not None and pods.desired == 1
-    away = [host for host in wanted if host not in seen.reachable]
-    if away and not fresh:
-        return [_wait(name, away[0], "Progressing", "until it answers, too: it may know the set")]
-    return []
+    away = [host for host in hosts if host not in seen.reachable]
+    words = "until it answers, too: it may know the set" if seen.reachable else "until it answers"
+    return [_wait(name, host, "Progressing", words) for host in away[:1]]
+
+
+def _at_least(name: str, pods: Pods | None, replicas: int) -> Action | None:
+    """Start missing pods all at once: a reinstalled StatefulSet has one, and no majority."""
+    if pods is None or pods.owner or pods.desired >= replicas:
+        return None
+    return msgspec.structs.replace(_pods(name, pods, replicas), prerequisite=True)
 
 
 def _reload(name: str, seen: ReplicaSetView) -> Action:
@@ -142,9 +150,19 @@ def _shrink(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> Action | 
     surplus = [host for host in seen.states if host not in wanted]
     if not surplus:
         return None
-    leaving = surplus[-1]
+    dead = [host for host in surplus if seen.states[host] not in HEALTHY]
+    leaving = (dead or surplus)[-1]
     if seen.primary is None:
         return _wait(name, leaving, "NoPrimary", "for a primary before a member is removed")
+    # A member that is replaced keeps its copy and its vote until its successor has both.
+    if not dead and len(seen.states) <= min(len(wanted), MAX_MEMBERS - 1):
+        return _grow(name, wanted, seen)
+    if not dead and seen.learners:
+        return _wait(name, leaving, "ScalingInProgress", "until the newest member votes")
+    return _remove(name, leaving, seen)
+
+
+def _remove(name: str, leaving: str, seen: ReplicaSetView) -> Action:
     if 2 * len(seen.healthy(without=leaving)) <= len(seen.states) - 1:
         words = "as most of the others must be healthy before a member is removed"
         return _wait(name, leaving, "MemberNotSynced", words)
@@ -155,7 +173,8 @@ def _shrink(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> Action | 
 
 def _drop_pod(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> Action | None:
     pods = seen.pods
-    if pods is None or pods.desired <= max(len(wanted), len(seen.states)):
+    # Without a primary, the members that were seen may not be all.
+    if pods is None or seen.primary is None or pods.desired <= len(wanted):
         return None
     return _pods(name, pods, pods.desired - 1)
 

@@ -1,7 +1,7 @@
 """One replica set, as it is now, and the steps that change it."""
 
 import asyncio
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import asynccontextmanager
 from typing import Any, Protocol
 
@@ -21,7 +21,7 @@ from eventonight_operator.engine.secretstore import (
     other_login,
 )
 from eventonight_operator.spec import ReplicaSet
-from eventonight_operator.spec.mongodb import Database
+from eventonight_operator.spec.mongodb import MAX_MEMBERS, Database
 from eventonight_operator.systems.mongodb import connection
 from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, MARKS, Accounts, user_name
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
@@ -112,12 +112,19 @@ class ReplicaSetClient:
             for old, new in pairs
         }
 
+    def hosts(self, pods: Pods | None) -> list[str]:
+        """Return host:port of the desired members, and of pods that run beyond them."""
+        return self.wanted.addresses(self._namespace, pods.desired if pods else 0)
+
+    def _pods_needed(self, members: Collection[str]) -> int:
+        possible = enumerate(self.wanted.addresses(self._namespace, MAX_MEMBERS), start=1)
+        return max((count for count, host in possible if host in members), default=0)
+
     async def observe(self) -> dict[Key, Fields]:
         """Return the set's objects that are there."""
         await self.name_accounts()
         name, pods = self.wanted.name, await self._pods()
-        hosts = self.wanted.addresses(self._namespace, pods.desired if pods else 0)
-        heard = await self._ask(hosts, pods)
+        heard = await self._ask(self.hosts(pods), pods)
         outside = tuple(host for host, answer in heard.items() if not answer.get("setName"))
         inside = [host for host in heard if host not in outside]
         if not inside:
@@ -139,7 +146,8 @@ class ReplicaSetClient:
                 found |= await self._accounts.listed(client, best)
         self._known = list(seen.states)
         self._best = best
-        return found | {("view", name): {"view": seen}}
+        needed = self._pods_needed({*seen.states, *heard[best].get("hosts", ())})
+        return found | {("view", name): {"view": msgspec.structs.replace(seen, pods_needed=needed)}}
 
     async def _without_members(self, hosts: tuple[str, ...], pods: Pods | None) -> ReplicaSetView:
         """Tell new servers from stranded members, whose ``hello`` is the same."""
@@ -149,7 +157,10 @@ class ReplicaSetClient:
         host = max(stored, key=lambda one: (stored[one]["version"], stored[one].get("term", -1)))
         self._check_name(stored[host]["_id"])
         configured = tuple(member["host"] for member in stored[host]["members"])
-        return ReplicaSetView({}, hosts, pods, stranded=host, configured=configured)
+        needed = self._pods_needed(configured)
+        return ReplicaSetView(
+            {}, hosts, pods, stranded=host, configured=configured, pods_needed=needed
+        )
 
     async def _stored_config(self, host: str) -> dict[str, Any] | None:
         async with self._connector.one(host, await self._strongest_login()) as client:
