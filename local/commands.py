@@ -23,19 +23,18 @@ from local.configuration import ROOT, STATE, StackConfig
 from local.monitoring import prometheus
 from local.payments import provider
 from local.portal import tonight
+from local.running import CLEAR_SECONDS, DOWN_SECONDS
 from local.stack import ENDED, Stack, infrastructure, provision, read_at_start, services, state_file
-from local.supervisor import orphans
 
 UP_SECONDS = 600.0
-DOWN_SECONDS = 90.0
 RESTART_SECONDS = 180.0
 SEED_SECONDS = 300
 # Not the browser's: the demo would use up the mails that new accounts of one address get.
 SEED_SOURCE = "127.0.0.2"
 LETTERS_SECONDS = 120
-CLEAR_SECONDS = 30.0
 POLL_SECONDS = 0.2
 TRIES = 2
+MONITORING = ("prometheus", "alertmanager")
 MEGABYTE = 1_048_576
 
 # Names of bindings have brackets, which are markup otherwise.
@@ -60,7 +59,7 @@ def up(given: argparse.Namespace) -> int:
             return _seed_and_greet(setup, given)
         except KeyboardInterrupt:
             console.print("\nStopping what was started ...")
-            _stop(setup)
+            running.stop(setup.site)
             return 130
 
 
@@ -106,7 +105,7 @@ def _start(setup: StackConfig, started: float) -> bool:
     _fetch_missing()
     if prometheus.is_wanted(setup.site.state):
         fetch.install_packages(prometheus.PACKAGES, console.print)
-    _end_orphans(setup)
+    running.end_orphans(setup.site)
     _await_ports(setup)
     setup.site.bootstrap_secrets()
     daemon = _start_daemon(setup)
@@ -133,8 +132,8 @@ def fetch_prometheus(_: argparse.Namespace) -> int:
 
 def down(_: argparse.Namespace) -> int:
     """Stop the stack and leave nothing running."""
-    _stop(running.setup())
-    console.print("Everything is stopped.")
+    with running.stopped(STATE, seconds=UP_SECONDS, say=console.print):
+        console.print("Everything is stopped.")
     return 0
 
 
@@ -164,10 +163,9 @@ def restart(given: argparse.Namespace) -> int:
 
 def reset(_: argparse.Namespace) -> int:
     """Stop the stack and forget everything it stored; downloads stay."""
-    setup = running.setup()
-    _stop(setup)
-    shutil.rmtree(setup.site.state, ignore_errors=True)
-    shutil.rmtree(setup.site.postgres_folder.parent, ignore_errors=True)
+    with running.stopped(STATE, seconds=UP_SECONDS, say=console.print) as site:
+        shutil.rmtree(site.state, ignore_errors=True)
+        shutil.rmtree(site.postgres_folder.parent, ignore_errors=True)
     console.print("Everything is forgotten; downloads stay in", str(fetch.cache()))
     return 0
 
@@ -384,7 +382,7 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
             return False
         time.sleep(POLL_SECONDS)
     console.print(f"Not up after {UP_SECONDS:g} s; stopping.")
-    _stop(setup)
+    running.stop(setup.site)
     return False
 
 
@@ -428,35 +426,10 @@ def _seed_and_greet(setup: StackConfig, given: argparse.Namespace) -> int:
     console.print(f"  demo accounts, API docs  {base}/dev")
     console.print(f"  caught mail              http://mail.{setup.site.host}/")
     if prometheus.is_wanted(setup.site.state):
-        for name in ("prometheus", "alertmanager"):
+        for name in MONITORING:
             console.print(f"  {name:<24} http://localhost:{setup.site.ports[name]}/")
     console.print("  make status, make logs, make down")
     return 0
-
-
-def _stop(setup: StackConfig) -> None:
-    deadline = time.monotonic() + DOWN_SECONDS
-    if pid := running.supervisor():
-        os.kill(pid, signal.SIGTERM)
-        while running.supervisor() and time.monotonic() < deadline:
-            time.sleep(POLL_SECONDS)
-    _end_orphans(setup)
-
-
-def _end_orphans(setup: StackConfig) -> None:
-    """End what an earlier stack here left behind, however that one ended, and wait until it has.
-
-    Raises:
-        ValueError: a process does not end, so its port stays taken.
-    """
-    deadline = time.monotonic() + CLEAR_SECONDS
-    while left := orphans(str(setup.site.state)):
-        if time.monotonic() > deadline:
-            raise ValueError(f"processes of an earlier start do not end: {left}")
-        for pid in left:
-            processes.send(pid, signal.SIGKILL)
-        time.sleep(POLL_SECONDS)
-    (setup.site.postgres_folder / "postmaster.pid").unlink(missing_ok=True)
 
 
 def _await_ports(setup: StackConfig) -> None:
@@ -468,11 +441,13 @@ def _await_ports(setup: StackConfig) -> None:
     Raises:
         PortsTakenError: something else listens.
     """
+    unused = () if prometheus.is_wanted(setup.site.state) else MONITORING
+    needed = {name: port for name, port in setup.site.ports.items() if name not in unused}
     died = _state(setup).get("phase", "stopped") not in ENDED
     deadline = time.monotonic() + (CLEAR_SECONDS if died else 0.0)
     while True:
         try:
-            ports.check_free(setup.site.ports, stored=running.has_run(setup.site.state))
+            ports.check_free(needed, stored=running.has_run(setup.site.state))
         except ports.PortsTakenError:
             if time.monotonic() > deadline:
                 raise

@@ -10,6 +10,7 @@ from typing import Any
 import msgspec
 
 from eventonight_operator.spec import MapSource
+from local.parts.files import write_atomically
 
 
 def _file(state: Path) -> Path:
@@ -31,6 +32,6 @@ def choose(state: Path, tiles: str, attribution: str) -> None:
     if tiles:
         choice = {"tiles": tiles, "attribution": attribution}
         msgspec.convert(choice, MapSource)
-        _file(state).write_text(json.dumps(choice))
+        write_atomically(_file(state), json.dumps(choice))
     else:
         _file(state).unlink(missing_ok=True)

@@ -8,17 +8,23 @@ import contextlib
 import fcntl
 import json
 import os
+import signal
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from local import configuration
+from local import configuration, processes
 from local import ports as port_table
 from local.configuration import STATE, StackConfig
+from local.parts.files import write_atomically
+from local.parts.stack_paths import StackPaths
 from local.ports import Ports
+from local.supervisor import orphans
 
 POLL_SECONDS = 0.2
+DOWN_SECONDS = 90.0
+CLEAR_SECONDS = 30.0
 
 
 class NothingRunsError(Exception):
@@ -49,7 +55,7 @@ def announced(setup: StackConfig) -> Iterator[None]:
         file.truncate(0)
         file.write(json.dumps({"pid": os.getpid(), "ports": dict(setup.site.ports)}))
         file.flush()
-        _kept_ports(setup.site.state).write_text(json.dumps(dict(setup.site.ports)))
+        write_atomically(_kept_ports(setup.site.state), json.dumps(dict(setup.site.ports)))
         yield
         file.truncate(0)
 
@@ -119,13 +125,20 @@ def needed() -> StackConfig:
 
 
 @contextlib.contextmanager
-def alone(state: Path, *, seconds: float, say: Callable[[str], object]) -> Iterator[None]:
+def alone(
+    state: Path,
+    *,
+    seconds: float,
+    say: Callable[[str], object],
+    meanwhile: Callable[[], None] = lambda: None,
+) -> Iterator[None]:
     """Have no other `up` bring the stack up for the length of a block: wait for it first.
 
     Args:
         state: the stack's folder.
         seconds: to wait at most.
         say: told once if there is somebody to wait for.
+        meanwhile: called again and again while it waits.
 
     Raises:
         ValueError: the other one does not come to an end.
@@ -140,8 +153,49 @@ def alone(state: Path, *, seconds: float, say: Callable[[str], object]) -> Itera
             waits = True
             if time.monotonic() > deadline:
                 raise ValueError("another `make up` does not come to an end")
+            meanwhile()
             time.sleep(POLL_SECONDS)
         yield
+
+
+@contextlib.contextmanager
+def stopped(state: Path, *, seconds: float, say: Callable[[str], object]) -> Iterator[StackPaths]:
+    """Stop the stack, also one that an `up` is about to start, and be `alone` with its folders.
+
+    The resource is not read: a mistake in it must not keep anything running.
+    """
+    site = StackPaths(state=state, ports={}, host="")
+    stop(site)
+    with alone(state, seconds=seconds, say=say, meanwhile=lambda: stop(site)):
+        stop(site)
+        yield site
+
+
+def stop(site: StackPaths) -> None:
+    """End the supervisor, by force if it hangs, and what it leaves; raises as `end_orphans`."""
+    for number, seconds in ((signal.SIGTERM, DOWN_SECONDS), (signal.SIGKILL, CLEAR_SECONDS)):
+        if pid := supervisor(site.state):
+            processes.send(pid, number)
+            deadline = time.monotonic() + seconds
+            while supervisor(site.state) == pid and time.monotonic() < deadline:
+                time.sleep(POLL_SECONDS)
+    end_orphans(site)
+
+
+def end_orphans(site: StackPaths) -> None:
+    """End what an earlier stack here left behind, however that one ended, and wait until it has.
+
+    Raises:
+        ValueError: a process does not end, so its port stays taken.
+    """
+    deadline = time.monotonic() + CLEAR_SECONDS
+    while left := orphans(str(site.state)):
+        if time.monotonic() > deadline:
+            raise ValueError(f"processes of an earlier start do not end: {left}")
+        for pid in left:
+            processes.send(pid, signal.SIGKILL)
+        time.sleep(POLL_SECONDS)
+    (site.postgres_folder / "postmaster.pid").unlink(missing_ok=True)
 
 
 def _locked(file: int) -> bool:

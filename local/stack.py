@@ -18,11 +18,13 @@ from local.configuration import ROOT, StackConfig
 from local.gateway import traefik
 from local.monitoring import prometheus
 from local.parts import broker, databases, keycloak, object_store, probes
+from local.parts.files import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess
 from local.parts.stack_paths import PRIVATE
 from local.supervisor import PartFailedError, Supervisor
 
 BUCKET_SECONDS = 30
+REWRITE_SECONDS = 1.0
 # The parts of the resource that are brought about in what runs.
 PROVISIONED = frozenset({"messaging", "identity", "mongodb"})
 # The phases of a stack whose parts have all ended, as told to or by itself.
@@ -50,6 +52,7 @@ class Stack:
         self.phase = "starting"
         self.notes: list[str] = []
         self._started_with = read_at_start(setup)
+        self._rewrite: asyncio.TimerHandle | None = None
 
     async def run(self, stop: asyncio.Event) -> None:
         """Bring everything up, keep it up until told to stop, bring it down."""
@@ -106,7 +109,9 @@ class Stack:
         self._write_state()
 
     def _write_state(self) -> None:
-        path = state_file(self.setup)
+        """Tell others how it stands; on a full disk later, as parts are still to be supervised."""
+        if self._rewrite is not None:
+            self._rewrite.cancel()
         state = {
             "phase": self.phase,
             "notes": self.notes,
@@ -117,9 +122,11 @@ class Stack:
                 for name, status in self.supervisor.states.items()
             },
         }
-        fresh = path.with_suffix(".new")
-        fresh.write_text(json.dumps(state))
-        fresh.replace(path)
+        try:
+            write_atomically(state_file(self.setup), json.dumps(state))
+        except OSError:
+            loop = asyncio.get_running_loop()
+            self._rewrite = loop.call_later(REWRITE_SECONDS, self._write_state)
 
 
 def read_at_start(setup: StackConfig) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
+from local.parts.files import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess
 from local.parts.stack_paths import StackPaths
 
@@ -29,11 +30,7 @@ def rabbitmq(site: StackPaths) -> ManagedProcess:
 
     def prepare() -> None:
         site.folder("rabbitmq", "data")
-        cookie = folder / ".erlang.cookie"
-        if not cookie.exists():
-            cookie.touch(mode=0o600)
-            cookie.write_text(site.secret("rabbitmq-cookie")["cookie"])
-            cookie.chmod(0o400)
+        write_atomically(folder / ".erlang.cookie", site.secret("rabbitmq-cookie")["cookie"])
         plugins = "rabbitmq_management,rabbitmq_prometheus,rabbitmq_consistent_hash_exchange"
         (folder / "enabled_plugins").write_text(f"[{plugins}].\n")
         (folder / "rabbitmq.conf").write_text(_rabbitmq_conf(site, admin))

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
+from local.parts.files import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess, words
 from local.parts.stack_paths import PRIVATE, StackPaths
 
@@ -25,10 +26,7 @@ def mongod(site: StackPaths) -> ManagedProcess:
 
     def prepare() -> None:
         site.folder("mongod")
-        keyfile.unlink(missing_ok=True)
-        keyfile.touch(mode=0o600)
-        keyfile.write_text(site.secret("mongodb-keyfile")["key"])
-        keyfile.chmod(0o400)
+        write_atomically(keyfile, site.secret("mongodb-keyfile")["key"])
 
     return ManagedProcess(
         name="mongod",
@@ -94,12 +92,16 @@ def postgres(site: StackPaths) -> ManagedProcess:
     port = site.ports["postgres"]
 
     def prepare() -> None:
-        folder.parent.mkdir(parents=True, exist_ok=True)
-        folder.mkdir(mode=PRIVATE, exist_ok=True)
+        if (folder / "PG_VERSION").exists():
+            return
+        # Made beside its place: initdb writes that file first, also where it is cut off.
+        unfinished = folder.with_suffix(".new")
+        shutil.rmtree(unfinished, ignore_errors=True)
+        unfinished.mkdir(mode=PRIVATE, parents=True)
         if user:
-            shutil.chown(folder, user, user)
-        if not (folder / "PG_VERSION").exists():
-            _initdb(programs, folder, user, site.secret("postgres-keycloak"))
+            shutil.chown(unfinished, user, user)
+        _initdb(programs, unfinished, user, site.secret("postgres-keycloak"))
+        unfinished.replace(folder)
 
     options = {
         "-D": str(folder),

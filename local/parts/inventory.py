@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 from eventonight_operator.engine.inventory import replaced
+from local.parts.files import write_atomically
 
 
 class FileInventory:
@@ -41,6 +42,4 @@ class FileInventory:
             return frozenset()
 
     def _write(self, path: Path, entries: frozenset[str]) -> None:
-        fresh = path.with_suffix(".new")
-        fresh.write_text(json.dumps(sorted(entries)))
-        fresh.replace(path)
+        write_atomically(path, json.dumps(sorted(entries)))

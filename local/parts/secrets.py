@@ -1,11 +1,12 @@
 """Secrets of the one-machine stack, named like Kubernetes Secrets, one private file each."""
 
 import json
-import os
 import re
 import secrets as randomness
 from collections.abc import Mapping
 from pathlib import Path
+
+from local.parts.files import write_atomically
 
 _NAME = re.compile(r"[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?")
 
@@ -26,13 +27,12 @@ class FileSecrets:
 
     async def put(self, name: str, data: Mapping[str, str]) -> None:
         """Store a secret whole, atomically."""
+        self.write(name, data)
+
+    def write(self, name: str, data: Mapping[str, str]) -> None:
+        """Store a secret without an event loop."""
         self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        path = self._path(name)
-        fresh = path.with_suffix(".new")
-        handle = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-        with os.fdopen(handle, "w") as file:
-            json.dump(dict(data), file)
-        fresh.replace(path)
+        write_atomically(self._path(name), json.dumps(dict(data)))
 
     def read(self, name: str) -> dict[str, str] | None:
         """Return a secret without an event loop."""

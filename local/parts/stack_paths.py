@@ -1,6 +1,5 @@
 """Where a stack lives: its folder, its ports and its secrets."""
 
-import json
 import os
 import shutil
 from dataclasses import dataclass
@@ -64,12 +63,9 @@ class StackPaths:
         Without any, the stack is new: a database that an earlier one left behind outside the state
         folder opens to no password any more.
         """
-        if not (self.state / "secrets").exists():
+        missing = {name: data for name, data in initial().items() if not self.secrets.read(name)}
+        if missing.keys() == initial().keys():
             shutil.rmtree(self.postgres_folder, ignore_errors=True)
-        folder = self.folder("secrets")
-        folder.chmod(PRIVATE)
-        for name, data in initial().items():
-            path = folder / f"{name}.json"
-            if not path.exists():
-                path.touch(mode=0o600)
-                path.write_text(json.dumps(data))
+        self.folder("secrets").chmod(PRIVATE)
+        for name, data in missing.items():
+            self.secrets.write(name, data)

@@ -3,10 +3,12 @@
 The choice is kept beside the data, so that other commands know it, until the next `make up`.
 """
 
-import json
 import os
 from pathlib import Path
 from typing import Any, Final
+
+from local.parts.files import write_atomically
+from local.parts.secrets import FileSecrets
 
 PROVIDERS: Final = ("simulated", "stripe", "none")
 # The resource says what the simulation needs.
@@ -44,10 +46,5 @@ def choose(state: Path, provider: str) -> None:
         keys = {key: os.environ.get(variable, "") for key, variable in KEYS.items()}
         if not all(keys.values()):
             raise ValueError(f"payments=stripe: expected {' and '.join(KEYS.values())}")
-        folder = state / "secrets"
-        folder.mkdir(parents=True, exist_ok=True)
-        path = folder / f"{SECRET}.json"
-        path.unlink(missing_ok=True)
-        path.touch(mode=0o600)
-        path.write_text(json.dumps(keys))
-    _file(state).write_text(provider)
+        FileSecrets(state / "secrets").write(SECRET, keys)
+    write_atomically(_file(state), provider)

@@ -261,8 +261,12 @@ async def serve(
         app, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False, backlog=4_096
     )
     telling = asyncio.create_task(Webhooks(store, shop, secret).run())
+    # Without webhooks it must not go on as if healthy: it ends, and is started again.
+    telling.add_done_callback(lambda _: server.stop())
     try:
         await server.serve()
+        if telling.done():
+            telling.result()
     finally:
         telling.cancel()
         store.close()

@@ -1,9 +1,12 @@
 """The simulated provider where things go wrong around it."""
 
+import asyncio
+import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import httpx
 import pytest
@@ -11,6 +14,7 @@ import pytest
 from local.payments import server
 from local.payments.sessions import Sessions
 from local.payments.store import MAX_TRIES, Store
+from local.ports import free_ports
 
 
 @pytest.fixture
@@ -46,3 +50,13 @@ def test_news_that_nobody_takes_is_given_up(store: Store, monkeypatch: pytest.Mo
     with store.transaction():
         store.tell("charge.refunded", {})
         assert sum(len(store.due(1)) for _ in range(MAX_TRIES + 5)) == MAX_TRIES
+
+
+async def test_it_ends_when_it_can_send_no_more_webhooks(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Store, "due", Mock(side_effect=sqlite3.OperationalError("disk is full")))
+    port, keys = free_ports()["payments"], ("sk_test_1", "whsec_1")
+    serving = server.serve(tmp_path, bind="127.0.0.1", port=port, address="", shop="", keys=keys)
+    with pytest.raises(sqlite3.OperationalError):
+        await asyncio.wait_for(serving, 30)

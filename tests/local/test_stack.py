@@ -1,5 +1,6 @@
 """The one-machine stack as a person drives it: its own process, its own ports, its own state."""
 
+import asyncio
 import contextlib
 import json
 import os
@@ -23,6 +24,8 @@ from pymongo import MongoClient
 from eventonight_operator.runtime import authorities
 from local import commands, configuration, ports, processes, stack, supervisor
 from local.configuration import ROOT
+from local.monitoring import prometheus
+from local.running import alone, stop
 from machine_speed import Deadline
 from services import catalogue
 from turns import turn
@@ -296,6 +299,55 @@ def test_dead_letters_are_looked_after_by_queue(running: Command) -> None:
     code, said = running("dlq", "show", "user_queue")
     assert code == 2
     assert "no queue user_queue; there are users_queue, " in said
+
+
+def test_down_ends_what_an_up_starts_after_its_downloads(command: Command) -> None:
+    with alone(command.state, seconds=1, say=print):
+        down = command.start("down")
+        assert down.stdout
+        assert "waiting" in down.stdout.readline()
+        command.start("supervise").communicate(timeout=120)
+    assert down.communicate(timeout=60)[0] == "Everything is stopped.\n"
+    assert supervisor.orphans(str(command.state)) == []
+
+
+def test_a_supervisor_that_hangs_is_killed(
+    command: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("local.running.DOWN_SECONDS", 0.5)
+    with command.start("supervise") as process:
+        waited((command.state / "state.json").exists)
+        process.send_signal(signal.SIGSTOP)
+        try:
+            stop(command.setup.site)
+            assert process.wait(timeout=30) == -signal.SIGKILL
+        finally:
+            process.kill()
+
+
+def test_down_and_reset_do_without_a_readable_resource(command: Command) -> None:
+    (command.state / "payments").write_text("")
+    assert command("up", "--no-seed")[0] == 1
+    assert command("down") == (0, "Everything is stopped.\n")
+    assert command("reset")[0] == 0
+    assert not command.state.exists()
+
+
+async def test_a_state_that_cannot_be_written_is_written_later(command: Command) -> None:
+    path = stack.state_file(command.setup)
+    path.mkdir()
+    stack.Stack(command.setup)._enter("stopping")
+    path.rmdir()
+    await asyncio.to_thread(waited, path.exists)
+    assert json.loads(path.read_text())["phase"] == "stopping"
+
+
+def test_the_ports_of_monitoring_count_only_where_it_is_wanted(command: Command) -> None:
+    with socket.create_server(("127.0.0.1", command.ports["prometheus"])):
+        commands._await_ports(command.setup)
+        prometheus.choose(command.state, wanted=True)
+        with pytest.raises(ports.PortsTakenError):
+            commands._await_ports(command.setup)
 
 
 def test_a_taken_port_is_named_with_what_moves_it(command: Command) -> None:
