@@ -110,6 +110,7 @@ class Replica(Generic[T]):
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[tuple[T, int]] = Table(database)
+        self._versions: Table[int] = Table(database)
         self._tombstones = database.tombstones
 
     async def get(self, key: str) -> T | None:
@@ -125,8 +126,15 @@ class Replica(Generic[T]):
         if key in self._tombstones:
             return None
         known, known_version = self._rows.get(key, (value, version))
-        older, newer = (known, value) if known_version <= version else (value, known)
-        self._rows[key] = _merged(older, newer), max(version, known_version)
+        told = {
+            name: one
+            for name, one in _told(value).items()
+            if version >= known_version or version > self._versions.get(f"{key}.{name}", -1)
+        }
+        for name in told:
+            self._versions[f"{key}.{name}"] = version
+        if version >= known_version or value.__struct_config__.omit_defaults:
+            self._rows[key] = msgspec.structs.replace(known, **told), max(version, known_version)
         return self._rows[key][0]
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
@@ -188,16 +196,13 @@ def replace_many(
     return list(changes.values())
 
 
-def _merged(older: T, newer: T) -> T:
-    """Return the newer copy, with what only the older one tells."""
-    if not newer.__struct_config__.omit_defaults:
-        return newer
-    told = {
-        field.name: getattr(newer, field.name)
-        for field in msgspec.structs.fields(newer)
-        if getattr(newer, field.name) != field.default
+def _told(copy: msgspec.Struct) -> dict[str, object]:
+    """Return the fields that a copy tells."""
+    return {
+        field.name: getattr(copy, field.name)
+        for field in msgspec.structs.fields(copy)
+        if not copy.__struct_config__.omit_defaults or getattr(copy, field.name) != field.default
     }
-    return msgspec.structs.replace(older, **told)
 
 
 class Remote:

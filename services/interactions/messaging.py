@@ -95,7 +95,8 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
     await use_cases.attendance.confirmed(message.event_id, message.user_id, at)
 
 
-@subscriptions.on(OrderRefunded, grouped=True)
+# Not grouped: it would not find a row that its own group is still to insert.
+@subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
         await use_cases.attendance.refunded(message.event_id, message.user_id, delivery.occurred_at)

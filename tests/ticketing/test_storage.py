@@ -323,6 +323,22 @@ async def test_refunds_at_once_never_exceed_what_was_paid(replicas: list[Replica
     assert (statement.problems, statement.types[0].free) == ([], 50)
 
 
+async def test_of_a_buyers_orders_refunded_at_once_the_last_leaves_no_tickets(
+    replicas: list[Replica],
+) -> None:
+    club, one, bought = as_caller("club"), replicas[0], []
+    for name in ("A", "B", "C"):
+        sold = await one.selling.create(club, EVENT, name, Terms(price=15.0, quantity=5))
+        order = await one.buy(sold.id, "anna")
+        await one.checkouts.settle(order.id, Payment(id=name, received=order.total))
+        bought.append(order.id)
+    refunds = RefundUseCases(**one.ports)
+    await asyncio.gather(*(refunds.refund(club, order_id, None) for order_id in bought))
+    told = [str(row) async for row in one.database["outbox"].find()]
+    assert sum("order.refunded" in row for row in told) == 3
+    assert sum('"keepsTickets":true' in row for row in told) == 2
+
+
 async def test_fifty_doors_let_one_in(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0], price=0.0)
     ticket = (await replicas[0].buy(sold.id, "anna")).tickets[0].id

@@ -31,6 +31,7 @@ class MongoReplica(Generic[T]):
     """The copies of one kind, a document each: the fields of the copy and its ``version``.
 
     A message may tell a part only: fields that the struct leaves out (``omit_defaults``) stay.
+    Such copies have ``versions``, too: for each field, the version that told it.
 
     Args:
         database: the service's own.
@@ -60,14 +61,18 @@ class MongoReplica(Generic[T]):
         return {row["_id"]: msgspec.convert(row, self._kind) async for row in rows}
 
     async def put(self, key: str, value: T, version: int) -> T | None:
-        """Store a copy, unless it was deleted; of an older version, only what is not known.
+        """Store a copy, unless it was deleted; of an older version, what no later one told.
 
         Returns:
             The copy as it is now, ``None`` if it was deleted.
         """
         fields = msgspec.to_builtins(value, builtin_types=(datetime,))
-        newest = {"$gte": [version, {"$ifNull": ["$version", 0]}]}
-        change: Document = {name: _merged(name, text, newest) for name, text in fields.items()}
+        versions = dict.fromkeys(fields, version) if value.__struct_config__.omit_defaults else {}
+        change = {name: _merged(name, name, told, version) for name, told in fields.items()}
+        change |= {
+            f"versions.{name}": _merged(name, f"versions.{name}", version, version)
+            for name in versions
+        }
         change["version"] = {"$max": [version, "$version"]}
         row = await self._rows.find_one_and_update(
             {"_id": key},
@@ -80,6 +85,8 @@ class MongoReplica(Generic[T]):
         if await self._tombstones.contains(key):
             return None
         row = {"_id": key, **fields, "version": version}
+        if versions:
+            row["versions"] = versions
         await self._rows.insert_one(row, session=mongo.session())
         return value
 
@@ -189,7 +196,9 @@ def _with(user_id: str) -> Document:
     return {"$or": [{"blockerId": user_id}, {"blockedId": user_id}]}
 
 
-def _merged(name: str, value: object, newest: Document) -> Document:
-    """Return what a field becomes: what is told, if that is newest or nothing is known."""
-    told = {"$literal": value}
-    return {"$cond": [newest, told, {"$ifNull": [f"${name}", told]}]}
+def _merged(name: str, path: str, value: object, version: int) -> Document:
+    """Return what `path` becomes: the value, unless a later version has told the field `name`."""
+    is_newest = {"$gte": [version, {"$ifNull": ["$version", 0]}]}
+    is_newer = {"$gt": [version, {"$ifNull": [f"$versions.{name}", "$version"]}]}
+    is_unknown = {"$eq": [{"$ifNull": [f"${name}", None]}, None]}
+    return {"$cond": [{"$or": [is_newest, is_newer, is_unknown]}, {"$literal": value}, f"${path}"]}

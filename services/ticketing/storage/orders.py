@@ -186,7 +186,9 @@ class MongoOrders:
         """Tell whether a buyer has good tickets for the same event by other orders."""
         others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
         query = {**others, "tickets.status": {"$in": [*SOLD]}}
-        return await self._rows.find_one(query, {"_id": 1}, session=mongo.session()) is not None
+        # Written, not only read: two refunds at once would each count on the other's tickets.
+        done = await self._rows.update_one(query, {"$inc": {"locks": 1}}, session=mongo.session())
+        return done.matched_count == 1
 
     async def event_ids(self, user_id: str) -> Collection[str]:
         """Return the events that somebody has good tickets of."""

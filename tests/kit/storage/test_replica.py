@@ -1,10 +1,12 @@
 """Replicas take the newest version of what is published, and nothing of what was deleted."""
 
 import asyncio
+import itertools
 
 import msgspec
 import pytest
 
+import fakes
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 
@@ -24,6 +26,20 @@ async def test_replica_ignores_versions_older_than_its_own(replica: MongoReplica
     assert await replica.get("u") == Profile("third")
     await replica.put("u", Profile("third, again"), 3)
     assert await replica.get_many(["u", "nobody"]) == {"u": Profile("third, again")}
+
+
+class Event(msgspec.Struct, frozen=True, omit_defaults=True):
+    collaborator: str = ""
+    status: str = ""
+
+
+async def test_parts_in_any_order_make_the_same_copy(database: Mongo) -> None:
+    told = {1: Event("x", "PUBLISHED"), 2: Event("y", "PUBLISHED"), 3: Event(status="COMPLETED")}
+    for events in (MongoReplica(database, "events", Event), fakes.Replica[Event](fakes.Database())):
+        for order in itertools.permutations(told):
+            for version in order * 2:
+                await events.put(str(order), told[version], version)
+            assert await events.get(str(order)) == Event("y", "COMPLETED"), order
 
 
 async def test_replica_replaces_many_by_their_newest_and_tells_what_changed(
