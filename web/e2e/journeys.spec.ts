@@ -22,6 +22,16 @@ test.beforeAll(async ({ browser }) => {
   member = await newcomer(browser, "Member", mark);
 });
 
+/** Has the next changes at an address take effect, and their answers get lost. */
+function loseAnswers(page: Page, address: string, times = 1) {
+  return page.route(address, async (route) => {
+    if (route.request().method() === "GET" || !times) return route.fallback();
+    times -= 1;
+    await route.fetch();
+    await route.abort();
+  });
+}
+
 test("an organization publishes its first event", async () => {
   await organization.getByRole("link", { name: "Begin a draft" }).click();
   await organization.getByLabel("Title").fill(TITLE);
@@ -110,6 +120,19 @@ test("a member asks, and the organization answers, both live", async () => {
   await expect(organization.getByText("Here now", { exact: true })).toBeVisible();
 });
 
+test("a change of a message that was not saved is not shown as made", async () => {
+  const field = organization.getByRole("textbox", { name: "Change this message" });
+  await organization.route("**/api/chat/**", (route) => route.abort());
+  await organization.getByLabel("Change this message").click();
+  await organization.getByRole("button", { name: "Edit" }).click();
+  await field.fill("There is, for free.");
+  await organization.getByRole("button", { name: "Save" }).click();
+  await expect(organization.getByText(/^That could not be saved/).first()).toBeVisible();
+  await organization.unroute("**/api/chat/**");
+  await organization.getByRole("button", { name: "Save" }).click();
+  await expect(organization.locator("article").getByText("Changed")).toBeVisible();
+});
+
 test("the door lets a ticket in once, on a bad line too", async () => {
   const answer = await member.evaluate(async () => {
     const session = await (await fetch("/api/users/session", { method: "PUT" })).json();
@@ -117,17 +140,28 @@ test("the door lets a ticket in once, on a bad line too", async () => {
     return (await fetch(`/api/ticketing/users/${session.id}/tickets`, { headers })).json();
   });
   const code = new URL(answer.items[0].code);
-  // The first answer is lost on its way back.
-  await organization.route("**/admission", (route) => route.fetch().then(() => route.abort()), {
-    times: 1,
-  });
+  await loseAnswers(organization, "**/admission", 2);
   await organization.goto(code.pathname + code.search);
+  await expect(organization.getByRole("button", { name: "Try again" })).toBeVisible();
+  // As when a phone's camera reads the code once more.
+  await organization.reload();
   await organization.getByRole("button", { name: "Try again" }).click();
   await expect(organization.getByRole("heading", { name: "Come in" })).toBeVisible();
   await expect(organization.getByRole("status").getByText(/^Come in/)).toBeAttached();
   const another = await organization.context().newPage();
   await another.goto(code.pathname + code.search);
   await expect(another.getByRole("heading", { name: "Already in" })).toBeVisible();
+});
+
+test("a preference whose answer was lost is shown as it is stored", async () => {
+  await member.goto("/en/notifications");
+  await member.getByRole("button", { name: "What reaches you" }).click();
+  const box = member.getByRole("checkbox", { name: /^Cancelled events/ }).last();
+  const checked = !(await box.isChecked());
+  await loseAnswers(member, "**/notifications/preferences");
+  await box.click();
+  await expect(member.getByText(/^That could not be saved/).first()).toBeVisible();
+  await expect(box).toBeChecked({ checked });
 });
 
 test("a new password says that the calendar's address stays as it is", async () => {
@@ -149,4 +183,14 @@ test("signing out in one tab leaves nothing in the other", async () => {
   await member.getByRole("button", { name: "Sign out" }).click();
   await expect(other.getByText(TITLE)).toBeHidden();
   await expect(other.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
+});
+
+test("a cancellation whose answer was lost still leads to the refund", async () => {
+  await organization.goto(`${eventPath}/edit`);
+  await organization.getByRole("button", { name: "Cancel event" }).click();
+  await loseAnswers(organization, "**/*ifStatus=PUBLISHED");
+  await organization.getByRole("dialog").getByRole("button", { name: "Cancel event" }).click();
+  await expect(organization.getByText(/^That could not be saved/).first()).toBeVisible();
+  await organization.reload();
+  await expect(organization.getByText("The guests wait for their money.")).toBeVisible();
 });

@@ -39,6 +39,22 @@ test("two tabs that write one draft keep each other's fields", async () => {
   await expect(one.getByLabel("Title")).toHaveValue(LONG);
 });
 
+test("a new quantity brings back no price that another tab has raised", async () => {
+  const made = one.waitForResponse(
+    (answer) => answer.request().method() === "POST" && answer.url().endsWith("/ticket-types"),
+  );
+  await one.getByRole("button", { name: "Add a ticket" }).click();
+  await one.getByLabel("Price in EUR").fill("15");
+  await made;
+  await expect(one.getByText("Saved", { exact: true })).toBeVisible();
+  await other.reload();
+  await settled(other);
+  await save(one, "Price in EUR", "25");
+  await save(other, "How many", "200");
+  await expect(other.getByLabel("Price in EUR")).toHaveValue(/^25/);
+  await expect(other.getByLabel("How many")).toBeFocused();
+});
+
 test("a draft that was published in another tab is not deleted", async () => {
   const poster = { name: "poster.png", mimeType: "image/png", buffer: await one.screenshot() };
   await one.getByLabel("Poster", { exact: true }).setInputFiles(poster);

@@ -53,6 +53,8 @@ export function usePreferences() {
   });
 }
 
+let pendingChanges = 0;
+
 /** Changes some preferences; hours are always those of where the reader is. */
 export function usePreferencesChange() {
   const cache = useQueryCache();
@@ -65,6 +67,8 @@ export function usePreferencesChange() {
       );
     },
     onMutate: (changes) => {
+      pendingChanges += 1;
+      cache.cancelQueries({ key: preferencesKey() });
       const before = cache.getQueryData<Preferences>(preferencesKey());
       if (before) cache.setQueryData(preferencesKey(), { ...before, ...changes });
       return { before, author: userId.value };
@@ -73,6 +77,12 @@ export function usePreferencesChange() {
       if (author !== userId.value) return;
       if (before) cache.setQueryData(preferencesKey(), before);
       tell(t("problem.notSaved"), "bad");
+    },
+    onSettled: () => {
+      pendingChanges -= 1;
+      // A change that failed may have arrived, by itself or with the next one.
+      if (!pendingChanges)
+        void cache.invalidateQueries({ key: preferencesKey() }).catch(() => undefined);
     },
   });
 }

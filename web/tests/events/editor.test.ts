@@ -7,7 +7,7 @@ import {
   effects,
   eventBody,
   formOf,
-  merged,
+  restored,
   missing,
   saveable,
   ticketChanges,
@@ -91,7 +91,7 @@ describe("what is typed", () => {
     const typed = { ...opened(), title: "Luna Nuova", tickets: [...opened().tickets, ticket()] };
     const other = { ...TYPE, id: "ett_2", type: "vip" };
     const current = formOf({ ...EVENT, description: "Due sale" }, [TYPE, other], ZONE);
-    const result = merged(current, opened(), typed);
+    const result = restored(current, opened(), typed);
     expect(result).toMatchObject({ title: "Luna Nuova", description: "Due sale" });
     expect(result.tickets.map(({ id }) => id)).toEqual(["ett_1", "ett_2"]);
   });

@@ -1,4 +1,4 @@
-import { expect, it, vi } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { effectScope, ref } from "vue";
 
 vi.mock("@/users/session", () => ({ userId: { value: "me" } }));
@@ -18,7 +18,6 @@ vi.mock("@pinia/colada", () => ({
   }),
   useQueryCache: () => ({ invalidateQueries() {} }),
 }));
-vi.stubGlobal("window", new EventTarget());
 
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
 import { changeEvent, changeTickets, readTickets } from "@/events/editor/saving/store";
@@ -40,6 +39,11 @@ const TYPE = {
   isSoldOut: false,
   phases: [],
 };
+
+beforeEach(() => {
+  vi.stubGlobal("window", new EventTarget());
+  vi.mocked(readTickets).mockResolvedValue([TYPE]);
+});
 
 function opened(): Saving {
   return effectScope().run(() => useSaving({ event: EVENT, types: [TYPE] })) as Saving;
@@ -63,6 +67,31 @@ it("leaves alone, on a second try, what was added or changed elsewhere", async (
   const changes = vi.mocked(changeTickets).mock.lastCall?.[1];
   expect(changes).toMatchObject({ made: [{ name: "Early" }], changed: [], removed: [] });
   expect(saving.state.value).toBe("saved");
+});
+
+it("keeps a price that was raised elsewhere when the quantity is changed here", async () => {
+  const saving = opened();
+  Object.assign(saving.form.tickets[0] ?? {}, { quantity: 200 });
+  vi.mocked(readTickets).mockResolvedValue([{ ...TYPE, price: 25, lastPrice: 25 }]);
+  await saving.save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[1].changed).toMatchObject([
+    { price: 25, quantity: 200 },
+  ]);
+  expect(saving.state.value).toBe("saved");
+});
+
+it.each([
+  [10, ["early"]],
+  [12, []],
+])("withdraws a type at %d only if its own unanswered save made it", async (lastPrice, removed) => {
+  const saving = await halfSaved();
+  saving.form.tickets.pop();
+  vi.mocked(readTickets).mockResolvedValue([
+    TYPE,
+    { ...TYPE, id: "early", type: "Early", lastPrice },
+  ]);
+  await saving.save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[1].removed.map(({ id }) => id)).toEqual(removed);
 });
 
 it("knows that the event was changed although its tickets were not", async () => {
@@ -110,5 +139,36 @@ it("keeps a colleague's changes where what is set back had never arrived", async
   Object.assign(saving.form.tickets[0] ?? {}, { price: TYPE.price });
   vi.mocked(readTickets).mockResolvedValue([]);
   await saving.save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[1].made).toEqual([]);
+});
+
+/** Returns an editor with a new quantity, while these types are stored. */
+function stale(...stored: (typeof TYPE)[]): Saving {
+  const saving = opened();
+  Object.assign(saving.form.tickets[0] ?? {}, { quantity: 200 });
+  vi.mocked(readTickets).mockResolvedValue(stored);
+  return saving;
+}
+
+it("does not take a type that was made elsewhere for its own of a like name", async () => {
+  const saving = stale(TYPE, { ...TYPE, id: "vip", type: "VIP" });
+  saving.form.tickets.push({ ...newTicket("Vip"), price: 5 });
+  await saving.save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[1]).toMatchObject({
+    changed: [{ id: TYPE.id }],
+    removed: [],
+  });
+});
+
+it("takes over a price with its currency", async () => {
+  await stale({ ...TYPE, lastPrice: 250, currency: "CZK" }).save();
+  expect(vi.mocked(changeTickets).mock.lastCall?.[2]).toMatchObject({
+    currency: "CZK",
+    tickets: [{ price: 250 }],
+  });
+});
+
+it("does not sell again what was withdrawn elsewhere", async () => {
+  await stale().save();
   expect(vi.mocked(changeTickets).mock.lastCall?.[1].made).toEqual([]);
 });

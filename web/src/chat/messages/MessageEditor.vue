@@ -9,14 +9,19 @@ const { message } = defineProps<{ message: Message }>();
 const emit = defineEmits<{ done: [] }>();
 const field = useTemplateRef("field");
 const words = ref(message.content);
-const { mutate } = useMessageChange();
+const { mutateAsync, isLoading } = useMessageChange();
 
 onMounted(() => field.value?.focus());
 
 function save(): void {
   const content = words.value.trim();
-  if (content && content !== message.content) mutate({ message, content });
-  emit("done");
+  if (isLoading.value) return;
+  if (!content || content === message.content) return emit("done");
+  // Words that were not saved stay, for another try.
+  mutateAsync({ message, content }).then(
+    () => emit("done"),
+    () => undefined,
+  );
 }
 </script>
 

@@ -43,8 +43,14 @@ export function useMessageChange() {
         items: page.items.flatMap((one) => (one.id === message.id ? change(one) : [one])),
       }));
       if (before && pages) cache.setQueryData(key, { ...before, pages });
+      return { before, shown: cache.getQueryData<Pages>(key) };
     },
-    onError: () => tell(t("problem.notSaved"), "bad"),
+    onError: (_error, { message }, { before, shown }) => {
+      // Without a connection, asking again would not bring back what the other side still reads.
+      const key = messagesKey(message.conversationId);
+      if (before && cache.getQueryData(key) === shown) cache.setQueryData(key, before);
+      tell(t("problem.notSaved"), "bad");
+    },
     onSettled: () => cache.invalidateQueries({ key: ["chat"] }).catch(() => undefined),
   });
 }

@@ -109,21 +109,33 @@ export function ticketChanges(saved: Form, form: Form): TicketChanges {
 
 /** Returns what is saved now with what somebody had changed of an earlier state of it. */
 export function merged(current: Form, earlier: Form, typed: Form): Form {
-  const changes = Object.entries(typed).filter(
-    ([name, value]) => !isSame(value, earlier[name as keyof Form]),
-  );
-  const result: Form = { ...current, ...Object.fromEntries(changes) };
-  if (result.tickets === current.tickets) return result;
-  const tickets = recognized(typed.tickets, current.tickets).flatMap((ticket) => {
+  const result = { ...current, ...changedFields(earlier, typed) };
+  const tickets = typed.tickets.flatMap((ticket) => {
     const [was, is] = [earlier, current].map((one) =>
       one.tickets.find(({ id }) => id === ticket.id),
     );
-    if (!isSame(ticket, was)) return [ticket];
-    return is ? [{ ...is, key: ticket.key }] : [];
+    if (!was || was.name.trim() !== ticket.name.trim()) return [ticket];
+    // What was withdrawn elsewhere does not go on sale again; a name stays as it is being typed.
+    return is ? [{ ...is, ...changedFields(was, ticket), key: ticket.key, name: ticket.name }] : [];
   });
   const known = new Set([...earlier.tickets, ...tickets].map(({ id }) => id));
   const others = current.tickets.filter(({ id }) => !known.has(id));
   return { ...result, tickets: [...tickets, ...others] };
+}
+
+/** Does what `merged` does for a backup, whose new types may have been saved without an answer. */
+export function restored(current: Form, earlier: Form, typed: Form): Form {
+  return merged(current, earlier, {
+    ...typed,
+    tickets: recognized(typed.tickets, current.tickets),
+  });
+}
+
+function changedFields<T extends object>(earlier: T, later: T): Partial<T> {
+  const changes = Object.entries(later).filter(
+    ([name, value]) => !isSame(value, earlier[name as keyof T]),
+  );
+  return Object.fromEntries(changes) as Partial<T>;
 }
 
 const OWN_FIELDS = ["title", "description", "when", "place", "tags", "collaborators"] as const;
@@ -152,6 +164,18 @@ export function withArrived(saved: Form, tried: Form, stored: Form): Form {
     return sent && isSame(terms(sent), terms(found)) ? sent : ticket;
   });
   return { ...saved, tickets };
+}
+
+/** Returns the types that a save without an answer has made, each with the id that it got. */
+export function madeUnanswered(saved: Form, tried: Form, stored: TicketFields[]) {
+  const terms = (ticket: TicketFields) =>
+    ticketBody({ ...ticket, description: null }, tried.when, tried.currency);
+  return ticketChanges(saved, tried).made.flatMap((ticket) => {
+    const found = stored.find((one) => isSame(terms(one), terms(ticket)));
+    return found && !saved.tickets.some(({ id }) => id === found.id)
+      ? [{ ticket, madeId: found.id }]
+      : [];
+  });
 }
 
 /** Returns types with the ids of those that were saved although no answer came. */

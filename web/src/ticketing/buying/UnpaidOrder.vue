@@ -57,10 +57,12 @@ watch(
     announce(t("ticketing.holdEnds", { count: minutes.value })),
 );
 watch(isOver, (over) => over && void refetch());
+// The key of a later order, made here or in another tab, has to outlive this one.
+const isLatest = () => recall(eventId)?.hold?.orderId === hold.value?.orderId;
 watch(status, (known) => {
   const items = recall(eventId)?.items ?? [];
-  if (known === "COMPLETED") forget(eventId);
-  if (known === "CANCELLED") begin(eventId, items);
+  if (known === "COMPLETED" && isLatest()) forget(eventId);
+  if (known === "CANCELLED" && isLatest()) begin(eventId, items);
   // The form counts what was held as the buyer's own until it has the stock anew.
   if (known === "COMPLETED" || known === "CANCELLED") {
     void cache.invalidateQueries({ key: ["ticketing", "types"] }).catch(() => undefined);
@@ -69,7 +71,7 @@ watch(status, (known) => {
 // Who buys again buys more.
 watch(
   () => data.value?.isProcessing,
-  (slow) => slow && forget(eventId),
+  (slow) => slow && isLatest() && forget(eventId),
 );
 </script>
 

@@ -2,6 +2,7 @@
 import { useMutation } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
+import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { instant } from "@/kit/time";
 
 export type Admission = components["schemas"]["AdmissionView"];
@@ -16,6 +17,8 @@ export interface Code {
 export type Verdict = "admitted" | "again" | "refused";
 
 const MOMENT_MS = 60_000;
+// Who comes later with the same code may be somebody else, with a copy.
+const REPEATABLE_MS = 10 * 60_000;
 
 /** Returns the ticket that a code or an address names, `null` for none. */
 export function read(text: string): Code | null {
@@ -25,18 +28,20 @@ export function read(text: string): Code | null {
 
 /** Checks a ticket; one whose check got no answer is given that answer when it is checked again. */
 export function useAdmission() {
-  const unanswered = new Map<string, string>();
   return useMutation({
     mutation: async ({ code, eventId }: { code: Code; eventId?: string }) => {
-      const key = unanswered.get(code.ticketId) ?? crypto.randomUUID();
-      unanswered.set(code.ticketId, key);
+      // Kept on the device: the phone's own camera opens a new page for each code.
+      const name = `admission:${code.ticketId}`;
+      const last = own<{ key: string; at: number }>(name);
+      const key = last && Date.now() - last.at < REPEATABLE_MS ? last.key : crypto.randomUUID();
+      keepOwn(name, { key, at: Date.now() });
       const found = await body(
         ticketing.POST("/tickets/{ticket_id}/admission", {
           params: { path: { ticket_id: code.ticketId }, header: { "Idempotency-Key": key } },
           body: { signature: code.signature, eventId },
         }),
       );
-      unanswered.delete(code.ticketId);
+      forgetOwn(name);
       return found;
     },
   });

@@ -6,6 +6,7 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import GuestList from "@/ticketing/sales/GuestList.vue";
+import RefundDue from "@/ticketing/sales/RefundDue.vue";
 import RefundOfAll from "@/ticketing/sales/RefundOfAll.vue";
 import { useSales } from "@/ticketing/sales/sales";
 import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
@@ -36,11 +37,7 @@ const sales = useSales(id);
         </p>
       </header>
       <LoadedData v-if="!night.collaboratorIds.includes(userId)" v-slot="{ data }" :query="sales">
-        <RefundOfAll
-          v-if="night.status === 'CANCELLED' && data.revenue.amount"
-          :event-id="id"
-          is-due
-        />
+        <RefundDue v-if="night.status === 'CANCELLED'" :event-id="id" />
         <SalesByType :sales="data" />
         <SalesByDay v-if="data.days.length" :days="data.days" />
         <RefundOfAll v-if="night.status === 'COMPLETED' && data.revenue.amount" :event-id="id" />

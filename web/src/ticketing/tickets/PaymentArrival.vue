@@ -56,7 +56,7 @@ async function arrive(): Promise<void> {
 /** Shows what is there now: who comes back to this page later does not come from paying. */
 async function leave(): Promise<void> {
   forget(eventId);
-  await cache.invalidateQueries({ key: ["ticketing"] });
+  await cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
   void keepTickets().catch(() => undefined);
   await router.replace({ query: {} });
 }

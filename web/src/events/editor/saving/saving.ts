@@ -31,7 +31,7 @@ export function useSaving({ event, types }: Start) {
   const saved = shallowRef(content.formOf(event, types, ownZone));
   const backup = kept(id.value);
   const form = reactive(
-    copy(backup ? content.merged(saved.value, backup.earlier, backup.typed) : saved.value),
+    copy(backup ? content.restored(saved.value, backup.earlier, backup.typed) : saved.value),
   ) as Form;
   const picture = shallowRef<Blob | null>(null);
   const isOver = ref(false);
@@ -95,6 +95,10 @@ export function useSaving({ event, types }: Start) {
     // What is public is changed when told to only.
     if (wanted === "DRAFT" && !isDraft.value) return tell(t("editor.publishedElsewhere"));
     const sent = copy(next.value);
+    // A type is sent whole: a new quantity must not bring back an old price.
+    if (triedTickets || content.ticketChanges(saved.value, sent).changed.length) {
+      await catchUpTickets(sent);
+    }
     triedEvent = sent;
     const isMove = wanted !== status.value;
     const [before, after] = [saved.value, sent].map((one) => content.eventBody(one, status.value));
@@ -149,21 +153,31 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function sendTickets(sent: Form): Promise<void> {
-    if (triedTickets) {
-      const found = await store.readTickets(id.value);
-      const tickets = found.map((type) => ticketOf(type, sent.when));
-      const { currency } =
-        found[0]?.currency === triedTickets.currency ? triedTickets : saved.value;
-      // What was added elsewhere has to be in the form: one that it lacks is withdrawn, and paid back.
-      const current = { ...saved.value, tickets, currency };
-      const base = content.withArrived(saved.value, triedTickets, current);
-      form.tickets = copy(content.merged(current, base, form).tickets);
-      sent.tickets = copy(content.merged(current, base, sent).tickets);
-      saved.value = current;
-    }
     triedTickets = sent;
     await store.changeTickets(id.value, content.ticketChanges(saved.value, sent), sent, ticketDone);
     triedTickets = undefined;
+  }
+
+  /** Takes over what others, or a save without an answer, have made of the types. */
+  async function catchUpTickets(sent: Form): Promise<void> {
+    const found = await store.readTickets(id.value);
+    const last = triedTickets ?? saved.value;
+    const tickets = found.map((type) => ticketOf(type, last.when));
+    for (const { ticket, madeId } of content.madeUnanswered(saved.value, last, tickets)) {
+      for (const row of sent.tickets) if (row.key === ticket.key) row.id = madeId;
+      ticketDone(ticket, madeId);
+    }
+    const currency = found[0]?.currency ?? saved.value.currency;
+    // Prices that were changed elsewhere come with their currency.
+    for (const one of currency === last.currency ? [] : [form, sent]) {
+      if (one.currency === saved.value.currency) one.currency = currency;
+    }
+    // What was added elsewhere has to be in the form: one that it lacks is withdrawn, and paid back.
+    const current = { ...saved.value, tickets, currency };
+    const base = content.withArrived(saved.value, last, current);
+    form.tickets = copy(content.merged(current, base, form).tickets);
+    sent.tickets = copy(content.merged(current, base, sent).tickets);
+    saved.value = current;
   }
 
   /** Notes at once that a type is saved, or gone: the next one may fail. */
