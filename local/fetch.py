@@ -85,8 +85,11 @@ def postgres_bin() -> Path | None:
 
 
 def rabbitmq_bin() -> Path | None:
-    """Return RabbitMQ's folder of programs; the wrappers in /usr/sbin insist on a user."""
-    folder = Path("/usr/lib/rabbitmq/bin")
+    """Return RabbitMQ's folder of programs; the wrappers in /usr/sbin insist on a user.
+
+    ``ETN_RABBITMQ_BIN`` names that of another release than the distribution's.
+    """
+    folder = Path(os.environ.get("ETN_RABBITMQ_BIN") or "/usr/lib/rabbitmq/bin")
     return folder if (folder / "rabbitmq-server").exists() else None
 
 

@@ -262,7 +262,7 @@ async def serve(
     )
     telling = asyncio.create_task(Webhooks(store, shop, secret).run())
     # Without webhooks it must not go on as if healthy: it ends, and is started again.
-    telling.add_done_callback(lambda _: server.stop())
+    telling.add_done_callback(lambda _: server.stop())  # type: ignore[no-untyped-call]
     try:
         await server.serve()
         if telling.done():
