@@ -260,3 +260,22 @@ def test_an_upgrade_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
     api.http.patch(path, json={"spec": {"replicas": 1}}, headers=headers).raise_for_status()
     assert "rabbitmq.nodes: expected at least the 3" in refused.stderr
     install(api)
+
+
+@pytest.mark.usefixtures("installed")
+def test_a_reinstallation_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
+    run(api, "uninstall", "etn")
+    path = f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims"
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    api.http.post(
+        path, json={"metadata": {"name": "data-rabbitmq-1"}, "spec": spec}
+    ).raise_for_status()
+    refused = helm_of(api, "install", "etn", str(CHART), *helm.options("dev"))
+    api.http.delete(f"{path}/data-rabbitmq-1").raise_for_status()
+    # No controller runs here that would let it go.
+    headers = {"Content-Type": "application/merge-patch+json"}
+    api.http.patch(
+        f"{path}/data-rabbitmq-1", json={"metadata": {"finalizers": []}}, headers=headers
+    )
+    assert "the volume data-rabbitmq-1 is there" in refused.stderr
+    install(api)

@@ -124,6 +124,10 @@ metadata:
   {{- include "etn.meta" . | nindent 2 }}
 spec:
   maxUnavailable: 1
+  {{- /* A member that is not ready may be catching up, and be needed for a majority. */}}
+  {{- if not (has (index . 1) (list "mongodb" "rabbitmq")) }}
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
   selector:
     matchLabels:
       {{- include "etn.selector" . | nindent 6 }}

@@ -6,6 +6,10 @@
 {{- if lt (int $v.nodes) $nodes }}
 {{- fail (printf "rabbitmq.nodes: expected at least the %d that there are; docs/scale.md says how to take nodes out first" $nodes) }}
 {{- end }}
+{{- $claim := printf "data-rabbitmq-%d" (int $v.nodes) }}
+{{- if and (not $nodes) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
+{{- fail (printf "rabbitmq.nodes: expected as many as there were, since the volume %s is there; delete it if its node was taken out" $claim) }}
+{{- end }}
 {{- $domain := printf "rabbitmq-nodes.%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
 apiVersion: v1
 kind: Service
@@ -120,6 +124,23 @@ spec:
           cp /etc/rabbitmq-eventonight/rabbitmq.conf "$HOME/rabbitmq.conf"
           printf 'default_user = %s\ndefault_pass = %s\n' "$ADMIN_USERNAME" "$ADMIN_PASSWORD" >>"$HOME/rabbitmq.conf"
           unset ADMIN_USERNAME ADMIN_PASSWORD
+          {{- if gt (int $v.nodes) 1 }}
+          # A node that lost its volume would found a second broker: the others refuse one that they
+          # still take for a member, and from 4.1 on the first pod asks nobody.
+          [ -d "$RABBITMQ_MNESIA_BASE/$RABBITMQ_NODENAME" ] || for number in {{ until (int $v.nodes) | join " " }}; do
+            peer=rabbit@rabbitmq-$number.{{ $domain }}
+            [ "$peer" != "$RABBITMQ_NODENAME" ] || continue
+            members=$(timeout 30 rabbitmqctl --node "$peer" cluster_status 2>/dev/null) || continue
+            case $members in *"$RABBITMQ_NODENAME"*)
+              timeout 120 rabbitmqctl --node "$peer" forget_cluster_node "$RABBITMQ_NODENAME" ;;
+            esac
+            case $(rabbitmqctl version) in
+              3.* | 4.0.*) ;;
+              *) echo "cluster_formation.k8s.seed_node = $peer" >>"$HOME/rabbitmq.conf" ;;
+            esac
+            break
+          done
+          {{- end }}
           exec rabbitmq-server
         env:
         - name: POD_NAME

@@ -85,6 +85,8 @@ def not_yet(name: str, hosts: Sequence[str], seen: ReplicaSetView) -> list[Actio
         return [_reload(name, seen)]
     away = [host for host in hosts if host not in seen.reachable]
     words = "until it answers, too: it may know the set" if seen.reachable else "until it answers"
+    if seen.reachable and seen.pods is not None:
+        words += "; to do without it, lower members and scale the StatefulSet down"
     return [_wait(name, host, "Progressing", words) for host in away[:1]]
 
 
