@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 
 from eventonight_operator.spec import MapSource
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 
 
 def _file(state: Path) -> Path:

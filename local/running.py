@@ -17,7 +17,7 @@ from typing import Any
 from local import configuration, processes
 from local import ports as port_table
 from local.configuration import STATE, StackConfig
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 from local.parts.stack_paths import StackPaths
 from local.ports import Ports
 from local.supervisor import orphans

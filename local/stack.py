@@ -18,7 +18,7 @@ from local.configuration import ROOT, StackConfig
 from local.gateway import traefik
 from local.monitoring import prometheus
 from local.parts import broker, databases, keycloak, object_store, probes
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess
 from local.parts.stack_paths import PRIVATE
 from local.supervisor import PartFailedError, Supervisor

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess
 from local.parts.stack_paths import StackPaths
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess, words
 from local.parts.stack_paths import PRIVATE, StackPaths
 
@@ -63,8 +63,7 @@ def redis(site: StackPaths) -> ManagedProcess:
 
     def prepare() -> None:
         site.folder("redis")
-        configuration.touch(mode=0o600)
-        configuration.write_text(f"requirepass {password}\n")
+        write_atomically(configuration, f"requirepass {password}\n")
 
     options = words(
         {

@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 
 from eventonight_operator.engine.inventory import replaced
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 
 
 class FileInventory:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from local import fetch
 from local.parts import probes
+from local.parts.atomic_write import write_atomically
 from local.parts.managed_process import LOOPBACK, ManagedProcess
 from local.parts.stack_paths import StackPaths
 
@@ -21,8 +22,7 @@ def s3(site: StackPaths) -> ManagedProcess:
             "credentials": [{"accessKey": keys["accessKey"], "secretKey": keys["secretKey"]}],
             "actions": ["Admin", "Read", "Write", "List", "Tagging"],
         }
-        config.touch(mode=0o600)
-        config.write_text(json.dumps({"identities": [identity]}))
+        write_atomically(config, json.dumps({"identities": [identity]}))
 
     return ManagedProcess(
         name="s3",

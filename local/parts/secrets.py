@@ -6,7 +6,7 @@ import secrets as randomness
 from collections.abc import Mapping
 from pathlib import Path
 
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 
 _NAME = re.compile(r"[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?")
 

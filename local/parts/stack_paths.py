@@ -63,8 +63,9 @@ class StackPaths:
         Without any, the stack is new: a database that an earlier one left behind outside the state
         folder opens to no password any more.
         """
-        missing = {name: data for name, data in initial().items() if not self.secrets.read(name)}
-        if missing.keys() == initial().keys():
+        needed = initial()
+        missing = {name: data for name, data in needed.items() if not self.secrets.read(name)}
+        if missing == needed:
             shutil.rmtree(self.postgres_folder, ignore_errors=True)
         self.folder("secrets").chmod(PRIVATE)
         for name, data in missing.items():

@@ -7,7 +7,7 @@ import os
 from pathlib import Path
 from typing import Any, Final
 
-from local.parts.files import write_atomically
+from local.parts.atomic_write import write_atomically
 from local.parts.secrets import FileSecrets
 
 PROVIDERS: Final = ("simulated", "stripe", "none")

@@ -70,9 +70,7 @@ it("leaves alone, on a second try, what was added or changed elsewhere", async (
 });
 
 it("keeps a price that was raised elsewhere when the quantity is changed here", async () => {
-  const saving = opened();
-  Object.assign(saving.form.tickets[0] ?? {}, { quantity: 200 });
-  vi.mocked(readTickets).mockResolvedValue([{ ...TYPE, price: 25, lastPrice: 25 }]);
+  const saving = stale({ ...TYPE, price: 25, lastPrice: 25 });
   await saving.save();
   expect(vi.mocked(changeTickets).mock.lastCall?.[1].changed).toMatchObject([
     { price: 25, quantity: 200 },

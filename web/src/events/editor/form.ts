@@ -179,7 +179,7 @@ export function madeUnanswered(saved: Form, tried: Form, stored: TicketFields[])
 }
 
 /** Returns types with the ids of those that were saved although no answer came. */
-export function recognized(tickets: TicketFields[], saved: TicketFields[]): TicketFields[] {
+function recognized(tickets: TicketFields[], saved: TicketFields[]): TicketFields[] {
   const taken = new Set(tickets.map(({ id }) => id));
   return tickets.map((ticket) => {
     const found = saved.find((one) => !taken.has(one.id) && folded(one) === folded(ticket));
