@@ -24,6 +24,15 @@ test("tickets of a night that is on stand above those to come", async ({ page })
   await expect(night).toHaveCount(1);
 });
 
+test("a night that is on is not among its organization's past ones", async ({ page }) => {
+  const found = await page.request.get("/api/events/search?when=now");
+  const { creatorId, eventId } = (await found.json()).items[0];
+  await page.goto(`/en/users/${creatorId}`);
+  const card = (name: string) => page.getByRole("region", { name }).locator(`[href$="${eventId}"]`);
+  await expect(card("Coming up")).toBeVisible();
+  await expect(card("Past nights")).toBeHidden();
+});
+
 test("an organization still gets to the door once its night has begun", async ({ page }) => {
   const id = await signIn(page, "organization");
   const found = await page.request.get(`/api/events/search?organizationId=${id}&other=upcoming`);

@@ -39,6 +39,23 @@ test("two tabs that write one draft keep each other's fields", async () => {
   await expect(one.getByLabel("Title")).toHaveValue(LONG);
 });
 
+test("an old window does not show again what another has hidden", async () => {
+  const pages = await Promise.all([one.context().newPage(), one.context().newPage()]);
+  for (const page of pages) await page.goto("/en/settings").then(() => settled(page));
+  for (const [index, page] of pages.entries()) {
+    const saved = page.waitForResponse(
+      (answer) => answer.request().method() === "PUT" && answer.url().endsWith("/privacy"),
+    );
+    await page.locator("#privacy").getByRole("checkbox").nth(index).check();
+    await saved;
+  }
+  await pages[0].reload();
+  await expect(pages[0].locator("#privacy").getByRole("checkbox", { checked: true })).toHaveCount(
+    2,
+  );
+  for (const page of pages) await page.close();
+});
+
 test("a new quantity brings back no price that another tab has raised", async () => {
   const made = one.waitForResponse(
     (answer) => answer.request().method() === "POST" && answer.url().endsWith("/ticket-types"),
@@ -114,4 +131,17 @@ test("Keycloak's page leads back to the app, and is signed out with it", async (
   await expect(other.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
   await other.goto(accountPage);
   await expect(other.locator("#password")).toBeVisible();
+});
+
+test("a draft leaves the screen when its owner signs out", async ({ browser }) => {
+  const page = await newcomer(browser, "Organization", `draft-${mark}`);
+  await page.getByRole("link", { name: "Begin a draft" }).click();
+  await page.getByLabel("Title").fill("Secret line-up");
+  await expect(page).toHaveURL(/draft=/);
+  const preview = await page.context().newPage();
+  await preview.goto(`/en/events/${new URL(page.url()).searchParams.get("draft")}`);
+  await expect(preview.getByRole("heading", { name: "Secret line-up" })).toBeVisible();
+  await page.getByRole("button", { name: "Your account" }).click();
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await expect(preview.getByRole("heading", { name: "Secret line-up" })).toBeHidden();
 });

@@ -13,12 +13,13 @@ import { useDevice } from "@/site/device";
 import TabBar from "@/site/TabBar.vue";
 import { useCacheUpkeep } from "@/site/queryCache";
 import { pageOf } from "@/router";
-import { userId } from "@/users/session";
+import { onSignOut, userId } from "@/users/session";
 
 const route = useRoute();
 const router = useRouter();
 const isLeaving = ref(false);
 const hasFailed = ref(false);
+const resets = ref(0);
 
 router.beforeEach(() => void (isLeaving.value = true));
 router.afterEach(() => void (isLeaving.value = hasFailed.value = false));
@@ -26,6 +27,10 @@ router.onError(() => void (isLeaving.value = false));
 
 useDevice();
 useCacheUpkeep();
+// These are for everybody, but show more to their owner: a draft, hidden likes.
+onSignOut(() => {
+  if (route.name === "event" || (route.name === "user" && !route.query.receipt)) resets.value += 1;
+});
 
 // A page that cannot be made or drawn says so; built, the app has numbers for where that was.
 onErrorCaptured((error, _page, where) => {
@@ -46,7 +51,7 @@ onErrorCaptured((error, _page, where) => {
         <component
           :is="Component"
           v-if="userId || !route.meta.for"
-          :key="route.meta.full ? route.name : pageOf(route)"
+          :key="route.meta.full ? route.name : `${resets}${pageOf(route)}`"
         />
       </RouterView>
     </DeferredContent>

@@ -22,13 +22,15 @@ export function partnerOf({ organization, member }: Pick<Conversation, "organiza
 export function useConversations(name: () => string) {
   return useInfiniteQuery({
     key: () => ["chat", "conversations", userId.value, name()],
-    query: ({ pageParam: offset, signal }) => {
+    query: ({ pageParam: offset, signal, entry }) => {
+      // By the key: a refetch of several pages may outlast what is asked for.
+      const sought = String(entry.key.at(-1));
       const path = { user_id: userId.value };
       const query = { limit: CONVERSATIONS, offset };
-      return name()
+      return sought
         ? body(
             chat.GET("/users/{user_id}/conversations/search", {
-              params: { path, query: { ...query, name: name() } },
+              params: { path, query: { ...query, name: sought } },
               signal,
             }),
           )

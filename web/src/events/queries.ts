@@ -15,15 +15,16 @@ const PAGE = 20;
 
 /** What a search finds, part by part; `filters` may change, and it may have to wait. */
 export function useSearch(filters: () => Filters, enabled = () => true) {
-  const asked = () => ({ limit: PAGE, ...filters() });
+  const asked = (by: Filters) => ({ limit: PAGE, ...by });
   return useInfiniteQuery({
     key: () => ["events", "search", filters()],
-    query: ({ pageParam, signal }) => {
-      const query = { ...asked(), cursor: pageParam || undefined };
+    query: ({ pageParam, signal, entry }) => {
+      // By the key: a refetch of several pages may outlast what is asked for.
+      const query = { ...asked(entry.key.at(-1) as Filters), cursor: pageParam || undefined };
       return body(events.GET("/search", { params: { query }, signal }));
     },
     initialData: () => {
-      const page = earlyAnswer<Page>("/api/events/search", asked());
+      const page = earlyAnswer<Page>("/api/events/search", asked(filters()));
       return page && { pages: [page], pageParams: [""] };
     },
     initialPageParam: "",

@@ -1,9 +1,8 @@
 /** What the signed-in user likes: read once, and changed here at once. */
-import { defineQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { defineQuery, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions, queuedForUser } from "@/api/client";
+import { useOptimisticUpdate } from "@/api/optimistic";
 import { passIfDone } from "@/interactions/refusals";
-import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
 
 const PAGE = 100;
@@ -33,14 +32,14 @@ export const useLikes = defineQuery(() =>
 /** Likes an event, or takes that back; shown before the service has answered. */
 export function useLikeToggle() {
   const cache = useQueryCache();
-
-  function show(eventId: string, liked: boolean): void {
-    const others = (cache.getQueryData<string[]>(key()) ?? []).filter((id) => id !== eventId);
-    cache.setQueryData(key(), liked ? [...others, eventId] : others);
-  }
-
-  return useMutation({
-    mutation: ({ eventId, liked }: { eventId: string; liked: boolean }) => {
+  return useOptimisticUpdate<string[], { eventId: string; liked: boolean }>({
+    key,
+    isCostly: true,
+    apply: (likes = [], { eventId, liked }) => {
+      const others = likes.filter((id) => id !== eventId);
+      return liked ? [...others, eventId] : others;
+    },
+    send: ({ eventId, liked }) => {
       const path = { event_id: eventId, user_id: userId.value };
       return queuedForUser<unknown>(eventId, () =>
         liked
@@ -52,18 +51,9 @@ export function useLikeToggle() {
             ).catch(passIfDone),
       );
     },
-    onMutate: ({ eventId, liked }) => {
-      show(eventId, liked);
-      return { author: userId.value };
-    },
-    onError: (_error, { eventId, liked }, { author }) => {
-      if (author !== userId.value) return;
-      show(eventId, !liked);
-      tell(t("problem.notSaved"), "bad");
-    },
-    onSettled: (_data, _error, { eventId }) => {
+    onSettled: ({ eventId }) => {
       void cache.invalidateQueries({ key: ["users", userId.value, "likes"] }, false);
-      return cache.invalidateQueries({ key: ["events", eventId, "likes"] });
+      cache.invalidateQueries({ key: ["events", eventId, "likes"] }).catch(() => undefined);
     },
   });
 }

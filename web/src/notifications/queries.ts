@@ -1,9 +1,8 @@
 /** What the signed-in user was told, and how they want to be. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, notifications, queuedForUser } from "@/api/client";
+import { useOptimisticUpdate } from "@/api/optimistic";
 import type { components } from "@/api/types/notifications";
-import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
 import { tellTabs } from "@/notifications/live";
 import { userId } from "@/users/session";
 
@@ -53,36 +52,17 @@ export function usePreferences() {
   });
 }
 
-let pendingChanges = 0;
-
 /** Changes some preferences; hours are always those of where the reader is. */
 export function usePreferencesChange() {
-  const cache = useQueryCache();
-  return useMutation({
-    mutation: (changes: Partial<Preferences>) => {
+  return useOptimisticUpdate<Preferences, Partial<Preferences>>({
+    key: preferencesKey,
+    apply: (before, changes) => before && { ...before, ...changes },
+    send: (changes) => {
       const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
       const given = { ...changes, timeZone };
       return queuedForUser("preferences", () =>
         body(notifications.PUT("/v2/notifications/preferences", { body: given })),
       );
-    },
-    onMutate: (changes) => {
-      pendingChanges += 1;
-      cache.cancelQueries({ key: preferencesKey() });
-      const before = cache.getQueryData<Preferences>(preferencesKey());
-      if (before) cache.setQueryData(preferencesKey(), { ...before, ...changes });
-      return { before, author: userId.value };
-    },
-    onError: (_error, _changes, { before, author }) => {
-      if (author !== userId.value) return;
-      if (before) cache.setQueryData(preferencesKey(), before);
-      tell(t("problem.notSaved"), "bad");
-    },
-    onSettled: () => {
-      pendingChanges -= 1;
-      // A change that failed may have arrived, by itself or with the next one.
-      if (!pendingChanges)
-        void cache.invalidateQueries({ key: preferencesKey() }).catch(() => undefined);
     },
   });
 }

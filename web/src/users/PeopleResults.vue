@@ -13,8 +13,9 @@ const { name } = defineProps<{ name: string }>();
 
 const found = useInfiniteQuery({
   key: () => ["users", "search", name],
-  query: ({ pageParam: offset }) => {
-    const query = { prefix: name, limit: 20, offset };
+  query: ({ pageParam: offset, entry }) => {
+    // By the key: a refetch of several pages may outlast what is asked for.
+    const query = { prefix: String(entry.key.at(-1)), limit: 20, offset };
     return body(users.GET("/search", { params: { query } }));
   },
   initialPageParam: 0,

@@ -1,6 +1,6 @@
 /** Changing one's own account and profile: shown at once, and taken back if it is not saved. */
 import { useMutation, useQueryCache } from "@pinia/colada";
-import { body, users } from "@/api/client";
+import { body, queuedForUser, users } from "@/api/client";
 import type { components } from "@/api/types/users";
 import { changed, session, userId } from "@/users/session";
 
@@ -31,7 +31,7 @@ async function save({ account, profile }: Change): Promise<void> {
 export function useAccountChange() {
   const cache = useQueryCache();
   return useMutation({
-    mutation: save,
+    mutation: (change: Change) => queuedForUser("account", () => save(change)),
     onMutate: ({ account, profile }: Change) => {
       const before = session.value;
       if (!before) return { before };
@@ -41,9 +41,21 @@ export function useAccountChange() {
       });
       return { before };
     },
-    onError: (_error, _change, { before }) => {
-      if (before) changed({ account: before.account, profile: before.profile });
+    onError: (_error, { account, profile }, { before }) => {
+      const now = session.value;
+      if (!before || now?.id !== before.id) return;
+      changed({
+        account: undone(now.account, before.account, account),
+        profile: undone(now.profile, before.profile, profile),
+      });
     },
-    onSettled: () => cache.invalidateQueries({ key: ["users", userId.value] }),
+    onSettled: () =>
+      cache.invalidateQueries({ key: ["users", userId.value] }).catch(() => undefined),
   });
+}
+
+/** Returns values without one change; what later changes have set stays. */
+function undone<T extends object>(now: T, before: T, change: object = {}): T {
+  const own = Object.entries(change).filter(([name, value]) => now[name as keyof T] === value);
+  return { ...now, ...Object.fromEntries(own.map(([name]) => [name, before[name as keyof T]])) };
 }

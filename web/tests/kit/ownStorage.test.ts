@@ -20,3 +20,14 @@ it("forgets all that is somebody's own, and nothing else", () => {
   expect(Object.keys(localStorage)).toEqual(["reloaded"]);
   expect(own("tickets")).toBeNull();
 });
+
+it("keeps for the page what a full device has no room for, until signing out", () => {
+  keepOwn("admission:ticket_1", "earlier");
+  vi.spyOn(Object.getPrototypeOf(localStorage), "setItem").mockImplementation(() => {
+    throw new DOMException("full", "QuotaExceededError");
+  });
+  keepOwn("admission:ticket_1", "later");
+  expect(own("admission:ticket_1")).toBe("later");
+  forgetAllOwn();
+  expect(own("admission:ticket_1")).toBeNull();
+});

@@ -1,9 +1,8 @@
 /** Whom the signed-in user follows and blocks: asked for one person each, and changed here at once. */
-import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions, queuedForUser } from "@/api/client";
+import { useOptimisticUpdate } from "@/api/optimistic";
 import { passIfDone } from "@/interactions/refusals";
-import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
 
 type Tie = "follows" | "blocks";
@@ -50,19 +49,12 @@ export function useTie(tie: Tie, otherId: () => string) {
 /** Follows or blocks somebody, or ends that; shown before the service has answered. */
 export function useTieChange(tie: Tie) {
   const cache = useQueryCache();
-  return useMutation({
-    mutation: ({ otherId, wanted }: { otherId: string; wanted: boolean }) =>
+  return useOptimisticUpdate<boolean, { otherId: string; wanted: boolean }>({
+    key: ({ otherId }) => key(tie, otherId),
+    apply: (_was, { wanted }) => wanted,
+    send: ({ otherId, wanted }) =>
       queuedForUser<unknown>(otherId, () => change(tie, otherId, wanted).catch(passIfDone)),
-    onMutate: ({ otherId, wanted }) => {
-      cache.setQueryData(key(tie, otherId), wanted);
-      return { author: userId.value };
-    },
-    onError: (_error, { otherId, wanted }, { author }) => {
-      if (author !== userId.value) return;
-      cache.setQueryData(key(tie, otherId), !wanted);
-      tell(t("problem.notSaved"), "bad");
-    },
-    onSettled: (_data, _error, { otherId }) => {
+    onSettled: ({ otherId }) => {
       // A block ends follows both ways.
       if (tie === "blocks") void cache.invalidateQueries({ key: key("follows", otherId) });
       for (const id of [userId.value, otherId]) {

@@ -3,6 +3,7 @@
 import { ref, useTemplateRef } from "vue";
 import { body, interactions } from "@/api/client";
 import { useKeptFocus } from "@/kit/focus";
+import { passIfGone } from "@/interactions/refusals";
 import ReviewCard from "@/interactions/reviews/ReviewCard.vue";
 import ReviewForm from "@/interactions/reviews/ReviewForm.vue";
 import { useOwnReview, useReviewChange } from "@/interactions/reviews/reviews";
@@ -19,20 +20,23 @@ useKeptFocus(useTemplateRef("section"));
 const { data: own } = useOwnReview(() => eventId);
 const { mutateAsync } = useReviewChange(() => {
   const path = { event_id: eventId, user_id: userId.value };
-  return body(interactions.DELETE("/events/{event_id}/reviews/{user_id}", { params: { path } }));
+  return body(
+    interactions.DELETE("/events/{event_id}/reviews/{user_id}", { params: { path } }),
+  ).catch(passIfGone);
 });
 
 async function remove(): Promise<void> {
   isRemoving.value = false;
-  const done = await mutateAsync().catch(() => null);
-  if (done) tell(t("interactions.reviewRemoved"));
-  else tell(t("problem.notSaved"), "bad");
+  await mutateAsync().then(
+    () => tell(t("interactions.reviewRemoved")),
+    () => tell(t("problem.notSaved"), "bad"),
+  );
 }
 </script>
 
 <template>
   <section
-    v-if="own?.wasThere"
+    v-if="own?.wasThere || own?.review"
     ref="section"
     tabindex="-1"
     class="stack"

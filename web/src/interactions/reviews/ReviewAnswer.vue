@@ -2,6 +2,7 @@
 /** What an organization answered to a review; who made the event writes, changes and withdraws it. */
 import { computed, ref, useTemplateRef } from "vue";
 import { body, interactions } from "@/api/client";
+import { passIfGone } from "@/interactions/refusals";
 import AnswerForm from "@/interactions/reviews/AnswerForm.vue";
 import { useKeptFocus } from "@/kit/focus";
 import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
@@ -22,7 +23,9 @@ const { mutate: withdraw } = useReviewChange(async () => {
   const path = { event_id: review.eventId, user_id: review.userId };
   await body(
     interactions.DELETE("/events/{event_id}/reviews/{user_id}/answer", { params: { path } }),
-  ).catch(() => tell(t("problem.notSaved"), "bad"));
+  )
+    .catch(passIfGone)
+    .catch(() => tell(t("problem.notSaved"), "bad"));
 });
 </script>
 

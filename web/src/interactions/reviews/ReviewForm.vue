@@ -25,21 +25,20 @@ const missing = computed(() => ({
   ...(words.title.trim() ? {} : { title: t("interactions.reviewTitleMissing") }),
 }));
 
-function save(given: Rating) {
+async function save(given: Rating): Promise<void> {
   const sent = { ...words, rating: given };
-  if (review) {
-    const path = { event_id: eventId, user_id: userId.value };
-    return body(
-      interactions.PUT("/events/{event_id}/reviews/{user_id}", { params: { path }, body: sent }),
-    );
+  const params = { path: { event_id: eventId, user_id: userId.value } };
+  if (!review) {
+    const created = { ...sent, userId: userId.value };
+    try {
+      await body(interactions.POST("/events/{event_id}/reviews", { params, body: created }));
+      return;
+    } catch (error) {
+      // 409: an earlier try has arrived, and its answer has not.
+      if (!(error instanceof Failure && error.status === 409)) throw error;
+    }
   }
-  const params = { path: { event_id: eventId } };
-  return body(
-    interactions.POST("/events/{event_id}/reviews", {
-      params,
-      body: { ...sent, userId: userId.value },
-    }),
-  );
+  await body(interactions.PUT("/events/{event_id}/reviews/{user_id}", { params, body: sent }));
 }
 
 async function submit(): Promise<void> {

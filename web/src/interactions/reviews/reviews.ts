@@ -22,9 +22,14 @@ function keyOf(reviewed: Reviewed): string[] {
 export function useReviews(reviewed: () => Reviewed, rating: () => Rating | null = () => null) {
   const list = useInfiniteQuery({
     key: () => [...keyOf(reviewed()), rating() ?? "all"],
-    query: ({ pageParam: offset }) => {
-      const only = rating();
-      const query = { limit: PAGE, offset, rating: only ? (`${only}` as const) : undefined };
+    query: ({ pageParam: offset, entry }) => {
+      // By the key: a refetch of several pages may outlast what is asked for.
+      const only = entry.key.at(-1) as Rating | "all";
+      const query = {
+        limit: PAGE,
+        offset,
+        rating: only === "all" ? undefined : (`${only}` as const),
+      };
       const what = reviewed();
       return "eventId" in what
         ? body(
@@ -72,6 +77,10 @@ export function useReviewChange<Asked = void>(change: (asked: Asked) => Promise<
   const cache = useQueryCache();
   return useMutation({
     mutation: change,
-    onSuccess: () => cache.invalidateQueries({ predicate: ({ key }) => key.includes("reviews") }),
+    // A read that fails does not make the change fail.
+    onSuccess: () =>
+      cache
+        .invalidateQueries({ predicate: ({ key }) => key.includes("reviews") })
+        .catch(() => undefined),
   });
 }

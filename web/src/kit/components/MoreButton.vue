@@ -6,13 +6,16 @@ import { arrival } from "@/kit/arrival";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 
-const { list } = defineProps<{
+const { list, shrinks } = defineProps<{
   list: {
     data?: Ref<{ pages: unknown[] } | undefined>;
     hasNextPage: Ref<boolean>;
     asyncStatus: Ref<string>;
     loadNextPage: (options?: { throwOnError: boolean }) => Promise<unknown>;
+    refresh?: (throwOnError: boolean) => Promise<unknown>;
   };
+  /** Whether its reader takes items out: the next offset would then skip as many. */
+  shrinks?: boolean;
 }>();
 const place = useTemplateRef("place");
 const pages = computed(() => list.data?.value?.pages.length ?? 0);
@@ -36,10 +39,12 @@ watch(
 async function load(): Promise<void> {
   if (list.asyncStatus.value === "loading") return;
   const around = place.value?.parentElement;
-  const count = around?.querySelectorAll("li").length ?? 0;
   const focused = document.activeElement;
   const preventScroll = !focused?.matches(":focus-visible");
+  let count: number;
   try {
+    if (shrinks) await list.refresh?.(true).then(() => nextTick());
+    count = around?.querySelectorAll("li").length ?? 0;
     await list.loadNextPage({ throwOnError: true });
   } catch (error) {
     const isOffline = error instanceof Failure && error.status === 0;

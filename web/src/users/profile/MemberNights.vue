@@ -31,6 +31,6 @@ const hidden = computed(() => found.data.value?.pages[0]?.hidden ?? 0);
         </EmptyNotice>
       </template>
     </LoadedData>
-    <MoreButton :list="found" />
+    <MoreButton :list="found" :shrinks="id === userId && of === 'likes'" />
   </section>
 </template>

@@ -16,14 +16,27 @@ const { id, status, title } = defineProps<{
   title: string;
 }>();
 
-const found = useSearch(() => ({
-  organizationId: id,
-  status: [status],
-  sortBy: "date",
-  sortOrder: status === "PUBLISHED" ? "asc" : "desc",
-  limit: 8,
-}));
-const events = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
+function useEvents(of: typeof status) {
+  const list = useSearch(() => ({
+    organizationId: id,
+    status: [of],
+    sortBy: "date",
+    sortOrder: of === "PUBLISHED" ? "asc" : "desc",
+    limit: 8,
+  }));
+  return {
+    list,
+    items: computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []),
+  };
+}
+
+const { list: found, items } = useEvents(status);
+// A night is COMPLETED from its beginning on, but not past while it goes on.
+const { items: begun } = useEvents("COMPLETED");
+const events = computed(() => [
+  ...begun.value.filter(({ ongoing }) => ongoing && status === "PUBLISHED"),
+  ...items.value.filter(({ ongoing }) => !ongoing),
+]);
 </script>
 
 <template>

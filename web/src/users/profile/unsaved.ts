@@ -36,19 +36,22 @@ export function useUnsaved<T extends Record<string, string>>(name: string, saved
   /** Notes values as saved; what was typed while they were on their way is not. */
   function noteSaved(sent: T): void {
     for (const field of edited) if (values[field] === sent[field]) edited.delete(field);
-    forget();
+    saved = sent;
+    backUp();
   }
 
   function forget(): void {
     sessionStorage.removeItem(key);
   }
 
-  if (kept && !isRestored) forget();
-  watch(values, () => {
+  function backUp(): void {
     const changes = Object.entries(values).filter(([field, value]) => value !== saved[field]);
     if (!changes.length) return forget();
     const typed = Object.fromEntries(changes);
     sessionStorage.setItem(key, JSON.stringify({ userId, typed }));
-  });
+  }
+
+  if (kept && !isRestored) forget();
+  watch(values, backUp);
   return { values, isRestored, typedOf, noteSaved };
 }

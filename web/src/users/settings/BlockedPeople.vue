@@ -34,6 +34,6 @@ const people = computed(() => found.data.value?.pages.flatMap((page) => page.ite
       </ul>
       <p v-else class="quiet">{{ t("users.blockedNone") }}</p>
     </LoadedData>
-    <MoreButton :list="found" />
+    <MoreButton :list="found" shrinks />
   </div>
 </template>

@@ -11,7 +11,7 @@ import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
 import { useWhole } from "@/users/settings/whole";
 
-const { query, replace } = useWhole(
+const { query, update } = useWhole(
   () => ["events", "muted", userId.value],
   () => body(events.GET("/feed/muted")),
   (muted) => body(events.PUT("/feed/muted", { body: muted })),
@@ -19,8 +19,11 @@ const { query, replace } = useWhole(
 const { data: categories } = useTags();
 const tags = computed(() => categories.value?.flatMap((one) => one.tags) ?? []);
 
-function toggled(list: string[], value: string): string[] {
-  return list.includes(value) ? list.filter((one) => one !== value) : [...list, value];
+function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): void {
+  update((muted) => {
+    const others = muted[kind].filter((one) => one !== value);
+    return { ...muted, [kind]: isMuted ? [...others, value] : others };
+  });
 }
 </script>
 
@@ -34,11 +37,7 @@ function toggled(list: string[], value: string): string[] {
       <ul v-if="data.organizations.length" class="stack small">
         <li v-for="id in data.organizations" :key="id" class="row apart">
           <UserName :id="id" />
-          <button
-            type="button"
-            class="button"
-            @click="replace({ ...data, organizations: toggled(data.organizations, id) })"
-          >
+          <button type="button" class="button" @click="mute('organizations', id, false)">
             {{ t("users.unmute") }}
           </button>
         </li>
@@ -52,7 +51,7 @@ function toggled(list: string[], value: string): string[] {
               type="button"
               class="chip"
               :aria-pressed="data.tags.includes(tag)"
-              @click="replace({ ...data, tags: toggled(data.tags, tag) })"
+              @click="mute('tags', tag, !data.tags.includes(tag))"
             >
               {{ tagName(tag) }}<AppIcon v-if="data.tags.includes(tag)" name="cross" />
             </button>

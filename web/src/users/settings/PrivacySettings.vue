@@ -8,22 +8,22 @@ import { useWhole } from "@/users/settings/whole";
 
 const HIDDEN = ["hidesLikes", "hidesAttendance"] as const;
 const params = { path: { user_id: userId.value } };
-const { query, replace } = useWhole(
+const { query, update } = useWhole(
   () => ["users", userId.value, "privacy"],
   () => body(interactions.GET("/users/{user_id}/privacy", { params })),
   (privacy) => body(interactions.PUT("/users/{user_id}/privacy", { params, body: privacy })),
 );
+
+function hide(name: (typeof HIDDEN)[number], isHidden: boolean): void {
+  update((privacy) => ({ ...privacy, [name]: isHidden }));
+}
 </script>
 
 <template>
   <div class="stack">
     <LoadedData v-slot="{ data }" :query="query">
       <label v-for="name in HIDDEN" :key="name" class="row small">
-        <input
-          type="checkbox"
-          :checked="data[name]"
-          @change="replace({ ...data, [name]: !data[name] })"
-        />
+        <input type="checkbox" :checked="data[name]" @change="hide(name, !data[name])" />
         {{ t(`users.${name}`) }}
       </label>
     </LoadedData>

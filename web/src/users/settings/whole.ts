@@ -1,27 +1,25 @@
 /** Settings that a service reads and replaces as a whole. */
-import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
-import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { useQuery } from "@pinia/colada";
+import { queuedForUser } from "@/api/client";
+import { useOptimisticUpdate } from "@/api/optimistic";
+import { userId } from "@/users/session";
 
-/** Reads a setting; `replace` shows the new one at once, and the old one again if that fails. */
+/** Reads a setting; `update` changes what is stored by then, as another window may have, too. */
 export function useWhole<T>(
   key: () => string[],
   read: () => Promise<T>,
   write: (value: T) => Promise<unknown>,
 ) {
-  const cache = useQueryCache();
   const query = useQuery({ key, query: read });
-  const { mutate: replace } = useMutation({
-    mutation: write,
-    onMutate: (value: T) => {
-      const before = cache.getQueryData<T>(key());
-      cache.setQueryData(key(), value);
-      return { before };
-    },
-    onError: (_error, _value, { before }) => {
-      cache.setQueryData(key(), before);
-      tell(t("problem.notSaved"), "bad");
-    },
+  const { mutate: update } = useOptimisticUpdate<T, (value: T) => T>({
+    key,
+    apply: (value, change) => value && change(value),
+    send: (change) =>
+      queuedForUser("settings", async () => {
+        const author = userId.value;
+        const stored = await read();
+        if (author === userId.value) await write(change(stored));
+      }),
   });
-  return { query, replace };
+  return { query, update };
 }

@@ -23,13 +23,9 @@ function key(eventId: string): string {
 }
 
 export function keep(eventId: string, backup: Backup): void {
-  try {
-    if (!userId.value) return;
-    keepOwn(key(eventId), backup);
-    ofThisTab.set(key(eventId), JSON.stringify(backup));
-  } catch {
-    // A full store loses the copy only: the page has it still, and warns before it is left.
-  }
+  if (!userId.value) return;
+  keepOwn(key(eventId), backup);
+  ofThisTab.set(key(eventId), JSON.stringify(backup));
 }
 
 export function kept(eventId: string): Backup | null {
