@@ -21,6 +21,9 @@ RUN /build/bin/pip wheel --quiet --no-deps --no-build-isolation --wheel-dir /whe
 RUN /app/bin/python -m compileall -q -j 0 /app/lib
 
 FROM ${BASE_IMAGE}
+# Python's own images come without that of the standard library, which costs each process a second.
+RUN python3 -m compileall -q -j 0 -x '/(site-packages|tests?)/' \
+    "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
 COPY --from=build /app /app
 # Some libraries ask for the name of the user they run as.
 RUN echo 'eventonight:x:10001:10001::/tmp:/usr/sbin/nologin' >>/etc/passwd

@@ -88,9 +88,17 @@ def rabbitmq_bin() -> Path | None:
     """Return RabbitMQ's folder of programs; the wrappers in /usr/sbin insist on a user.
 
     ``ETN_RABBITMQ_BIN`` names that of another release than the distribution's.
+
+    Raises:
+        FetchError: it names a folder without the server.
     """
-    folder = Path(os.environ.get("ETN_RABBITMQ_BIN") or "/usr/lib/rabbitmq/bin")
-    return folder if (folder / "rabbitmq-server").exists() else None
+    named = os.environ.get("ETN_RABBITMQ_BIN")
+    folder = Path(named or "/usr/lib/rabbitmq/bin")
+    if (folder / "rabbitmq-server").exists():
+        return folder
+    if named:
+        raise FetchError(f"ETN_RABBITMQ_BIN: expected a folder with rabbitmq-server, got {named}")
+    return None
 
 
 PACKAGES = (

@@ -19,7 +19,12 @@ SCRIPTS: Final = "scripts.json"
 # By preference; each file that gains by it lies there compressed, too.
 CODINGS: Final = {"br": ".br", "gzip": ".gz"}
 OWN: Final = {SHELL, SUMMARIES, SCRIPTS}
-TYPES: Final = {".js": "text/javascript", ".webmanifest": "application/manifest+json"}
+# Slim images have no /etc/mime.types.
+TYPES: Final = {
+    ".woff2": "font/woff2",
+    ".js": "text/javascript",
+    ".webmanifest": "application/manifest+json",
+}
 
 
 class BuiltApp:

@@ -136,10 +136,12 @@ spec:
             esac
             case $(rabbitmqctl version) in
               3.* | 4.0.*) ;;
-              *) echo "cluster_formation.k8s.seed_node = $peer" >>"$HOME/rabbitmq.conf" ;;
+              *) echo "cluster_formation.k8s.seed_node = $peer" >/var/lib/rabbitmq/seed.conf ;;
             esac
             break
           done
+          # From the volume: a start that ends before it has joined leaves the node's folder there.
+          [ ! -e /var/lib/rabbitmq/seed.conf ] || cat /var/lib/rabbitmq/seed.conf >>"$HOME/rabbitmq.conf"
           {{- end }}
           exec rabbitmq-server
         env:
