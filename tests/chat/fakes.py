@@ -1,7 +1,7 @@
 """Fakes of what chat stores: users by name, conversations and messages."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import datetime
 from operator import attrgetter
 
@@ -76,10 +76,10 @@ class Messages:
             if row.unread_by == user_id and (newest is None or row.number <= newest):
                 self.rows[row.id] = replace(row, unread_by=None)
 
-    async def sent(self, user_id: str, asked: Window) -> Sequence[Message]:
-        found = sorted(self.rows.values(), key=attrgetter("created_at"))
-        mine = [row for row in found if row.sender_id == user_id]
-        return mine[asked.offset : asked.offset + asked.limit]
+    async def sent(self, user_id: str) -> AsyncIterator[Message]:
+        for row in sorted(self.rows.values(), key=attrgetter("created_at")):
+            if row.sender_id == user_id:
+                yield row
 
     async def pictured(self, user_id: str) -> Sequence[Message]:
         found = [row for row in self.rows.values() if row.sender_id == user_id]

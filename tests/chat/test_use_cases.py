@@ -366,6 +366,15 @@ async def test_search_finds_partners_and_suggests_others(context: Context) -> No
     assert await context.search(ANNA, asked=Window(20, 1)) == []
 
 
+async def test_a_partner_of_long_ago_is_not_suggested_as_a_stranger(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.chat.application.conversations.MAX_SEARCHED", Window(0, 0))
+    await context.start(ANNA, "club")
+    await context.start(BRUNO, "club")
+    assert sorted(await context.search(CLUB)) == [(True, "club", "anna"), (True, "club", "bruno")]
+
+
 async def test_a_late_retry_does_not_bring_back_what_was_taken_back(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     sent = await context.send(ANNA, chat, "Ops", "key")

@@ -114,11 +114,14 @@ class Notifications:
             if is_meant and user_id in {None, row.user_id}:
                 del self.rows[row.id]
 
-    async def remove(self, about: str) -> int:
-        ids = [row.id for row in self.rows.values() if about in {row.user_id, *row.about}]
+    async def remove(self, about: str) -> None:
+        await self.forget_user(about)
+
+    async def forget_user(self, user_id: str) -> int:
+        ids = [row.id for row in self.rows.values() if user_id in {row.user_id, *row.about}]
         for one in ids:
             del self.rows[one]
-        self._numbers.pop(about, None)
+        self._numbers.pop(user_id, None)
         return len(ids)
 
 

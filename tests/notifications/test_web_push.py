@@ -270,3 +270,19 @@ async def test_a_failure_that_nobody_expected_does_not_end_the_job(
     assert await pushing.push() == []
     monkeypatch.undo()
     assert await pushing.push(minutes=16) == ["phone"]
+
+
+@pytest.mark.parametrize("kind", ["new_event", "reminder", "event-cancelled"])
+async def test_a_chat_message_overtakes_a_fan_out(pushing: Pushing, kind: Any) -> None:
+    followers = [f"follower-{number}" for number in range(20)]
+    await pushing.database["readers"].insert_many(
+        {"_id": one, "hasDevices": True} for one in followers
+    )
+    await pushing.stored.append(
+        [notification(kind, one, {}, ["night"], pushing.clock()) for one in followers]
+    )
+    await pushing.subscribe("phone")
+    pushing.clock.now += timedelta(minutes=1)
+    await pushing.write("club", "hello")
+    await pushing.use_cases.send_next()
+    assert pushing.devices.got == ["phone"]

@@ -1,6 +1,6 @@
 """Finding conversations, and whom to write to."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 import msgspec
 
@@ -121,9 +121,17 @@ class ConversationUseCases(Ports):
         besides = {user_id, *partners, *(block.other(user_id) for block in blocks)}
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
         found = await self.users.find(role, wanted, prefix, besides=besides, limit=limit)
-        if role == MEMBER:
-            return [Summary(id=None, organization=user, member=one) for one in found]
-        return [Summary(id=None, organization=one, member=user) for one in found]
+        older = await self._older(user_id, found) if len(partners) > MAX_SEARCHED.limit else {}
+        new = [one for one in found if one.id not in older]
+        pairs = [(user, one) if role == MEMBER else (one, user) for one in new]
+        suggested = [Summary(id=None, organization=one, member=other) for one, other in pairs]
+        return [*older.values(), *suggested]
+
+    async def _older(self, user_id: str, others: Sequence[Party]) -> Mapping[str, Summary]:
+        """Return, by partner, conversations with these people that were too old to be searched."""
+        found = [await self.conversations.between(user_id, one.id) for one in others]
+        there = {one.partner(user_id): one for one in found if one is not None}
+        return dict(zip(there, await self._summaries(user_id, [*there.values()]), strict=True))
 
     async def _summaries(
         self, user_id: str, conversations: Sequence[Conversation]

@@ -1,7 +1,7 @@
 """What the use cases need from outside."""
 
 import asyncio
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
@@ -101,7 +101,7 @@ class Messages(Protocol):
         """Note that somebody read a conversation, up to the message of a number."""
         ...
 
-    async def sent(self, user_id: str, asked: Window) -> Sequence[Message]:
+    def sent(self, user_id: str) -> AsyncIterator[Message]:
         """Return what somebody wrote, oldest first."""
         ...
 

@@ -48,17 +48,14 @@ class UserData(Ports):
                 since = {"createdAt": instant_text(one.created_at)}
                 yield Item({"conversationId": one.id, "userId": one.partner(user_id), **since})
         yield Section(name="messages", about="What you wrote, oldest first.")
-        offset = 0
-        while sent := await self.messages.sent(user_id, Window(PAGE, offset)):
-            offset += len(sent)
-            for message in sent:
-                when = {"createdAt": instant_text(message.created_at)}
-                where = {"messageId": message.id, "conversationId": message.conversation_id}
-                words = {"content": message.content, "eventId": message.event_id}
-                yield Item({**where, **words, **when})
-                if message.has_picture:
-                    key = f"messages/{message.id}/{NAMES['messages']}.jpg"
-                    yield File(key=key, about="a picture that you sent")
+        async for message in self.messages.sent(user_id):
+            when = {"createdAt": instant_text(message.created_at)}
+            where = {"messageId": message.id, "conversationId": message.conversation_id}
+            words = {"content": message.content, "eventId": message.event_id}
+            yield Item({**where, **words, **when})
+            if message.has_picture:
+                key = f"messages/{message.id}/{NAMES['messages']}.jpg"
+                yield File(key=key, about="a picture that you sent")
         yield Section(name="blocks", about="Whom you block.")
         for block in await self.blocks.of(user_id):
             if block.blocker_id == user_id:

@@ -4,7 +4,7 @@
 where it is, and no counter can differ from it.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from datetime import timedelta
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
@@ -20,6 +20,8 @@ COLLECTION, REMOVED = "messages", "removed_messages"
 RETRIES = timedelta(days=1)
 # More than anybody sends.
 MAX_PICTURES = 10_000
+# Requests wait while a batch is read; the driver would take 16 MB.
+BATCH = 500
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("conversationId", ASCENDING), ("number", DESCENDING)]),
@@ -98,11 +100,11 @@ class MongoMessages:
             query["number"] = {"$lte": newest}
         await self._rows.update_many(query, READ, session=mongo.session())
 
-    async def sent(self, user_id: str, asked: Window) -> Sequence[Message]:
+    async def sent(self, user_id: str) -> AsyncIterator[Message]:
         """Return what somebody wrote, oldest first."""
         order = [("createdAt", ASCENDING), ("_id", ASCENDING)]
-        rows = self._rows.find({"senderId": user_id}).sort(order).skip(asked.offset)
-        return [from_document(row, Message) async for row in rows.limit(asked.limit)]
+        async for row in self._rows.find({"senderId": user_id}).sort(order).batch_size(BATCH):
+            yield from_document(row, Message)
 
     async def pictured(self, user_id: str) -> Sequence[Message]:
         """Return what somebody wrote that has a picture."""

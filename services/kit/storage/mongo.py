@@ -38,6 +38,8 @@ OPERATION_MS = 5_000
 TRANSACTION_SECONDS = 7.0
 # Of that, what is left for the commit: one that is cut off may be stored, though it failed.
 COMMIT_SECONDS = 1.0
+# The server keeps what a snapshot needs for five minutes.
+SNAPSHOT_SECONDS = 60.0
 WRITE_CONFLICT = 112
 # How long a transaction waits at most before it tries a document again that another one writes.
 CONFLICT_PAUSE_SECONDS = 0.02
@@ -325,6 +327,16 @@ class Mongo:
                     with suppress(_WriteConflictError):
                         return await _run_once(opened, limited)
                     await asyncio.sleep(random.uniform(0, CONFLICT_PAUSE_SECONDS))  # noqa: S311 - no secret
+
+    async def snapshot(self, work: Callable[[], Awaitable[T]]) -> T:
+        """Run reads as of one moment, within ``SNAPSHOT_SECONDS``: more than a transaction has."""
+        with pymongo.timeout(SNAPSHOT_SECONDS):
+            async with self._client.start_session(snapshot=True) as opened:
+                token = _session.set(opened)
+                try:
+                    return await work()
+                finally:
+                    _session.reset(token)
 
     async def ensure_indexes(self, indexes: Indexes) -> None:
         """Create what is missing of a context's indexes; building one over many rows takes time."""

@@ -4,7 +4,6 @@ Whom news is due to is claimed by one replica at a time. What fails is tried aga
 an hour, and given up after a night.
 """
 
-import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -13,13 +12,15 @@ from typing import ClassVar
 from prometheus_client import Counter
 
 from services.contracts.errors import UnavailableError
+from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.notifications.application.ports import Ports, Recipient, Recipients
 from services.notifications.application.wording import Item
 from services.notifications.domain import Channel, Event, Notification, PushedKind
 
 POLL_SECONDS = 2.0
-AT_ONCE = 4
+# Mail servers allow a sender few connections.
+WORKERS = {"mail": 4, "push": 16}
 MAX_ITEMS = 500
 MAX_TRIES = 40
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
@@ -45,10 +46,7 @@ class Deliveries(Ports, ABC):
         for outcome in OUTCOMES:
             # Counters that begin with the first news do not tell of it.
             NEWS.labels(self.channel, outcome)
-        while True:
-            while await self.send_next():  # where there is one, there may be many
-                await asyncio.gather(*(self.send_next() for _ in range(AT_ONCE)))
-            await asyncio.sleep(POLL_SECONDS)
+        await worker_pool.run(self.send_next, size=WORKERS[self.channel], poll_seconds=POLL_SECONDS)
 
     async def send_next(self) -> bool:
         """Send news to somebody, and return whether it was due to anybody."""

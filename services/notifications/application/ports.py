@@ -103,11 +103,12 @@ class Notifications(Protocol):
         """Change what is said about something."""
         ...
 
-    async def remove(self, about: str) -> int:
-        """Remove what names somebody or something or was told to them; return how many there were.
+    async def forget_user(self, user_id: str) -> int:
+        """Remove what names somebody or was told to them, by `write_budget`; return how many."""
+        ...
 
-        Of very many, the last ones go a little later.
-        """
+    async def remove(self, about: str) -> None:
+        """Remove what names something; of very many, the last ones go a little later."""
         ...
 
     async def lock(self, kind: Kind) -> None:

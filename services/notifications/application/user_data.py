@@ -7,7 +7,6 @@ import msgspec
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Window
 from services.notifications.application.ports import Ports
 
 PAGE = 500
@@ -24,20 +23,20 @@ class UserData(Ports):
         await self.announcements.remove(user_id)
         return Erased(
             removed={
-                "notifications": await self.notifications.remove(user_id),
                 "interests": await self.interests.forget(user_id),
                 "blocks": await self.blocks.forget_user(user_id),
                 "privacy": await self.privacy.delete(user_id),
                 "devices": await self.subscriptions.forget(user_id),
+                "notifications": await self.notifications.forget_user(user_id),
             }
         )
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Return what is held of a person."""
         yield Section(name="notifications", about="What you were told, newest first.")
-        offset = 0
-        while found := await self.notifications.page(user_id, "v2", Window(PAGE, offset)):
-            offset += len(found)
+        number = None
+        while found := await self.notifications.before(user_id, number, PAGE):
+            number = found[-1].number
             for one in found:
                 when = {"createdAt": instant_text(one.created_at), "read": one.read}
                 yield Item({"type": one.type, **one.metadata, **when})

@@ -2,6 +2,7 @@
 
 Of each channel, ``at`` is when what a reader was told goes out, and ``retryAt`` when what was begun
 is begun again: what is told meanwhile has its own time. Until ``claimedUntil`` one worker sends.
+Of those who are due, the lowest ``priority`` is first: that of the most urgent news that they have.
 """
 
 from datetime import datetime, timedelta
@@ -17,9 +18,20 @@ from services.notifications.domain import MAIL_PAUSE, Channel, Notification, Pre
 READERS = "readers"
 # Longer than all timeouts of one delivery.
 LEASE = timedelta(minutes=3)
+# A fan-out to 100,000 takes up to hours. What is not named is for one reader, and has 0.
+PRIORITIES = {
+    "event-cancelled": 1,
+    "event-changed": 1,
+    "reminder": 2,
+    "new_event": 3,
+    "friend-goes": 3,
+}
 INDEXES: Indexes = {
     READERS: [
-        IndexModel(f"{channel}.{field}", sparse=True)
+        IndexModel(
+            [f"{channel}.priority", f"{channel}.{field}"],
+            partialFilterExpression={f"{channel}.{field}": {"$exists": True}},
+        )
         for channel in ("mail", "push")
         for field in ("at", "retryAt")
     ]
@@ -37,10 +49,12 @@ class MongoRecipients:
     async def claim(self) -> Recipient | None:
         """Return somebody to whom news is due; nobody else gets them while it is sent."""
         now, channel = self._clock(), self._channel
-        due = {"$lte": now}
+        # Each is named, so that the index skips who is not due; news during a claim ends with none.
+        priority = {f"{channel}.priority": {"$in": [None, 0, *PRIORITIES.values()]}}
+        due = [{**priority, f"{channel}.{field}": {"$lte": now}} for field in ("at", "retryAt")]
         row = await self._readers.find_one_and_update(
             {
-                "$or": [{f"{channel}.at": due}, {f"{channel}.retryAt": due}],
+                "$or": due,
                 f"{channel}.claimedUntil": {"$not": {"$gt": now}},
             },
             {
@@ -51,6 +65,7 @@ class MongoRecipients:
                 },
                 "$inc": {f"{channel}.tries": 1},
             },
+            sort=[(f"{channel}.priority", 1)],
             return_document=ReturnDocument.AFTER,
         )
         if row is None:
@@ -80,7 +95,8 @@ class MongoRecipients:
         told: Document = {f"{self._channel}.told": recipient.number}
         if is_sent:
             told[f"{self._channel}.sentAt"] = self._clock()
-        over = {f"{self._channel}.{field}": "" for field in ("retryAt", "tries", "claimedUntil")}
+        fields = ("retryAt", "tries", "claimedUntil", "priority")
+        over = {f"{self._channel}.{field}": "" for field in fields}
         await self._readers.update_one({"_id": recipient.user_id}, {"$set": told, "$unset": over})
 
 
@@ -107,9 +123,8 @@ def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
 def counted(reader: Document, news: Notification, now: datetime) -> Document:
     """Return how a reader's document changes by news: one more, due by each channel they have."""
     chosen, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")
-    due = {
-        f"{channel}.at": at
-        for channel, at in chosen.due(news.type, now, mailed_at).items()
-        if channel == "mail" or reader.get("hasDevices")
-    }
+    due: Document = {}
+    for channel, at in chosen.due(news.type, now, mailed_at).items():
+        if channel == "mail" or reader.get("hasDevices"):
+            due |= {f"{channel}.at": at, f"{channel}.priority": PRIORITIES.get(news.type, 0)}
     return {"$inc": {"number": 1}} | ({"$min": due} if due else {})

@@ -211,10 +211,19 @@ class MongoNotifications:
             how many of those are theirs.
         """
         query = _listed(user_id, version, unread_only=ids is None)
-        if ids is not None:
-            query["_id"] = {"$in": list(ids)}
         if newest is not None:
             query["number"] = {"$lte": newest}
+        if ids is not None:
+            return await self._mark_read({**query, "_id": {"$in": list(ids)}})
+        # In batches: one command has no time for an organization's 100,000.
+        count = 0
+        while True:
+            some = [row["_id"] async for row in self._rows.find(query, {"_id": 1}).limit(BATCH)]
+            count += await self._mark_read({"_id": {"$in": some}})
+            if len(some) < BATCH:
+                return count
+
+    async def _mark_read(self, query: Document) -> int:
         change = {"$set": {"read": True, "updatedAt": self._clock()}}
         return (await self._rows.update_many(query, change)).matched_count
 
@@ -248,21 +257,20 @@ class MongoNotifications:
         change = {"$set": {f"metadata.{name}": text for name, text in metadata.items()}}
         await self._rows.update_many({"about": about}, change, session=mongo.session())
 
-    async def remove(self, about: str) -> int:
-        """Remove what names somebody or something or was told to them; return how many there were.
+    async def forget_user(self, user_id: str) -> int:
+        """Remove what names somebody or was told to them, by `write_budget`; return how many."""
+        await self._readers.delete_one({"_id": user_id}, session=mongo.session())
+        return await mongo.delete_within_budget(self._rows, _of(user_id))
 
-        A transaction has no time for the 100,000 followers of an organization, say: `remove_rest`
+    async def remove(self, about: str | Document) -> None:
+        """Remove what names something.
+
+        A transaction has no time for the 100,000 who were told of an event, say: `remove_rest`
         goes on after it.
         """
-        session = mongo.session()
-        await self._readers.delete_one({"_id": about}, session=session)
-        if await self._removals.find_one({"_id": about}, session=session):  # counted already
-            return 0
-        count = await self._rows.count_documents(_of(about), session=session)
-        if await self._remove_some(about) < count:
-            rest = {"_id": about}
+        if await self._remove_some(about) == BATCH:
+            rest, session = {"_id": about}, mongo.session()
             await self._removals.update_one(rest, {"$set": rest}, upsert=True, session=session)
-        return count
 
     async def lock(self, kind: Kind) -> None:
         """Write a document of a kind, so that transactions that do so and overlap conflict."""
@@ -273,10 +281,7 @@ class MongoNotifications:
         told: Document = {"about": list(about), "type": kind}
         if user_id is not None:
             told["userId"] = user_id
-        if await self._remove_some(told) == BATCH:
-            rest = {"_id": told}
-            session = mongo.session()
-            await self._removals.update_one(rest, {"$set": rest}, upsert=True, session=session)
+        await self.remove(told)
 
     async def remove_rest(self) -> None:
         """Finish what `remove` began, until cancelled."""

@@ -33,6 +33,7 @@ from services.users.application.throttle import (
 from services.users.domain import User
 
 MAX_WAITING = 1_000
+SENDERS = 4
 FOLLOW_SECONDS = 3.0
 
 log = logs.get(__name__)
@@ -179,7 +180,12 @@ class PasswordUseCases:
                 raise UnavailableError("too many mails are waiting") from error
 
     async def send_resets(self) -> None:
-        """Send what was asked for, one after another, until cancelled."""
+        """Send what was asked for, until cancelled; one slow mail holds up no other."""
+        async with asyncio.TaskGroup() as group:
+            for _ in range(SENDERS):
+                group.create_task(self._send_resets())
+
+    async def _send_resets(self) -> None:
         while True:
             target = await self._resets.get()
             try:

@@ -1,0 +1,47 @@
+"""Workers do not wait for each other, stay within their number, and finish what they began."""
+
+import asyncio
+
+import pytest
+
+from services.kit import worker_pool
+from services.kit.runtime.cancellation import cancel_and_wait
+
+
+async def test_one_item_that_hangs_holds_up_no_other() -> None:
+    backlog, drained = list(range(100)), asyncio.Event()
+    busy: set[int] = set()
+    at_once = []
+
+    async def work_next() -> bool:
+        if not backlog:
+            drained.set()
+            return False
+        busy.add(item := backlog.pop(0))
+        at_once.append(len(busy))
+        await (asyncio.sleep(0) if item else asyncio.Event().wait())
+        busy.remove(item)
+        return True
+
+    pool = asyncio.create_task(worker_pool.run(work_next, size=4, poll_seconds=0.01))
+    await asyncio.wait_for(drained.wait(), 10)
+    await cancel_and_wait(pool)
+    assert max(at_once) == 4
+
+
+async def test_a_failure_is_raised_after_what_was_begun_is_done() -> None:
+    backlog, failed, done = ["mail"], asyncio.Event(), []
+
+    async def work_next() -> bool:
+        if not backlog:
+            failed.set()
+            raise ConnectionError
+        item = backlog.pop()
+        await failed.wait()
+        await asyncio.sleep(0.05)
+        done.append(item)
+        return True
+
+    with pytest.raises(ConnectionError):
+        await worker_pool.run(work_next, size=2, poll_seconds=0.01)
+    assert done == ["mail"]
