@@ -16,7 +16,7 @@ async def statement(mongo_url: str, event_id: str) -> Statement:
     database = Mongo(mongo_url, service="statement")
     try:
         ports = {**stores(database), "outbox": Outbox(database)}
-        return await StatementUseCases(**ports, transaction=database.transaction).of(event_id)
+        return await StatementUseCases(**ports, transaction=database.snapshot).of(event_id)
     finally:
         await database.close()
 

@@ -39,10 +39,10 @@ def build(settings: Settings) -> Service:
     checkouts = CheckoutUseCases(**in_a_rush, provider=paid_by, links=links, news=news, back=back)
     events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**beside)
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
-    new, rates = HttpNewEvents(settings.events_url, context), CentralBankRates()
-    types = TicketTypeUseCases(**beside, rates=rates, new_events=new, provider=paid_by)
-    makers, addresses = documents(settings), TicketAddresses(app, keys)
-    watches = {"refunds": refunds.run, "prices": types.run, "sale watch": SaleWatch(**ports).run}
+    new, urls = HttpNewEvents(settings.events_url, context), TicketAddresses(app, keys)
+    types = TicketTypeUseCases(**beside, rates=CentralBankRates(), new_events=new, provider=paid_by)
+    watch = SaleWatch(**ports | {"transaction": database.snapshot})
+    watches = {"refunds": refunds.run, "prices": types.run, "sale watch": watch.run}
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled),
@@ -53,7 +53,7 @@ def build(settings: Settings) -> Service:
             "types": types,
             "refunds": refunds,
             "sales": SalesUseCases(**ports, books=MongoSales(database)),
-            "tickets": TicketUseCases(**ports, **makers, keys=keys, addresses=addresses),
+            "tickets": TicketUseCases(**ports, **documents(settings), keys=keys, addresses=urls),
             "back": back,
         },
         checks={"payments": paid_by.ping} if paid_by else {},

@@ -18,6 +18,7 @@ from services.ticketing.domain.orders import (
     HELD,
     SOLD,
     Checkout,
+    Due,
     Order,
     Payment,
     StockChange,
@@ -242,10 +243,11 @@ class Orders:
         self.rows[order.id] = replace(order, tickets=tuple(tickets), version=order.version + 1)
         return True
 
-    async def claim_due(self, now: datetime) -> Order | None:
+    async def claim_due(self, due: Due, now: datetime) -> Order | None:
         for row in self.rows.values():
-            due = row.payable > 0 or (row.status == "PENDING" and row.held_until <= now)
-            if due and self.put_off.get(row.id, now) <= now:
+            is_over = row.status == "PENDING" and row.held_until <= now
+            is_due = is_over if due == "hold" else row.payable > 0
+            if is_due and self.put_off.get(row.id, now) <= now:
                 self.put_off[row.id] = now + PAUSE
                 return row
         return None

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from client import Client, eventually
 from services.kit.storage.mongo import Mongo
+from services.kit.web.paging import Window
 from services.ticketing.domain.orders import SOLD, Dispute, Payment, balances, refunded
 from services.ticketing.http.sales import harmless
 from services.ticketing.storage.orders import MongoOrders
@@ -149,3 +150,24 @@ async def test_days_are_counted_in_a_zone_that_is_newer_than_the_database(produc
     await product.buy(buyer, await product.sell(club, event_id))
     sales = await product.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
     assert [day["sold"] for day in sales.json()["days"]] == [1]
+
+
+@pytest.mark.parametrize(
+    ("name", "offset", "found", "total"),
+    [
+        ("ZOE", 0, ["Zoë Ng", "Ann Zoe"], 2),
+        ("zoë", 1, ["Ann Zoe"], 2),
+        ("lukasz", 0, ["Łukasz"], 1),
+        (".*", 0, [], 0),
+        ("\u0301", 0, [], 0),
+    ],
+)
+async def test_guests_are_found_by_a_part_of_their_name(
+    database: Mongo, name: str, offset: int, found: list[str], total: int
+) -> None:
+    order = told(order_of(100, 100, 100, 100), Payment(id="pi", received=400))
+    names = zip(order.tickets, ("Zoe Refunded", "Zoë Ng", "Łukasz", "Ann Zoe"), strict=True)
+    order = replace(order, tickets=tuple(replace(one, attendee_name=its) for one, its in names))
+    await MongoOrders(database).insert(refunded(order, ["order_1_0"], "REFUNDED"), at_once=True)
+    guests, count = await MongoSales(database).attendees_named("event", name, Window(10, offset))
+    assert ([ticket.attendee_name for _, ticket in guests], count) == (found, total)

@@ -1,6 +1,7 @@
 """The sale on a real database: a rush on several replicas, and the race for one ticket."""
 
 import asyncio
+import contextvars
 import dataclasses
 from collections import Counter
 from collections.abc import AsyncIterator
@@ -13,17 +14,20 @@ from msgspec.structs import replace
 from prometheus_client import REGISTRY
 from pymongo.errors import ConnectionFailure, ExecutionTimeout
 
+from client import eventually
 from fakes import Clock
 from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 from services.ticketing.application.checkout import CheckoutUseCases, Item, Purchase
+from services.ticketing.application.payments import DUE_WORKERS
 from services.ticketing.application.ports import News, PriceRange
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.statement import Statement, StatementUseCases
@@ -89,7 +93,9 @@ class Replica:
         return await self.checkouts.place(as_caller(buyer), wanted, key, check_session=signed_in)
 
     async def statement(self) -> Statement:
-        return await StatementUseCases(**self.ports).of(EVENT)
+        return await StatementUseCases(**self.ports | {"transaction": self.database.snapshot}).of(
+            EVENT
+        )
 
 
 @pytest.fixture
@@ -316,7 +322,7 @@ async def test_refunds_at_once_never_exceed_what_was_paid(replicas: list[Replica
     ]
     found = await asyncio.gather(*asked, return_exceptions=True)
     assert sum(isinstance(one, Order) for one in found) == 5
-    while any([await one.checkouts.look_after_next() for one in replicas]):
+    while any([await one.checkouts.look_after_next("refund") for one in replicas]):
         pass
     statement = await replicas[0].statement()
     assert (statement.received, statement.refunded, statement.owed) == (7_500, 7_500, 0)
@@ -351,12 +357,42 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
     sold = await sell(replicas[0])
     order = await replicas[0].buy(sold.id, "anna")
     later = utc_now() + timedelta(hours=1)
-    claims = [one.ports["orders"].claim_due(later) for one in replicas * 5]
+    claims = [one.ports["orders"].claim_due("hold", later) for one in replicas * 5]
     found = [one for one in await asyncio.gather(*claims) if one is not None]
     assert [one.id for one in found] == [order.id]
     for one in replicas:
         await one.checkouts.cancel(order.id)
     assert (await replicas[0].statement()).types[0].free == 50
+
+
+async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
+    first, sold = replicas[0], await sell(replicas[0])
+    for number in range(sum(DUE_WORKERS.values())):
+        order = await first.buy(sold.id, f"buyer-{number}")
+        await first.checkouts.settle(order.id, Payment(id=order.id, received=order.total))
+        await RefundUseCases(**first.ports).refund(as_caller("club"), order.id, None)
+    await first.ports["orders"].shorten_hold((await first.buy(sold.id, "anna")).id, utc_now())
+
+    async def is_free() -> bool:
+        return (await first.statement()).types[0].held == 0
+
+    with patch.object(Unhurried, "refund", lambda *_: asyncio.Event().wait()):
+        jobs = [asyncio.ensure_future(job()) for job in first.checkouts.jobs.values()]
+        try:
+            await eventually(is_free)
+        finally:
+            await cancel_and_wait(*jobs)
+
+
+async def test_a_snapshot_sees_no_sale_that_is_made_meanwhile(replicas: list[Replica]) -> None:
+    first, sold = replicas[0], await sell(replicas[0])
+
+    async def read() -> list[Order]:
+        await first.ports["types"].every(EVENT)
+        await asyncio.create_task(replicas[1].buy(sold.id, "anna"), context=contextvars.Context())
+        return [one async for one in first.ports["orders"].of_event(EVENT)]
+
+    assert await first.database.snapshot(read) == []
 
 
 async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replica]) -> None:
@@ -365,10 +401,10 @@ async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replic
     await orders.shorten_hold(order.id, utc_now())
     assert await orders.extend_hold(order.id, order.held_until)
     assert not await orders.shorten_hold(order.id, utc_now(), unless_extended=True)
-    assert await orders.claim_due(utc_now()) is None
+    assert await orders.claim_due("hold", utc_now()) is None
     await orders.end_holds(EVENT)
     assert not await orders.extend_hold(order.id, order.held_until)
-    assert await orders.claim_due(utc_now())
+    assert await orders.claim_due("hold", utc_now())
     assert not await orders.extend_hold(order.id, order.held_until)
 
 
@@ -402,10 +438,10 @@ async def test_holds_of_an_event_are_ended_unless_money_is_on_its_way(
     unpaid, slow = [await replicas[0].buy(sold.id, name) for name in ("anna", "bruno")]
     await replicas[0].checkouts.settle(slow.id, Payment(is_processing=True))
     await orders.end_holds("another")
-    assert await orders.claim_due(utc_now()) is None
+    assert await orders.claim_due("hold", utc_now()) is None
     await orders.end_holds(EVENT)
-    assert (await orders.claim_due(utc_now())).id == unpaid.id
-    assert await orders.claim_due(utc_now()) is None
+    assert (await orders.claim_due("hold", utc_now())).id == unpaid.id
+    assert await orders.claim_due("hold", utc_now()) is None
 
 
 async def test_news_is_kept_once_until_it_has_its_effect(replicas: list[Replica]) -> None:

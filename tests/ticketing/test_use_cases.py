@@ -187,7 +187,8 @@ class Context:
         return settled
 
     async def look_after_all(self) -> None:
-        while await self.checkouts.look_after_next():
+        look_after_next = self.checkouts.look_after_next
+        while await look_after_next("hold") or await look_after_next("refund"):
             pass
 
     def check(self) -> None:
@@ -1157,3 +1158,12 @@ async def test_a_request_that_fails_after_its_twin_got_the_page_leaves_the_hold(
         await context.buy(sold.id, 10, key=key)
     stored = context.orders.rows[twins[0].id]
     assert (stored.status, stored.held_until) == ("PENDING", twins[0].held_until)
+
+
+async def test_closed_types_take_turns(context: Context, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.ticketing.application.refunds.BATCH", 1)
+    large, small = await context.sell(), await context.sell("VIP")
+    bought = [await context.paid(one.id) for one in (large, large, large, small)]
+    await context.selling.withdraw_all(CLUB, EVENT)
+    await context.refunds.take_back_closed()
+    assert bought[-1].id in [one.key for one in context.outbox.sent[-4:-2]]

@@ -25,8 +25,12 @@ test("tickets of a night that is on stand above those to come", async ({ page })
 });
 
 test("a night that is on is not among its organization's past ones", async ({ page }) => {
-  const found = await page.request.get("/api/events/search?when=now");
-  const { creatorId, eventId } = (await found.json()).items[0];
+  const found = await page.request.get("/api/events/search?status=COMPLETED");
+  const night = { ...(await found.json()).items[0], ongoing: true };
+  const { creatorId, eventId } = night;
+  await page.route(/search\?.*status=COMPLETED/, (route) =>
+    route.fulfill({ json: { items: [night] } }),
+  );
   await page.goto(`/en/users/${creatorId}`);
   const card = (name: string) => page.getByRole("region", { name }).locator(`[href$="${eventId}"]`);
   await expect(card("Coming up")).toBeVisible();
@@ -111,4 +115,27 @@ test("the ticket of a night that was deleted can still be shown", async ({ page 
   await expect(
     page.getByRole("dialog", { name: "A deleted event" }).getByRole("img"),
   ).toBeVisible();
+});
+
+test("a guest is found in a long list without loading all of it", async ({ page }) => {
+  const id = await signIn(page, "organization");
+  const found = await page.request.get(`/api/events/search?organizationId=${id}&status=COMPLETED`);
+  const { eventId } = (await found.json()).items[0];
+  const offsets: (string | null)[] = [];
+  let sought = "";
+  // Nobody is on the first page.
+  await page.route("**/attendees?*", async (route) => {
+    const asked = new URL(route.request().url()).searchParams;
+    offsets.push(asked.get("offset"));
+    if (asked.has("name")) return route.fallback();
+    const all = await (await route.fetch()).json();
+    sought = all.items[0].attendeeName;
+    return route.fulfill({ json: { ...all, items: [], hasMore: true } });
+  });
+  await page.goto(`/en/events/${eventId}/sales`);
+  const field = page.locator("main").getByRole("searchbox");
+  await expect(field).toBeVisible();
+  await field.fill(sought.toUpperCase());
+  await expect(page.getByRole("listitem").getByText(sought).first()).toBeVisible();
+  expect(offsets).toEqual(["0", "0"]);
 });

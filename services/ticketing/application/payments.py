@@ -4,11 +4,13 @@ import asyncio
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.contracts.messages import NOBODY
+from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.ports import (
@@ -19,13 +21,15 @@ from services.ticketing.application.ports import (
     ProviderNews,
 )
 from services.ticketing.domain import orders
-from services.ticketing.domain.orders import SOLD, Order, Payment
+from services.ticketing.domain.orders import SOLD, Due, Order, Payment
 from services.ticketing.domain.ticket_types import TicketType
 
 # News that is taken in side by side: transactions of so many share their commits.
 WORKERS = 32
 MAX_WAITING = 1_000
 POLL_SECONDS = 1.0
+# One for refunds: each change of an order makes it due anew, also while its money is being sent.
+DUE_WORKERS = {"hold": 4, "refund": 1}
 
 log = logs.get(__name__)
 
@@ -48,7 +52,12 @@ class PaymentUseCases(Ports):
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
         """What has to run in the background, by name."""
-        return {"payments": self.run_news, "due orders": self.run_due}
+        return {
+            "payments": self.run_news,
+            # Apart: the refunds of a large night take hours, and no hold may wait for them.
+            "due holds": partial(self.run_due, "hold"),
+            "due refunds": partial(self.run_due, "refund"),
+        }
 
     async def receive_webhook(self, body: bytes, signature: str) -> bool:
         """Store what the provider tells, and return whether it is of any use here.
@@ -190,15 +199,14 @@ class PaymentUseCases(Ports):
         if order.status == "PENDING":
             await self._end(order)
 
-    async def run_due(self) -> None:
-        """End holds that are over, and pay back what is owed, until cancelled."""
-        while True:
-            if not await self.look_after_next():
-                await asyncio.sleep(POLL_SECONDS)
+    async def run_due(self, due: Due) -> None:
+        """End holds that are over, or pay back what is owed, until cancelled."""
+        work_next = partial(self.look_after_next, due)
+        await worker_pool.run(work_next, size=DUE_WORKERS[due], poll_seconds=POLL_SECONDS)
 
-    async def look_after_next(self) -> bool:
+    async def look_after_next(self, due: Due) -> bool:
         """Look after one order whose time has come, and return whether there was any."""
-        order = await self.orders.claim_due(self.clock())
+        order = await self.orders.claim_due(due, self.clock())
         if order is None:
             return False
         try:

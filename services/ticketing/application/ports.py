@@ -15,7 +15,7 @@ from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.kit.web.paging import Window
 from services.ticketing.domain import orders
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import Checkout, Order, Payment, StockChange, Ticket
+from services.ticketing.domain.orders import Checkout, Due, Order, Payment, StockChange, Ticket
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -200,7 +200,7 @@ class Orders(Protocol):
         """Return orders with tickets of a type that are good, or were until they were used."""
         ...
 
-    async def claim_due(self, now: datetime) -> Order | None:
+    async def claim_due(self, due: Due, now: datetime) -> Order | None:
         """Return an order that has to be looked after; nobody else gets it for a while."""
         ...
 

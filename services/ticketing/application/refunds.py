@@ -65,14 +65,16 @@ class RefundUseCases(Ports):
         """Take back all tickets of the types that are closed by now.
 
         Those of one order go together, so that its buyer has one refund and hears of it once.
+        Types take turns by the batch: a large night needs minutes.
         """
-        closing = await self.types.closing()
-        for ticket_type, status in closing:
-            alike = {other.id for other, its_status in closing if its_status == status}
-            while found := await self.orders.sold(ticket_type, BATCH):
+        while closing := await self.types.closing():
+            for ticket_type, status in closing:
+                alike = {other.id for other, its_status in closing if its_status == status}
+                found = await self.orders.sold(ticket_type, BATCH)
                 for order in found:
                     await self._take_back_types(order.id, alike, cast("TicketStatus", status))
-            await self.types.closed(ticket_type.id)
+                if not found:
+                    await self.types.closed(ticket_type.id)
 
     async def _take_back_types(
         self, order_id: str, type_ids: Collection[str], status: TicketStatus

@@ -64,6 +64,12 @@ class Books(Protocol):
         """Return a part of the guests, the first bought first, and how many there are."""
         ...
 
+    async def attendees_named(
+        self, event_id: str, name: str, asked: Window
+    ) -> tuple[Sequence[Attendee], int]:
+        """Do the same for those with a text in their name; case and accents do not count."""
+        ...
+
     def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
         """Return all guests, the first bought first."""
         ...
@@ -93,15 +99,19 @@ class SalesUseCases(Ports):
         )
 
     async def attendees(
-        self, caller: Identity, event_id: str, asked: Window
+        self, caller: Identity, event_id: str, name: str, asked: Window
     ) -> tuple[Sequence[Attendee], int]:
         """Return a part of those who come to an event that the caller makes, and how many come.
+
+        With a `name`, only those who have it in theirs.
 
         Raises:
             ForbiddenError: the caller neither created it nor collaborates.
             NotFoundError: no such event.
         """
         (await self.event(event_id)).check_door(caller.user_id)
+        if name.strip():
+            return await self.books.attendees_named(event_id, name, asked)
         return await self.books.attendees(event_id, asked)
 
     async def every_attendee(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:

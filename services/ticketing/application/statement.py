@@ -63,7 +63,7 @@ class Statement(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class StatementUseCases(Ports):
-    """The use case, on ports."""
+    """The use case, on ports; it only reads, so a snapshot does as its transaction."""
 
     async def of(self, event_id: str) -> Statement:
         """Return an event's statement, as of one moment; without types nothing was ever sold."""

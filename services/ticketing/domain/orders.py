@@ -27,6 +27,8 @@ TicketStatus = Literal[
     "PAYMENT_FAILED",
 ]
 OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
+# What can be due of an order: the end of its hold, or money that it owes.
+Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
 # Characters of an idempotency key.
 MAX_KEY: Final = 255

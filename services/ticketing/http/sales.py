@@ -15,7 +15,7 @@ from services.kit.web.http import BEARER, Caller, check_names
 from services.kit.web.paging import counted
 from services.ticketing.application.sales import Attendee, SalesUseCases
 from services.ticketing.http import sales_schemas
-from services.ticketing.http.parameters import Number, window
+from services.ticketing.http.parameters import Name, Number, window
 from services.ticketing.http.sales_schemas import AttendeePage, SalesView
 
 CSV = "text/csv"
@@ -49,10 +49,11 @@ class SalesController(Controller):
         sales: Reports,
         limit: Number = None,
         offset: Number = None,
+        name: Name = "",
     ) -> AttendeePage:
         """Return good tickets, the first bought first, to those who let people in with them."""
         asked = window(limit, offset)
-        found, total = await sales.attendees(caller, event_id, asked)
+        found, total = await sales.attendees(caller, event_id, name, asked)
         return AttendeePage.of(
             counted(found, asked, total), sales_schemas.attendee, total_items=total
         )

@@ -18,7 +18,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
-from services.ticketing.domain.orders import HELD, SOLD, Order, Ticket
+from services.ticketing.domain.orders import HELD, SOLD, Due, Order, Ticket
 from services.ticketing.domain.ticket_types import TicketType
 
 COLLECTION = "orders"
@@ -37,7 +37,7 @@ INDEXES: mongo.Indexes = {
         IndexModel([("userId", ASCENDING), *NEWEST]),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("request", partialFilterExpression={"status": "PENDING"}),
-        IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
+        IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
         IndexModel("payment.id", partialFilterExpression={"payment.id": {"$exists": True}}),
     ]
 }
@@ -208,10 +208,11 @@ class MongoOrders:
         )
         return done.modified_count == 1
 
-    async def claim_due(self, now: datetime) -> Order | None:
+    async def claim_due(self, due: Due, now: datetime) -> Order | None:
         """Return an order that has to be looked after; nobody else gets it for a while."""
+        statuses = ["PENDING"] if due == "hold" else ["COMPLETED", "CANCELLED"]
         row = await self._rows.find_one_and_update(
-            {"dueAt": {"$lte": now}},
+            {"status": {"$in": statuses}, "dueAt": {"$lte": now}},
             {"$set": {"dueAt": now + PAUSE}},
             sort=[("dueAt", ASCENDING)],
             return_document=ReturnDocument.AFTER,

@@ -6,6 +6,7 @@ from zoneinfo import ZoneInfo
 
 from pymongo.errors import OperationFailure
 
+from services.contracts import texts
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
@@ -20,7 +21,7 @@ UNKNOWN_TIME_ZONE = 40485
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
 GUESTS: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
 WITH_PLACE: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
-EARLIEST = {"createdAt": 1, "_id": 1, "place": 1}
+EARLIEST = {"createdAt": 1, "_id": 1}
 
 
 class MongoSales:
@@ -76,20 +77,41 @@ class MongoSales:
         rows = await self._rows.aggregate([*counted, {"$count": "count"}])
         return found, next((int(row["count"]) for row in await rows.to_list()), 0)
 
+    async def attendees_named(
+        self, event_id: str, name: str, asked: Window
+    ) -> tuple[Sequence[Attendee], int]:
+        """Do what `attendees` does for those with a text in their name, by one pass over the names.
+
+        They are compared here: the database's patterns know nothing of accents.
+        """
+        names = {"$project": {"_id": "$tickets.id", "name": "$tickets.attendeeName"}}
+        rows = await self._rows.aggregate([*_attendees(event_id), names], batchSize=orders.BATCH)
+        ids = [row["_id"] async for row in rows if texts.contains(texts.folded(row["name"]), name)]
+        part = {"$match": {"tickets.id": {"$in": ids[asked.offset : asked.offset + asked.limit]}}}
+        rows = await self._rows.aggregate(
+            [part, {"$sort": EARLIEST}, {"$unwind": "$tickets"}, part]
+        )
+        return [_attendee(row) async for row in rows], len(ids)
+
     async def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
         """Return all guests, the first bought first."""
-        async for row in await self._rows.aggregate(_attendees(event_id)):
+        async for row in await self._rows.aggregate(_attendees(event_id), batchSize=orders.BATCH):
             yield _attendee(row)
 
 
 def _attendees(event_id: str) -> list[Document]:
-    return [*_tickets(event_id, GUESTS), {"$sort": EARLIEST}]
+    # Sorted while they are orders, by the index: a page then reads no more than up to its end.
+    matching, *each = _tickets(event_id, GUESTS)
+    return [matching, {"$sort": EARLIEST}, *each]
 
 
 def _tickets(event_id: str, wanted: Document) -> list[Document]:
     """Return the stages that have a row for each ticket of an event that matches a query."""
-    one = {"$unwind": {"path": "$tickets", "includeArrayIndex": "place"}}
-    return [{"$match": {"eventId": event_id, **wanted}}, one, {"$match": wanted}]
+    return [
+        {"$match": {"eventId": event_id, **wanted}},
+        {"$unwind": "$tickets"},
+        {"$match": wanted},
+    ]
 
 
 def _kept(event_id: str) -> list[Document]:

@@ -33,6 +33,7 @@ INDEXES: mongo.Indexes = {
             [("currency", ASCENDING), ("currentPrice", ASCENDING), ("eventId", ASCENDING)],
             partialFilterExpression={"isOpen": True},
         ),
+        IndexModel("isOpen", partialFilterExpression={"isOpen": True}),
         IndexModel("repriceAt", partialFilterExpression={"repriceAt": {"$type": "date"}}),
         IndexModel("closing", partialFilterExpression={"closing": {"$exists": True}}),
     ]

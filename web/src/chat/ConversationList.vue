@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Whom one writes with, the last written first; by a name also whom one could write to. */
-import { computed, ref, watch } from "vue";
+import { computed, ref } from "vue";
+import { useDebounced } from "@/api/debounce";
 import ConversationLink from "@/chat/ConversationLink.vue";
 import { useConversations } from "@/chat/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
@@ -10,19 +11,12 @@ import { t } from "@/kit/language";
 
 const { openId } = defineProps<{ openId: string }>();
 
-// Not at each letter.
-const PAUSE_MS = 250;
 const typed = ref("");
-const name = ref("");
+const name = useDebounced(typed);
 const found = useConversations(() => name.value);
 const everybody = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
 const mine = computed(() => everybody.value.filter((one) => one.id));
 const others = computed(() => everybody.value.filter((one) => !one.id));
-
-watch(typed, (text, _before, onCleanup) => {
-  const timer = setTimeout(() => (name.value = text.trim()), PAUSE_MS);
-  onCleanup(() => clearTimeout(timer));
-});
 </script>
 
 <template>

@@ -1,5 +1,6 @@
 /** Changing one's own account and profile: shown at once, and taken back if it is not saved. */
 import { useMutation, useQueryCache } from "@pinia/colada";
+import { toRaw } from "vue";
 import { body, queuedForUser, users } from "@/api/client";
 import type { components } from "@/api/types/users";
 import { changed, session, userId } from "@/users/session";
@@ -56,6 +57,8 @@ export function useAccountChange() {
 
 /** Returns values without one change; what later changes have set stays. */
 function undone<T extends object>(now: T, before: T, change: object = {}): T {
-  const own = Object.entries(change).filter(([name, value]) => now[name as keyof T] === value);
+  const own = Object.entries(change).filter(
+    ([name, value]) => toRaw(now[name as keyof T]) === toRaw(value),
+  );
   return { ...now, ...Object.fromEntries(own.map(([name]) => [name, before[name as keyof T]])) };
 }

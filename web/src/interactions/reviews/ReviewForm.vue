@@ -25,6 +25,8 @@ const missing = computed(() => ({
   ...(words.title.trim() ? {} : { title: t("interactions.reviewTitleMissing") }),
 }));
 
+let mayHaveArrived = false;
+
 async function save(given: Rating): Promise<void> {
   const sent = { ...words, rating: given };
   const params = { path: { event_id: eventId, user_id: userId.value } };
@@ -34,8 +36,10 @@ async function save(given: Rating): Promise<void> {
       await body(interactions.POST("/events/{event_id}/reviews", { params, body: created }));
       return;
     } catch (error) {
-      // 409: an earlier try has arrived, and its answer has not.
-      if (!(error instanceof Failure && error.status === 409)) throw error;
+      const status = error instanceof Failure ? error.status : 0;
+      mayHaveArrived ||= status === 0 || status >= 500;
+      // Any other review that is there was written elsewhere, and is not replaced unseen.
+      if (status !== 409 || !mayHaveArrived) throw error;
     }
   }
   await body(interactions.PUT("/events/{event_id}/reviews/{user_id}", { params, body: sent }));

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Who comes, to be searched by name, and as a file for a spreadsheet. */
-import { computed, ref, useTemplateRef, watch } from "vue";
+import { computed, ref, useTemplateRef } from "vue";
 import { body, ticketing } from "@/api/client";
+import { useDebounced } from "@/api/debounce";
 import { useKeptFocus } from "@/kit/focus";
 import FormField from "@/kit/components/FormField.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
@@ -25,14 +26,13 @@ const refunded = ref<Guest>();
 useKeptFocus(useTemplateRef("section"));
 const loaded = computed(() => guests.data.value?.pages.flatMap((page) => page.items) ?? []);
 const total = computed(() => guests.data.value?.pages[0]?.totalItems ?? 0);
+// A list that is loaded whole is searched here, which needs no network at the door.
+const name = useDebounced(computed(() => (guests.hasNextPage.value ? words.value : "")));
+const named = useGuests(eventId, () => name.value);
 const found = computed(() => {
   const wanted = searchKey(words.value);
+  if (name.value && named.data.value) return named.data.value.pages.flatMap((page) => page.items);
   return loaded.value.filter((one) => searchKey(one.attendeeName).includes(wanted));
-});
-
-// Who is not loaded yet would seem not to be on the list.
-watch([() => words.value !== "", guests.data], ([isSearching]) => {
-  if (isSearching && guests.hasNextPage.value) void guests.loadNextPage().catch(() => undefined);
 });
 
 function download(): Promise<void> {
@@ -56,10 +56,10 @@ function download(): Promise<void> {
       <p v-if="!total" class="quiet">{{ t("ticketing.noGuests") }}</p>
       <template v-else>
         <FormField v-slot="{ bind }" :label="t('ticketing.findGuest')">
-          <input v-model="words" v-bind="bind" type="search" autocomplete="off" />
+          <input v-model="words" v-bind="bind" type="search" maxlength="200" autocomplete="off" />
         </FormField>
         <p class="quiet small" role="status">
-          {{ t("ticketing.guestCount", { found: found.length, loaded: loaded.length, total }) }}
+          {{ t("ticketing.guestCount", { found: found.length, total }) }}
         </p>
         <ul class="guests">
           <li v-for="guest in found" :key="guest.ticketId" class="row apart">
@@ -83,7 +83,8 @@ function download(): Promise<void> {
             </button>
           </li>
         </ul>
-        <MoreButton :list="guests" />
+        <LoadedData v-if="name" :query="named"><MoreButton :list="named" /></LoadedData>
+        <MoreButton v-else :list="guests" />
         <GuestRefund v-model="refunded" />
       </template>
     </LoadedData>

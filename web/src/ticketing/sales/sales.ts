@@ -20,12 +20,15 @@ export function useSales(eventId: string) {
   });
 }
 
-export function useGuests(eventId: string) {
+/** The guests who have a text in their name, once there is one; without `name`, all. */
+export function useGuests(eventId: string, name?: () => string) {
   return useInfiniteQuery({
-    key: ["ticketing", "guests", eventId],
-    query: ({ pageParam }) => {
-      const params = { path: { event_id: eventId }, query: { limit: PAGE, offset: pageParam } };
-      return body(ticketing.GET("/events/{event_id}/attendees", { params }));
+    key: () => ["ticketing", "guests", eventId, name ? "named" : "all", name?.() ?? ""],
+    enabled: () => name?.() !== "",
+    query: ({ pageParam: offset, entry, signal }) => {
+      const query = { limit: PAGE, offset, name: String(entry.key.at(-1)) || undefined };
+      const params = { path: { event_id: eventId }, query };
+      return body(ticketing.GET("/events/{event_id}/attendees", { params, signal }));
     },
     initialPageParam: 0,
     getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
