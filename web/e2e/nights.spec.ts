@@ -119,8 +119,17 @@ test("the ticket of a night that was deleted can still be shown", async ({ page 
 
 test("a guest is found in a long list without loading all of it", async ({ page }) => {
   const id = await signIn(page, "organization");
-  const found = await page.request.get(`/api/events/search?organizationId=${id}&status=COMPLETED`);
-  const { eventId } = (await found.json()).items[0];
+  const found = await page.request.get(`/api/events/search?organizationId=${id}&other=upcoming`);
+  const ids = (await found.json()).items.map((one: { eventId: string }) => one.eventId);
+  const eventId = await page.evaluate(async (nights: string[]) => {
+    const session = await (await fetch("/api/users/session", { method: "PUT" })).json();
+    const headers = { Authorization: `Bearer ${session.accessToken}` };
+    for (const night of nights) {
+      const guests = await fetch(`/api/ticketing/events/${night}/attendees`, { headers });
+      if ((await guests.json()).totalItems) return night;
+    }
+    throw new Error("the demo's organization has no guests");
+  }, ids);
   const offsets: (string | null)[] = [];
   let sought = "";
   // Nobody is on the first page.
