@@ -36,6 +36,9 @@ PARAMETERS: Parameters = {
     ),
     "s": described("The signature in the ticket's code, if it is known.", "1.x", format="opaque"),
     "eventId": described("Only tickets of this event.", EXAMPLE_ID, maxLength=255),
+    "name": described(
+        "A part of a guest's name; case and accents do not count.", "ada", maxLength=200, default=""
+    ),
     "status": described("Only events of this status.", "PUBLISHED", enum=[*STATUSES, ""]),
     "order": described("asc (the default) for the first first.", "asc", enum=["asc", "desc", ""]),
     "minPrice": described(f"The least price. {PRICE}", "0", format="number from 0 on"),

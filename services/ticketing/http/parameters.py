@@ -14,9 +14,7 @@ STATUSES = tuple(status for status in get_args(EventStatus) if status != "DRAFT"
 Number = FromQuery[str | None]
 Choice = FromQuery[str | None]
 EventId = Annotated[str | None, QueryParameter(name="eventId", max_length=255)]
-Name = Annotated[
-    str, QueryParameter(max_length=200, description="A part of it; case and accents do not count.")
-]
+Name = Annotated[str, QueryParameter(max_length=200)]
 MinPrice = Annotated[str | None, QueryParameter(name="minPrice")]
 MaxPrice = Annotated[str | None, QueryParameter(name="maxPrice")]
 RedirectTo = Annotated[str, QueryParameter(name="redirect_to", max_length=2_048)]
