@@ -43,6 +43,7 @@ from services.ticketing.storage.stores import INDEXES, stores
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from ticketing.fakes import Provider, signed_in
+from ticketing.test_orders import order_of
 from ticketing.test_use_cases import Back, Links, NewEvents
 
 pytestmark = pytest.mark.shared_database
@@ -367,7 +368,7 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
 
 async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
     first, sold = replicas[0], await sell(replicas[0])
-    for number in range(sum(DUE_WORKERS.values())):
+    for number in range(2 * DUE_WORKERS):
         order = await first.buy(sold.id, f"buyer-{number}")
         await first.checkouts.settle(order.id, Payment(id=order.id, received=order.total))
         await RefundUseCases(**first.ports).refund(as_caller("club"), order.id, None)
@@ -382,6 +383,30 @@ async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
             await eventually(is_free)
         finally:
             await cancel_and_wait(*jobs)
+
+
+async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Replica]) -> None:
+    orders, paid = replicas[0].ports["orders"], Payment(received=100)
+    for number, event_id in enumerate("aaaaabc"):
+        order = replace(order_of(100), id=str(number), event_id=event_id)
+        order = replace(order, tickets=(replace(order.tickets[0], id=order.id),))
+        await orders.insert(order, at_once=True)
+        await orders.save(replace(order, status="CANCELLED", payment=paid, refund_due=100))
+    claimed = [await orders.claim_due("refund", utc_now()) for _ in range(8)]
+    assert [one and one.event_id for one in claimed] == [*"abcaaaa", None]
+
+
+async def test_an_order_is_paid_back_by_one_worker_at_a_time(replicas: list[Replica]) -> None:
+    first, sold = replicas[0], await sell(replicas[0])
+    order, orders = await first.buy(sold.id, "anna", 2), first.ports["orders"]
+    await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
+    claims = []
+    for ticket in order.tickets:
+        await RefundUseCases(**first.ports).refund(as_caller("club"), order.id, [ticket.id])
+        claims.append(await orders.claim_due("refund", utc_now()))
+    await first.checkouts.settle(order.id, Payment(refunded=1_500))
+    claims.append(await orders.claim_due("refund", utc_now()))
+    assert [one and one.payable for one in claims] == [1_500, None, 1_500]
 
 
 async def test_a_snapshot_sees_no_sale_that_is_made_meanwhile(replicas: list[Replica]) -> None:

@@ -28,8 +28,7 @@ from services.ticketing.domain.ticket_types import TicketType
 WORKERS = 32
 MAX_WAITING = 1_000
 POLL_SECONDS = 1.0
-# One for refunds: each change of an order makes it due anew, also while its money is being sent.
-DUE_WORKERS = {"hold": 4, "refund": 1}
+DUE_WORKERS = 4
 
 log = logs.get(__name__)
 
@@ -202,7 +201,7 @@ class PaymentUseCases(Ports):
     async def run_due(self, due: Due) -> None:
         """End holds that are over, or pay back what is owed, until cancelled."""
         work_next = partial(self.look_after_next, due)
-        await worker_pool.run(work_next, size=DUE_WORKERS[due], poll_seconds=POLL_SECONDS)
+        await worker_pool.run(work_next, size=DUE_WORKERS, poll_seconds=POLL_SECONDS)
 
     async def look_after_next(self, due: Due) -> bool:
         """Look after one order whose time has come, and return whether there was any."""

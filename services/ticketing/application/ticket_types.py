@@ -1,6 +1,5 @@
 """What is sold for an event: making, reading, changing and withdrawing ticket types."""
 
-import asyncio
 import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -13,6 +12,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError, NotFoundError
+from services.kit import worker_pool
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application import outgoing_messages
@@ -138,9 +138,7 @@ class TicketTypeUseCases(Ports):
 
     async def run(self) -> None:
         """Tell of prices that change by themselves, until cancelled."""
-        while True:
-            if not await self.reprice_next():
-                await asyncio.sleep(POLL_SECONDS)
+        await worker_pool.run(self.reprice_next, size=1, poll_seconds=POLL_SECONDS)
 
     async def reprice_next(self) -> bool:
         """Tell of one price that has changed by itself, and return whether there was any."""

@@ -31,6 +31,7 @@ MAX_TOGETHER = 100
 # Requests wait while a batch is read; the driver would take 16 MB.
 BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
+OWING: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
@@ -38,6 +39,7 @@ INDEXES: mongo.Indexes = {
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("request", partialFilterExpression={"status": "PENDING"}),
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
+        IndexModel(["eventId", "dueAt"], partialFilterExpression=OWING, name="owing"),
         IndexModel("payment.id", partialFilterExpression={"payment.id": {"$exists": True}}),
     ]
 }
@@ -51,6 +53,7 @@ class MongoOrders:
         self._get = mongo.SharedRead(self._get_each)
         self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_TOGETHER)
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_TOGETHER)
+        self._last_refunded_event = ""
 
     async def get(self, order_id: str) -> Order | None:
         """Return an order, ``None`` where there is none; outside a transaction for many callers."""
@@ -92,7 +95,11 @@ class MongoOrders:
 
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
-        await self._rows.replace_one({"_id": order.id}, _document(order), session=mongo.session())
+        query, session = {"_id": order.id}, mongo.session()
+        if order.payable:
+            await self._rows.update_one(query, _keeping_claim(order), session=session)
+        else:
+            await self._rows.replace_one(query, _document(order), session=session)
 
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False
@@ -209,12 +216,25 @@ class MongoOrders:
         return done.modified_count == 1
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
-        """Return an order that has to be looked after; nobody else gets it for a while."""
-        statuses = ["PENDING"] if due == "hold" else ["COMPLETED", "CANCELLED"]
+        """Return an order that has to be looked after; nobody else gets it for a while.
+
+        Holds go by their time. Refunds go round robin by event: those of a large night take hours.
+        """
+        if due == "hold":
+            return await self._claim({"status": "PENDING"}, now, "dueAt")
+        for after in dict.fromkeys((self._last_refunded_event, "")):
+            owing = {**OWING, "eventId": {"$gt": after}}
+            order = await self._claim(owing, now, "eventId", "dueAt")
+            self._last_refunded_event = order.event_id if order else ""
+            if order:
+                return order
+        return None
+
+    async def _claim(self, query: Document, now: datetime, *sort: str) -> Order | None:
         row = await self._rows.find_one_and_update(
-            {"status": {"$in": statuses}, "dueAt": {"$lte": now}},
+            {**query, "dueAt": {"$lte": now}},
             {"$set": {"dueAt": now + PAUSE}},
-            sort=[("dueAt", ASCENDING)],
+            sort=[(key, ASCENDING) for key in sort],
             return_document=ReturnDocument.AFTER,
         )
         return None if row is None else from_document(row, Order)
@@ -247,9 +267,18 @@ def _document(order: Order) -> Document:
     row = to_document(order)
     if order.status == "PENDING":
         row["dueAt"] = order.held_until
-    elif order.payable:
-        row["dueAt"] = AT_ONCE
     return row
+
+
+def _keeping_claim(order: Order) -> list[Document]:
+    """Return the update that stores an order which owes money, not due anew while some is sent.
+
+    Until that refund is booked, another would have its idempotency key with a different amount.
+    """
+    has_same_key = {"$eq": [{"$ifNull": ["$payment.refunded", 0]}, order.payment.refunded]}
+    was_owing = {"$and": ["$dueAt", "$refundDue", has_same_key]}
+    due = {"dueAt": {"$cond": [was_owing, "$dueAt", AT_ONCE]}}
+    return [{"$replaceWith": {"$mergeObjects": [{"$literal": to_document(order)}, due]}}]
 
 
 def _with_tickets(ticket_type: TicketType, statuses: Collection[str]) -> Document:
