@@ -14,7 +14,14 @@ from services.users.gateways.export_archive import ZipArchive
 from services.users.gateways.keycloak import Keycloak
 from services.users.gateways.personal_data_sources import HttpPeers
 from services.users.http.api import API
-from services.users.storage import COLLECTION, INDEXES, MongoCounters, MongoReceipts, MongoUsers
+from services.users.storage import (
+    COLLECTION,
+    INDEXES,
+    MongoCounters,
+    MongoReceipts,
+    MongoResetRequests,
+    MongoUsers,
+)
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -39,6 +46,7 @@ def build(settings: Settings) -> Service:
         pictures=context.pictures,
         addresses=Addresses(settings.public_url("media"), settings.public_url("users")),
         throttle=Throttle(MongoCounters(database)),
+        reset_requests=MongoResetRequests(database),
         exports=Exports(users=users, accounts=keycloak, peers=peers, archive=ZipArchive),
         receipts=Receipts(MongoReceipts(database), (context.name, *others)),
         verifies_new=settings.send_verification,

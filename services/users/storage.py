@@ -17,7 +17,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.web.paging import Page, Window, cut
-from services.users.application.ports import PasswordChange
+from services.users.application.ports import PasswordChange, ResetRequest
 from services.users.application.receipts import Receipt, Report
 from services.users.application.throttle import Limit
 from services.users.domain import User, sign_in_name
@@ -29,6 +29,9 @@ KNOWN = "known_addresses"
 KNOWN_FOR = timedelta(days=90)
 RESETS = "resets"
 MAX_RESETS = 200
+RESET_REQUESTS = "reset_requests"
+# Longer than the calls to Keycloak take; and after so long nobody waits for the mail any more.
+CLAIM_TIMEOUT, REQUEST_LIFETIME = timedelta(seconds=45), timedelta(minutes=15)
 
 INDEXES: Indexes = {
     COLLECTION: [
@@ -41,6 +44,10 @@ INDEXES: Indexes = {
         IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
     ],
     RESETS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiry")],
+    RESET_REQUESTS: [
+        IndexModel("dueAt"),
+        IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
+    ],
     COUNTERS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiry")],
     KNOWN: [
         IndexModel("account", name="account"),
@@ -127,6 +134,37 @@ class MongoUsers:
         rows = self._rows.find(query).sort([("role", ASCENDING), ("createdOrder", ASCENDING)])
         found = await rows.skip(asked.offset).limit(asked.limit + 1).to_list()
         return cut([from_document(row, User) for row in found], asked)
+
+
+class MongoResetRequests:
+    """The queue of reset mails, shared by all replicas."""
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[RESET_REQUESTS]
+
+    async def count(self) -> int:
+        """Return how many wait."""
+        return await self._rows.count_documents({})
+
+    async def add(self, email: str) -> None:
+        """Store one, due at once."""
+        now = utc_now()
+        times = {"dueAt": now, "expiresAt": now + REQUEST_LIFETIME}
+        await self._rows.insert_one(to_document(ResetRequest(str(ObjectId()), email)) | times)
+
+    async def claim(self) -> ResetRequest | None:
+        """Return the one that is due longest; unless it is removed, it is due again soon."""
+        now = utc_now()
+        row = await self._rows.find_one_and_update(
+            {"dueAt": {"$lte": now}, "expiresAt": {"$gt": now}},
+            {"$set": {"dueAt": now + CLAIM_TIMEOUT}},
+            sort=[("dueAt", ASCENDING)],
+        )
+        return None if row is None else from_document(row, ResetRequest)
+
+    async def remove(self, request_id: str) -> None:
+        """Forget one that was looked after."""
+        await self._rows.delete_one({"_id": request_id})
 
 
 class MongoReceipts:

@@ -23,11 +23,32 @@ from services.users.application.ports import (
     Credential,
     Device,
     PasswordChange,
+    ResetRequest,
     Tokens,
 )
 from services.users.application.receipts import Receipt, Report
 from services.users.application.throttle import Limit
 from services.users.domain import Registration, User, sign_in_name
+
+
+class ResetRequests:
+    """The queue of reset mails; a claim ends at once."""
+
+    def __init__(self) -> None:
+        self._rows: list[ResetRequest] = []
+        self._ids = map(str, itertools.count())
+
+    async def count(self) -> int:
+        return len(self._rows)
+
+    async def add(self, email: str) -> None:
+        self._rows.append(ResetRequest(next(self._ids), email))
+
+    async def claim(self) -> ResetRequest | None:
+        return next(iter(self._rows), None)
+
+    async def remove(self, request_id: str) -> None:
+        self._rows = [one for one in self._rows if one.id != request_id]
 
 
 class Users:

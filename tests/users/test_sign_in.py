@@ -18,10 +18,11 @@ from servers import Servers
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
+from services.kit.runtime.clock import utc_now
 from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
 from services.kit.web.client_address import TrustedProxies
-from services.users import domain
+from services.users import domain, storage
 from services.users.application.ports import REGISTRATION, Device
 from services.users.application.throttle import ACCOUNT, ADDRESS, PAIR, Limit, Throttle
 from services.users.gateways.keycloak import Keycloak
@@ -276,3 +277,19 @@ async def test_a_second_mail_hides_no_reset_by_the_first(database: Mongo) -> Non
     for since in (1_000, 2_000):
         await users.expect_reset("subject", since, 600)
     assert await users.expected_resets() == {"subject": 1_000}
+
+
+async def test_a_reset_request_of_a_dead_process_goes_to_another_until_it_expires(
+    database: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    now = utc_now()
+    monkeypatch.setattr(storage, "utc_now", lambda: now)
+    dead, other = storage.MongoResetRequests(database), storage.MongoResetRequests(database)
+    await dead.add("anna@example.com")
+    request = await dead.claim()
+    assert request is not None
+    assert await other.claim() is None
+    now += storage.CLAIM_TIMEOUT
+    assert await other.claim() == request
+    now += storage.REQUEST_LIFETIME
+    assert await other.claim() is None

@@ -48,7 +48,16 @@ from services.users.application.receipts import MAX_KINDS, VALID
 from services.users.application.receipts import Receipts as ReceiptUseCases
 from services.users.application.throttle import MAILS_FROM_ADDRESS, MAILS_TO_TARGET, PAIR, Throttle
 from services.users.application.use_cases import UseCases
-from users.fakes import Accounts, Archive, Counters, KeycloakAccount, Peers, Receipts, Users
+from users.fakes import (
+    Accounts,
+    Archive,
+    Counters,
+    KeycloakAccount,
+    Peers,
+    Receipts,
+    ResetRequests,
+    Users,
+)
 
 PASSWORD, ADDRESS = "a long password", "192.0.2.1"
 DEVICE = Device(ADDRESS, "Firefox")
@@ -85,6 +94,7 @@ class Context:
             pictures=self.pictures,
             addresses=addresses,
             throttle=throttle,
+            reset_requests=ResetRequests(),
             exports=self.exports,
             receipts=self.receipts,
             verifies_new=verifies_new,
@@ -767,10 +777,9 @@ async def test_ask_verification_sends_a_few_mails_and_then_refuses(context: Cont
 
 
 async def sent_resets(context: Context) -> list[tuple[str, str]]:
-    """Run the job that sends reset mails until it has nothing to do, and return what was sent."""
-    job = asyncio.create_task(context.passwords.send_resets())
-    await idle()
-    await cancel_and_wait(job)
+    """Send reset mails until there is nothing to do, and return what was sent."""
+    while await context.passwords.send_next_reset():
+        pass
     return context.keycloak.mails
 
 
@@ -812,13 +821,12 @@ async def test_forgot_refuses_while_too_many_mails_wait(context: Context) -> Non
         await context.passwords.forgot("one.more@example.com", ADDRESS)
 
 
-async def test_send_resets_goes_on_after_keycloak_was_away(context: Context) -> None:
+async def test_a_reset_mail_waits_while_keycloak_is_away(context: Context) -> None:
     await context.register()
     await context.passwords.forgot("anna@example.com", ADDRESS)
     context.keycloak.away = True
     assert await sent_resets(context) == []
     context.keycloak.away = False
-    await context.passwords.forgot("anna@example.com", ADDRESS)
     assert await sent_resets(context) == [("reset", "anna@example.com")]
 
 

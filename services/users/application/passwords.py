@@ -11,6 +11,7 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
+from services.kit import worker_pool
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
@@ -21,6 +22,7 @@ from services.users.application.ports import (
     PASSWORD_RESET_SECONDS,
     Accounts,
     PasswordChange,
+    ResetRequests,
     Users,
 )
 from services.users.application.throttle import (
@@ -34,6 +36,7 @@ from services.users.domain import User
 
 MAX_WAITING = 1_000
 SENDERS = 4
+POLL_SECONDS = 1.0
 FOLLOW_SECONDS = 3.0
 
 log = logs.get(__name__)
@@ -49,6 +52,7 @@ class PasswordUseCases:
         intents: Intents,
         accounts: Accounts,
         throttle: Throttle,
+        reset_requests: ResetRequests,
         verifies_new: bool = True,
     ) -> None:
         self._users = users
@@ -56,7 +60,7 @@ class PasswordUseCases:
         self._accounts = accounts
         self._throttle = throttle
         self._verifies_new = verifies_new
-        self._resets: asyncio.Queue[str] = asyncio.Queue(MAX_WAITING)
+        self._reset_requests = reset_requests
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
@@ -173,29 +177,37 @@ class PasswordUseCases:
             UnavailableError: too many wait to be sent.
         """
         target = domain.sign_in_name(texts.plain("email", email, domain.MAX_NAME))
+        if await self._reset_requests.count() >= MAX_WAITING:
+            raise UnavailableError("too many mails are waiting")
         if await self._throttle.may_mail(RESET, target, address):
-            try:
-                self._resets.put_nowait(target)
-            except asyncio.QueueFull as error:
-                raise UnavailableError("too many mails are waiting") from error
+            await self._reset_requests.add(target)
 
     async def send_resets(self) -> None:
         """Send what was asked for, until cancelled; one slow mail holds up no other."""
-        async with asyncio.TaskGroup() as group:
-            for _ in range(SENDERS):
-                group.create_task(self._send_resets())
+        await worker_pool.run(self.send_next_reset, size=SENDERS, poll_seconds=POLL_SECONDS)
 
-    async def _send_resets(self) -> None:
-        while True:
-            target = await self._resets.get()
-            try:
-                if subject := await self._accounts.subject_of(target):
-                    # First: a mail may go out though Keycloak's answer does not come.
-                    since = int(utc_now().timestamp())
-                    await self._users.expect_reset(subject, since, PASSWORD_RESET_SECONDS)
-                    await self._accounts.send_password_reset(subject)
-            except UnavailableError as error:
-                log.warning("a mail could not be sent", error=str(error))
+    async def send_next_reset(self) -> bool:
+        """Look after one request, and return whether that was done; without Keycloak it waits."""
+        request = await self._reset_requests.claim()
+        if request is None:
+            return False
+        try:
+            subject = await self._accounts.subject_of(request.email)
+        except UnavailableError as error:
+            log.warning("a mail waits for Keycloak", error=str(error))
+            return False
+        if subject:
+            await self._send_reset(subject)
+        await self._reset_requests.remove(request.id)
+        return True
+
+    async def _send_reset(self, subject: str) -> None:
+        # A mail may go out though Keycloak's answer does not come: so this is first, and no retry.
+        await self._users.expect_reset(subject, int(utc_now().timestamp()), PASSWORD_RESET_SECONDS)
+        try:
+            await self._accounts.send_password_reset(subject)
+        except UnavailableError as error:
+            log.warning("a mail could not be sent", error=str(error))
 
     async def follow_resets(self) -> None:
         """End the older sessions of whoever used such a mail, until cancelled.

@@ -18,6 +18,13 @@ PASSWORD_RESET_SECONDS = 3_600
 PASSWORD = "password"  # noqa: S105 - a kind of matter, not a secret
 
 
+class ResetRequest(msgspec.Struct, frozen=True):
+    """A wish for the mail that resets a password; the address may be nobody's."""
+
+    id: str
+    email: str
+
+
 class Claims(msgspec.Struct, frozen=True, kw_only=True):
     """What Keycloak says in an access token of whom it is for; empty texts where it says nothing.
 
@@ -123,6 +130,15 @@ class Accounts(Protocol):
     async def send_verification(self, subject: str) -> None: ...
     async def subject_of(self, email: str) -> str | None: ...
     async def send_password_reset(self, subject: str) -> None: ...
+
+
+class ResetRequests(Protocol):
+    """Reset mails that were asked for and not sent yet; one that cannot be sent soon expires."""
+
+    async def count(self) -> int: ...
+    async def add(self, email: str) -> None: ...
+    async def claim(self) -> ResetRequest | None: ...
+    async def remove(self, request_id: str) -> None: ...
 
 
 class Verifier(Protocol):

@@ -37,6 +37,7 @@ class UseCases:
         pictures: Pictures,
         addresses: Addresses,
         throttle: Throttle,
+        reset_requests: ports.ResetRequests,
         exports: Exports,
         receipts: Receipts,
         verifies_new: bool,
@@ -50,6 +51,7 @@ class UseCases:
             intents=stores["intents"],
             accounts=accounts,
             throttle=throttle,
+            reset_requests=reset_requests,
             verifies_new=verifies_new,
         )
         self.account_deletion = AccountDeletion(
