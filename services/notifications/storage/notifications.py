@@ -217,11 +217,11 @@ class MongoNotifications:
             return await self._mark_read({**query, "_id": {"$in": list(ids)}})
         # In batches: one command has no time for an organization's 100,000.
         count = 0
-        while True:
-            some = [row["_id"] async for row in self._rows.find(query, {"_id": 1}).limit(BATCH)]
+        while some := [row["_id"] async for row in self._rows.find(query, {"_id": 1}).limit(BATCH)]:
             count += await self._mark_read({"_id": {"$in": some}})
             if len(some) < BATCH:
-                return count
+                break
+        return count
 
     async def _mark_read(self, query: Document) -> int:
         change = {"$set": {"read": True, "updatedAt": self._clock()}}
