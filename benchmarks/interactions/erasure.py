@@ -9,7 +9,6 @@ import pymongo
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.results import Bar, Figure
 from services.interactions.storage import relations, reviews
-from services.kit.erasure import ROWS_PER_PASS
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
@@ -46,7 +45,7 @@ async def measure(env: Environment) -> list[Figure]:
 
 async def _passes(database: Mongo, erase: Callable[[], Awaitable[None]]) -> list[float]:
     async def one() -> bool:
-        with write_budget.limited(ROWS_PER_PASS) as budget:
+        with write_budget.limited() as budget:
             await erase()
         return budget.is_exceeded
 

@@ -39,7 +39,8 @@ def build(settings: Settings) -> Service:
     background = BackgroundChanges(events, context.outbox, database.transaction)
     data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
     erasures = context.erasure(data), context.event_erasure(feed.forget)
-    handled = messaging.UseCases(background, feed, data, *erasures)
+    rescheduling = context.multi_pass("rescheduling", feed.moved)
+    handled = messaging.UseCases(background, feed, data, *erasures, rescheduling)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled, commits),

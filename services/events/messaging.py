@@ -30,9 +30,10 @@ from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, TicketType, Tie, TieKind
 from services.events.application.user_data import UserData
-from services.kit.erasure import Erasure, EventErasure
+from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import parse_instant
 
 
@@ -43,7 +44,8 @@ class UseCases(NamedTuple):
     feed: FeedUseCases
     user_data: UserData
     erasure: Erasure
-    event_erasure: EventErasure
+    event_erasure: MultiPass
+    rescheduling: MultiPass
 
 
 # On busy processors one reader is hardly faster than what comes in, and a backlog would last.
@@ -141,9 +143,9 @@ async def _published(use_cases: UseCases, _: EventPublished, __: Delivery) -> No
 
 @subscriptions.on(EventUpdated)
 async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> None:
-    await use_cases.feed.moved(message.event_id)
+    await use_cases.rescheduling.run_pass(message.event_id)
 
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.event_erasure.event_deleted(message.event_id)
+    await use_cases.event_erasure.run_pass(message.event_id)

@@ -20,9 +20,10 @@ from services.contracts.messages import (
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.domain import Event, User
-from services.kit.erasure import Erasure, EventErasure
+from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.multi_pass import MultiPass
 from services.kit.storage.ports import Replica
 
 
@@ -34,7 +35,7 @@ class UseCases(NamedTuple):
     attendance: AttendanceUseCases
     insights: InsightUseCases
     erasure: Erasure
-    event_erasure: EventErasure
+    event_erasure: MultiPass
 
 
 subscriptions = Subscriptions[UseCases]("interactions_queue", owner="interactions", partitions=4)
@@ -86,7 +87,7 @@ async def _ended(use_cases: UseCases, message: EventRef, delivery: Delivery) -> 
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.event_erasure.event_deleted(message.event_id)
+    await use_cases.event_erasure.run_pass(message.event_id)
 
 
 @subscriptions.on(OrderConfirmed, grouped=True)

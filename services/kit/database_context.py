@@ -6,14 +6,7 @@ from typing import TypedDict, TypeVar
 
 from services.kit.caching.response_cache import ResponseCache
 from services.kit.context import NOTHING, Context
-from services.kit.erasure import (
-    ERASURE,
-    EVENT_ERASURE,
-    EraseEvent,
-    Erasure,
-    EventErasure,
-    PersonalData,
-)
+from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
@@ -22,6 +15,7 @@ from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox, Relay
 from services.kit.messaging.partition_shares import PartitionShares, Replicas
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.multi_pass import MultiPass, Work
 from services.kit.pictures import MediaClient
 from services.kit.runtime.health import Check
 from services.kit.runtime.settings import MongoUrl, Url
@@ -94,11 +88,15 @@ class DatabaseContext(Context):
         self._recovery_handlers[ERASURE] = erasure.recover
         return erasure
 
-    def event_erasure(self, erase: EraseEvent) -> EventErasure:
-        """Return what erases deleted events; the service finishes what it began."""
-        erasure = EventErasure(erase, self.intents, self.database.transaction)
-        self._recovery_handlers[EVENT_ERASURE] = erasure.recover
-        return erasure
+    def event_erasure(self, erase: Work) -> MultiPass:
+        """Return what erases deleted events, as `erasure` does users."""
+        return self.multi_pass(EVENT_ERASURE, erase)
+
+    def multi_pass(self, kind: str, work: Work) -> MultiPass:
+        """Return what does work that is too much for one transaction; the service finishes it."""
+        passes = MultiPass(kind, work, self.intents, self.database.transaction)
+        self._recovery_handlers[kind] = passes.recover
+        return passes
 
     def consumers(
         self,

@@ -4,11 +4,11 @@ A context says what it keeps and how that is deleted (`PersonalData`); when, how
 of it is here. A request of the user may still be under way during the first erasure, so an intent
 has the sweeper erase once more, a grace period later. What is too much for one transaction is left
 to that, too: it goes pass by pass (`write_budget`), and the last pass reports.
-What people did about a deleted event goes in such passes, without a report (`EventErasure`).
+What people did about a deleted event goes in such passes, without a report (`multi_pass`).
 """
 
 from collections import Counter
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Protocol
@@ -21,10 +21,6 @@ from services.kit.runtime import write_budget
 from services.kit.storage.ports import Intents, Outbox, Transaction
 
 ERASURE, EVENT_ERASURE = "erasure", "event erasure"
-# A tenth of the time that a transaction has, on a slow machine.
-ROWS_PER_PASS = 1_000
-
-EraseEvent = Callable[[str], Awaitable[None]]
 
 
 class Erased(msgspec.Struct, frozen=True):
@@ -121,7 +117,7 @@ class Erasure:
 
     async def _pass(self, user_id: str, before: _Progress) -> _Progress:
         """Erase what one transaction can, and append the report with the last of it."""
-        with write_budget.limited(ROWS_PER_PASS) as budget:
+        with write_budget.limited() as budget:
             erased = await self.data.erase(user_id)
         total = None if before.unreported is None else before.unreported.plus(erased)
         if budget.is_exceeded:
@@ -132,32 +128,3 @@ class Erasure:
             )
             await self.outbox.append(report, key=user_id, version=1)
         return _Progress(None, is_done=True)
-
-
-@dataclass(frozen=True)
-class EventErasure:
-    """Erases one context's data of deleted events.
-
-    Args:
-        erase: deletes what is kept of an event, as `PersonalData.erase` does of a user.
-        intents: have what the first pass left done later.
-        transaction: in which that is done.
-    """
-
-    erase: EraseEvent
-    intents: Intents
-    transaction: Transaction
-
-    async def event_deleted(self, event_id: str) -> bool:
-        """Do one pass over an event's data, in the caller's transaction; tell if it is done."""
-        with write_budget.limited(ROWS_PER_PASS) as budget:
-            await self.erase(event_id)
-        await self.intents.close(EVENT_ERASURE, event_id)
-        if budget.is_exceeded:
-            await self.intents.open(EVENT_ERASURE, event_id)
-        return not budget.is_exceeded
-
-    async def recover(self, event_id: str, _intent: Mapping[str, Any]) -> None:
-        """Erase what the first pass left."""
-        while not await self.transaction(partial(self.event_deleted, event_id)):
-            pass

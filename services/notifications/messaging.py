@@ -34,9 +34,10 @@ from services.contracts.messages import (
     ReviewDeleted,
     UserDeleted,
 )
-from services.kit.erasure import Erasure, EventErasure
+from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.multi_pass import MultiPass
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
@@ -50,7 +51,7 @@ class UseCases(NamedTuple):
     announcements: AnnouncementUseCases
     likes: LikeUseCases
     erasure: Erasure
-    event_erasure: EventErasure
+    event_erasure: MultiPass
 
 
 subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notifications")
@@ -331,7 +332,7 @@ async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Del
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
-    await use_cases.event_erasure.event_deleted(message.event_id)
+    await use_cases.event_erasure.run_pass(message.event_id)
 
 
 @subscriptions.on(UserDeleted)

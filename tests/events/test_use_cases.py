@@ -58,9 +58,10 @@ from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
 from services.events.domain.event import Draft, Event, Location, Status
 from services.events.domain.search.criteria import Criteria
-from services.kit.erasure import ERASURE, Erasure, EventErasure
+from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
+from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import instant_text
 from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Window
@@ -156,9 +157,12 @@ class Context:
 
     async def handle(self, message: Message, version: int = 1, *, second: int = 0) -> None:
         """Handle a message as the consumer does, in one transaction."""
-        of_events = EventErasure(self.feed.forget, self.intents, self.database.transaction)
+        of_events = MultiPass(
+            EVENT_ERASURE, self.feed.forget, self.intents, self.database.transaction
+        )
+        moves = MultiPass("rescheduling", self.feed.moved, self.intents, self.database.transaction)
         use_cases = messaging.UseCases(
-            self.background, self.feed, self.user_data, self.erasure, of_events
+            self.background, self.feed, self.user_data, self.erasure, of_events, moves
         )
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
         delivery = Delivery(
@@ -572,7 +576,7 @@ async def test_a_like_counts_as_its_newest_message_says_in_any_order(
 async def test_the_likes_of_who_has_left_count_no_longer(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.kit.erasure.ROWS_PER_PASS", 10)  # two likes
+    monkeypatch.setattr("services.kit.runtime.write_budget.ROWS_PER_PASS", 10)  # two likes
     event_ids = [await context.create() for _ in range(3)]
     before = [await context.popularity(event_id) for event_id in event_ids]
     who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}

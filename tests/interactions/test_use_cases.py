@@ -42,9 +42,10 @@ from services.interactions.application.reviews import ReviewUseCases, Words
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Day, Event, User
 from services.interactions.http.parameters import days
-from services.kit.erasure import ERASURE, Erasure, EventErasure
+from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
+from services.kit.multi_pass import MultiPass
 from services.kit.web.paging import Window
 
 PEOPLE = ("club", "band", "anna", "bruno")
@@ -100,7 +101,9 @@ class Context:
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        of_events = EventErasure(self.data.erase_event, self.intents, self.database.transaction)
+        of_events = MultiPass(
+            EVENT_ERASURE, self.data.erase_event, self.intents, self.database.transaction
+        )
         self._handlers = messaging.subscriptions.handlers(
             messaging.UseCases(
                 events, users, self.attendance, self.insights, self.erasure, of_events

@@ -47,9 +47,10 @@ from services.contracts.messages import (
     UserErased,
 )
 from services.contracts.personal_data import Item
-from services.kit.erasure import Erasure, EventErasure
+from services.kit.erasure import EVENT_ERASURE, Erasure
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
+from services.kit.multi_pass import MultiPass
 from services.kit.web.paging import Window
 from services.notifications import messaging
 from services.notifications.application import announcements
@@ -99,8 +100,8 @@ class Context:
             transaction=self.database.transaction,
         )
         likes = LikeUseCases(**vars(self.notifications))
-        of_events = EventErasure(
-            self.announcements.event_deleted, erasure.intents, erasure.transaction
+        of_events = MultiPass(
+            EVENT_ERASURE, self.announcements.event_deleted, erasure.intents, erasure.transaction
         )
         handled = messaging.UseCases(
             self.notifications, self.announcements, likes, erasure, of_events

@@ -17,9 +17,10 @@ from services.events.application.ports import Tie, TieKind
 from services.events.domain.event import Status, first_popularity
 from services.interactions import domain as interactions
 from services.interactions.application.ports import Scope
-from services.kit import erasure as kit
 from services.kit.database_context import DatabaseContext
-from services.kit.erasure import ERASURE, Erased, Erasure
+from services.kit.erasure import ERASURE, EVENT_ERASURE, Erased, Erasure
+from services.kit.multi_pass import MultiPass
+from services.kit.runtime import write_budget
 from services.kit.runtime.settings import load
 from services.kit.storage.intents import Sweeper
 from services.kit.storage.mongo import Mongo
@@ -99,13 +100,14 @@ FILLS: dict[str, Fill] = {
 
 @pytest.fixture
 def wired(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
-    """What a context is given to erase with, by the name of the method that makes it."""
+    """What a context is given to work in passes with, by the kind of its intents."""
     made = dict[str, Any]()
 
-    def noted(context: DatabaseContext, make: Callable[..., object], data: object) -> object:
-        return made.setdefault(make.__name__, make(context, data))
+    def noted(context: DatabaseContext, make: Callable[..., object], *given: object) -> object:
+        one = make(context, *given)
+        return made.setdefault(getattr(one, "kind", ERASURE), one)
 
-    for make in (DatabaseContext.erasure, DatabaseContext.event_erasure):
+    for make in (DatabaseContext.erasure, DatabaseContext.multi_pass):
         monkeypatch.setattr(DatabaseContext, make.__name__, partialmethod(noted, make))
     return made
 
@@ -118,12 +120,12 @@ async def erasure(
     monkeypatch: pytest.MonkeyPatch,
 ) -> AsyncIterator[Erasure]:
     """That of a context as it is wired, on a real database."""
-    monkeypatch.setattr(kit, "ROWS_PER_PASS", ROWS_PER_PASS)
+    monkeypatch.setattr(write_budget, "ROWS_PER_PASS", ROWS_PER_PASS)
     app = catalogue.app_module(request.param)
     service = app.build(
         load(app.Settings, catalogue.EXAMPLE_ENVIRONMENT | {"MONGO_URL": mongo_url})
     )
-    yield wired["erasure"]
+    yield wired[ERASURE]
     for close in service.close:
         await close()
 
@@ -161,7 +163,7 @@ async def test_it_is_erased_whole_though_every_third_pass_fails(
 async def test_the_likes_of_a_deleted_event_go_in_passes(
     erasure: Erasure, wired: dict[str, Any], database: Mongo
 ) -> None:
-    of_events: kit.EventErasure = wired["event_erasure"]
+    of_events: MultiPass = wired[EVENT_ERASURE]
     data: Any = erasure.data
     like: dict[str, Callable[[str], Awaitable[object]]] = {
         "interactions": lambda one: data.likes.add(GONE, one, NOW, early=True),
@@ -172,8 +174,8 @@ async def test_the_likes_of_a_deleted_event_go_in_passes(
     }
     for number in range(2 * ROWS_PER_PASS + 1):
         await like[erasure.service](f"m{number}")
-    assert not await erasure.transaction(lambda: of_events.event_deleted(GONE))
-    await Sweeper(database, {kit.EVENT_ERASURE: of_events.recover}, grace=timedelta()).sweep()
+    assert not await erasure.transaction(lambda: of_events.run_pass(GONE))
+    await Sweeper(database, {of_events.kind: of_events.recover}, grace=timedelta()).sweep()
     for name in await database.database.list_collection_names():
         assert GONE not in repr(await database[name].find().to_list()), name
 
@@ -188,12 +190,27 @@ async def test_reviews_of_a_deleted_event_are_taken_off_once_though_an_author_le
     for one in MANY:
         await review(data, GONE, one, "club", "band")
     await review(data, "stays", "anna", "club", "band")
-    assert not await erasure.transaction(lambda: wired["event_erasure"].event_deleted(GONE))
+    assert not await erasure.transaction(lambda: wired[EVENT_ERASURE].run_pass(GONE))
     author, *_ = await database["reviews"].distinct("userId", {"eventId": GONE})
     await erasure.transaction(lambda: erasure.user_deleted(author))
-    await wired["event_erasure"].recover(GONE, {})
+    await wired[EVENT_ERASURE].recover(GONE, {})
     assert await database["reviews"].distinct("eventId") == ["stays"]
     for maker in ("club", "band"):
         assert (await data.reviews.ratings(Scope("organizations", maker)))["5"] == 1
     (day,) = (await data.insights.days("club", date.min, date.max)).values()
     assert day.ratings == {"5": 1}
+
+
+@pytest.mark.parametrize("erasure", ["events"], indirect=True)
+async def test_the_guests_of_a_rescheduled_event_follow_it_in_passes(
+    erasure: Erasure, wired: dict[str, Any], database: Mongo
+) -> None:
+    data: Any = erasure.data
+    moved, rescheduling = night("moved"), wired["rescheduling"]
+    await data.feed.events.insert(moved, 0)
+    for one in MANY:
+        await data.feed.tastes.put(Tie(TieKind.ATTENDANCE, one, moved.id, NOW), 1)
+    assert not await erasure.transaction(lambda: rescheduling.run_pass(moved.id))
+    await Sweeper(database, {rescheduling.kind: rescheduling.recover}, grace=timedelta()).sweep()
+    assert await database["ties"].count_documents({"until": moved.ends_at}) == len(MANY)
+    assert await erasure.transaction(lambda: rescheduling.run_pass(moved.id))

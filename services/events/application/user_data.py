@@ -14,7 +14,7 @@ from services.events.application.events import EventUseCases
 from services.events.application.ports import Calendars, FeedPorts, UserEvents
 from services.events.domain.event import Event, Status
 from services.events.domain.feed import Muted
-from services.kit.erasure import ROWS_PER_PASS, Erased
+from services.kit.erasure import Erased
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text, local_text
 
@@ -69,7 +69,7 @@ class UserData:
 
     async def _take_back_likes(self, user_id: str) -> None:
         """Have popularity no longer count a user's likes; a later pass finds them ended."""
-        likes = await self.feed.tastes.counted_likes(user_id, ROWS_PER_PASS)
+        likes = await self.feed.tastes.counted_likes(user_id, write_budget.ROWS_PER_PASS)
         taken = write_budget.take(likes, write_budget.LARGE_ROW)
         if ended := [(replace(like, since=None), LAST_VERSION) for like in taken]:
             await self.background.count_likes(await self.feed.tastes.replace_many(ended))

@@ -53,9 +53,9 @@ class MongoTastes:
         return await self._told.replace_many([(_key(tie), tie, version) for tie, version in ties])
 
     async def end(self, event_id: str, at: datetime | None) -> None:
-        """Have everybody who goes to an event go there until then."""
-        query = {"target": event_id, "kind": TieKind.ATTENDANCE.value}
-        await self._ties.update_many(query, {"$set": {"until": at}}, session=mongo.session())
+        """Have those who go to an event go there until then, within the `write_budget`."""
+        query = {"target": event_id, "kind": TieKind.ATTENDANCE.value, "until": {"$ne": at}}
+        await mongo.update_within_budget(self._ties, query, {"$set": {"until": at}})
 
     async def followed(self, user_id: str) -> Sequence[str]:
         """Return whom somebody follows, at most a thousand."""

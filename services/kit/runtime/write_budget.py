@@ -10,6 +10,8 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Final, TypeVar
 
+# A tenth of the time that a transaction has, on a slow machine.
+ROWS_PER_PASS = 1_000
 # Costs, in small rows of a bulk write: a row with many indexes, and one with commands of its own.
 LARGE_ROW: Final = 5
 ROUND_TRIPS: Final = 20
@@ -28,9 +30,9 @@ _current: ContextVar[Budget | None] = ContextVar("write_budget", default=None)
 
 
 @contextmanager
-def limited(rows: int) -> Iterator[Budget]:
+def limited() -> Iterator[Budget]:
     """Yield the budget of one pass."""
-    budget = Budget(rows)
+    budget = Budget(ROWS_PER_PASS)
     token = _current.set(budget)
     try:
         yield budget

@@ -10,7 +10,6 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from services.kit.erasure import ROWS_PER_PASS
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import local_text
 from services.notifications.application.ports import Ports
@@ -127,7 +126,7 @@ class AnnouncementUseCases(Ports):
         await self.deliver(news)
         is_last = len(user_ids) < BATCH
         if is_last and one.type == CANCELLED and await self.events.get(one.subject_id) is None:
-            with write_budget.limited(ROWS_PER_PASS) as budget:
+            with write_budget.limited() as budget:
                 await self.interests.forget(one.subject_id)
             is_last = not budget.is_exceeded
         position = user_ids[-1] if user_ids else one.position
