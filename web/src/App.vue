@@ -27,8 +27,9 @@ router.onError(() => void (isLeaving.value = false));
 
 useDevice();
 useCacheUpkeep();
+// These are for everybody, but show more to their owner: a draft, hidden likes.
 onSignOut(() => {
-  if (route.meta.showsOwnerMore && !route.query.receipt) resets.value += 1;
+  if (route.name === "event" || (route.name === "user" && !route.query.receipt)) resets.value += 1;
 });
 
 // A page that cannot be made or drawn says so; built, the app has numbers for where that was.

@@ -7,8 +7,6 @@ declare module "vue-router" {
     for?: "account" | "organization";
     /** Pages that fill the screen by themselves. */
     full?: boolean;
-    /** Pages for everybody that a sign-out draws anew: they may show a draft, or hidden likes. */
-    showsOwnerMore?: boolean;
   }
 }
 
@@ -24,12 +22,7 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/events/editor/EditorPage.vue"),
     meta: forOrganization,
   },
-  {
-    path: "events/:id",
-    name: "event",
-    component: () => import("@/events/details/EventPage.vue"),
-    meta: { showsOwnerMore: true },
-  },
+  { path: "events/:id", name: "event", component: () => import("@/events/details/EventPage.vue") },
   {
     path: "events/:id/edit",
     name: "editEvent",
@@ -60,12 +53,7 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/ticketing/door/VerifyPage.vue"),
     meta: forOrganization,
   },
-  {
-    path: "users/:id",
-    name: "user",
-    component: () => import("@/users/profile/ProfilePage.vue"),
-    meta: { showsOwnerMore: true },
-  },
+  { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
   {
     path: "insights",
     name: "insights",
