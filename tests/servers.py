@@ -24,7 +24,13 @@ OPTIONS = {
         "--spi-password-hashing--argon2--memory=64",
     ),
     # Once a minute it would remove what a test stored by a clock that stands in the past.
-    "mongod": ("--setParameter", "ttlMonitorEnabled=false"),
+    # Test commands are for fail points.
+    "mongod": (
+        "--setParameter",
+        "ttlMonitorEnabled=false",
+        "--setParameter",
+        "enableTestCommands=1",
+    ),
 }
 
 

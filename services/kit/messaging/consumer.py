@@ -103,7 +103,6 @@ class Consumer:
         self._labels = (service, queue)
         self._tracer = tracing.tracer_of(service)
         self.name = f"consumer {queue}"
-        self.paused_by: str | None = None
 
     async def run(self) -> None:
         """Consume until cancelled; a lost connection ends the run and is left to the supervisor.
@@ -224,13 +223,11 @@ class Consumer:
             except Exception as error:
                 if not (isinstance(error, UnavailableError) or is_outage(error)):
                     raise
-                self.paused_by = f"{type(error).__name__}: {error}"[:200]
                 metrics.CONSUMED.labels(*self._labels, "retried").inc()
-                log.warning("consumer paused", error=self.paused_by)
+                log.warning("consumer paused", error=f"{type(error).__name__}: {error}"[:200])
                 await asyncio.sleep(_backoff(attempt))
                 attempt += 1
             else:
-                self.paused_by = None
                 return
 
     async def _once(self, payload: Message, delivery: Delivery, handler: Handler) -> None:

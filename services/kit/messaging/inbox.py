@@ -6,6 +6,7 @@ from datetime import timedelta
 from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
+from services.contracts.errors import UnavailableError
 from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
@@ -29,7 +30,7 @@ class Inbox:
         self._clock = clock
 
     async def seen(self, message_id: str) -> bool:
-        """Tell whether a message has had its effect."""
+        """Tell whether a message has had its effect, and a majority of the members has it."""
         return await self._rows.find_one({"_id": message_id}, {"_id": 1}) is not None
 
     async def once(self, message_id: str) -> None:
@@ -37,11 +38,14 @@ class Inbox:
 
         Raises:
             DuplicateMessageError: it was claimed by an earlier, committed transaction.
+            UnavailableError: by one that is not replicated yet: a failover may still undo it.
         """
         row = {"_id": message_id, "receivedAt": self._clock()}
         try:
             await self._rows.insert_one(row, session=mongo.session())
         except DuplicateKeyError as error:
+            if not await self.seen(message_id):
+                raise UnavailableError("the message's effect is not replicated yet") from error
             raise DuplicateMessageError(message_id) from error
 
     async def claim_new(self, message_ids: Sequence[str]) -> Sequence[str]:

@@ -13,14 +13,12 @@ import msgspec
 from pymongo import IndexModel, ReplaceOne, ReturnDocument
 
 from services.contracts.pictures import address_now
-from services.kit.runtime.batching import Batcher
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.ports import Block, Change
 from services.kit.storage.tombstones import Tombstones
 
 PEOPLE, BLOCKS = "users", "blocks"
-MAX_TOGETHER = 100
 # More blocks of one person than anybody makes.
 MAX_BLOCKS = 5_000
 BLOCK_INDEXES: Indexes = {BLOCKS: [IndexModel("blockerId"), IndexModel("blockedId")]}
@@ -43,21 +41,23 @@ class MongoReplica(Generic[T]):
         self._rows = database[collection]
         self._kind = kind
         self._tombstones = Tombstones(database)
-        self._together = Batcher(self._get_each, max_size=MAX_TOGETHER)
+        self._get = mongo.SharedRead(self._get_each)
 
     async def get(self, key: str) -> T | None:
-        """Return a copy, ``None`` where there is none, for many callers at once."""
-        return await self._together(key) if mongo.may_be_id(key) else None
+        """Return a copy, ``None`` where there is none; outside a transaction for many callers."""
+        return await self._get(key) if mongo.may_be_id(key) else None
 
     async def _get_each(self, keys: Sequence[str]) -> Sequence[T | None]:
         found = await self.get_many(list(dict.fromkeys(keys)))
         return [found.get(key) for key in keys]
 
     async def get_many(self, keys: Sequence[str]) -> Mapping[str, T]:
-        """Return the copies that there are, by id; as committed, also inside a transaction."""
+        """Return the copies that there are, by id, as the caller's transaction sees them."""
         if not keys:
             return {}
-        rows = self._rows.find({"_id": {"$in": list(keys)}}).limit(len(keys))
+        rows = self._rows.find({"_id": {"$in": list(keys)}}, session=mongo.session()).limit(
+            len(keys)
+        )
         return {row["_id"]: msgspec.convert(row, self._kind) async for row in rows}
 
     async def put(self, key: str, value: T, version: int) -> T | None:

@@ -5,6 +5,7 @@ from datetime import timedelta
 from pymongo import ASCENDING, IndexModel, ReturnDocument
 from pymongo.errors import DuplicateKeyError
 
+from services.contracts.errors import UnavailableError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -33,12 +34,18 @@ class MongoProviderNews:
         self._clock = clock
 
     async def add(self, news: News) -> bool:
-        """Store news; ``False`` if it came before."""
+        """Store news; ``False`` if it came before.
+
+        Raises:
+            UnavailableError: it came before, but a failover may still undo that.
+        """
         now = self._clock()
         row = {**to_document(news), "receivedAt": now, "dueAt": now + CLAIM_TIMEOUT}
         try:
             await self._rows.insert_one(row)
-        except DuplicateKeyError:
+        except DuplicateKeyError as error:
+            if await self._rows.find_one({"_id": news.id}, {"_id": 1}) is None:  # a majority read
+                raise UnavailableError("this news is not replicated yet") from error
             return False
         return True
 

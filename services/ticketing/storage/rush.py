@@ -30,15 +30,20 @@ class RushCommit(GroupCommit):
 
         Raises:
             TooManyRequestsError: others wrote the same all the time.
-            PyMongoError: the database does not answer.
+            PyMongoError: the database does not answer, or it is not known whether it committed.
         """
         try:
             return await super().__call__(work)
         except (PyMongoError, TimeoutError) as error:
-            if isinstance(error, PyMongoError) and not error.timeout:
+            if isinstance(error, PyMongoError) and not _timed_out_undone(error):
                 raise
             # Both end in a timeout, and an outage that is answered with 429 raises no alert.
             with pymongo.timeout(PING_SECONDS):
                 await self._database.ping()
             words = "many buy at this moment: try again"
             raise TooManyRequestsError(words, retry_after=RETRY_SECONDS) from error
+
+
+def _timed_out_undone(error: PyMongoError) -> bool:
+    """Tell a timeout after which nothing is stored, as a 429 promises, from one of the commit."""
+    return error.timeout and not error.has_error_label("UnknownTransactionCommitResult")

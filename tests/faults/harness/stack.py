@@ -43,11 +43,6 @@ class FaultStack(Servers):
     def __init__(self) -> None:
         super().__init__()
         supervisor.MAX_BACKOFF = supervisor.INITIAL_BACKOFF  # the pauses are not what is tested
-        known = self.supervisor.parts
-        tested = ("--setParameter", "enableTestCommands=1")
-        known["mongod"] = dataclasses.replace(
-            known["mongod"], command=(*known["mongod"].command, *tested)
-        )
         self.replicas: dict[str, tuple[str, ...]] = {name: (name, f"{name}-2") for name in SERVICES}
         self.replicas["ticketing"] += ("ticketing-3",)
         self._ports = {one: free_port() for names in self.replicas.values() for one in names[1:]}

@@ -108,19 +108,20 @@ async def test_messages_arrive_in_order(broker: Broker) -> None:
 async def test_an_outage_holds_the_message_and_the_order(broker: Broker) -> None:
     seen = Seen()
     seen.trouble = UnavailableError("the store is away")
-    consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")
+    consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="paused")
+    labels = {"service": "paused", "queue": QUEUE, "outcome": "retried"}
     for n in range(3):
         await send(broker, str(n))
     async with consuming(consumer):
 
         async def paused() -> bool:
-            return consumer.paused_by is not None
+            retries = REGISTRY.get_sample_value("eventonight_messages_consumed_total", labels)
+            return (retries or 0) > DELIVERIES
 
         await eventually(paused)
         seen.trouble = None
         await seen.count(3)
     assert seen.ids == ["0", "1", "2"]
-    assert consumer.paused_by is None
     assert await dlq.depth(broker, QUEUE) == 0
 
 

@@ -1,0 +1,94 @@
+"""What only the primary has is acknowledged to nobody: a failover would roll it back."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from functools import partial
+
+import pytest
+from pymongo import WriteConcern
+from pymongo.errors import PyMongoError
+
+from services.contracts.errors import UnavailableError
+from services.kit.messaging.consumer import DuplicateMessageError
+from services.kit.messaging.inbox import Inbox
+from services.kit.storage import mongo
+from services.kit.storage.mongo import Mongo
+from services.kit.storage.replica import MongoBlocks
+from services.ticketing.application.ports import News
+from services.ticketing.domain.orders import Payment
+from services.ticketing.storage.provider_news import MongoProviderNews
+from services.ticketing.storage.rush import RushCommit
+
+
+@pytest.fixture(autouse=True)
+def _short_transactions(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each of them waits for a majority until its time is over."""
+    monkeypatch.setattr(mongo, "TRANSACTION_SECONDS", 3.0)
+    monkeypatch.setattr(mongo, "COMMIT_SECONDS", 0.2)
+
+
+@asynccontextmanager
+async def lagging(database: Mongo, collection: str) -> AsyncIterator[None]:
+    """Keep the majority commit point where it is, as secondaries do that fall behind."""
+    await database.database.create_collection(collection)
+    admin = database.database.client.admin
+    await admin.command("configureFailPoint", "disableSnapshotting", mode="alwaysOn")
+    try:
+        yield
+    finally:
+        await admin.command("configureFailPoint", "disableSnapshotting", mode="off")
+        await database["caught_up"].insert_one({})
+
+
+async def store_on_primary(database: Mongo, collection: str, row: mongo.Document) -> None:
+    await database[collection].with_options(write_concern=WriteConcern(1)).insert_one(row)
+
+
+async def test_a_message_is_a_duplicate_only_once_its_effect_is_replicated(database: Mongo) -> None:
+    claim = partial(Inbox(database).once, "m")
+    async with lagging(database, "inbox"):
+        await store_on_primary(database, "inbox", {"_id": "m"})
+        with pytest.raises(UnavailableError):
+            await database.transaction(claim)
+    with pytest.raises(DuplicateMessageError):
+        await database.transaction(claim)
+
+
+async def test_a_webhook_came_before_only_once_it_is_replicated(database: Mongo) -> None:
+    add = partial(MongoProviderNews(database).add, News(id="n", payment=Payment()))
+    async with lagging(database, "payment_news"):
+        await store_on_primary(database, "payment_news", {"_id": "n"})
+        # The server gives up waiting for a majority; of its two errors the driver raises the other.
+        gives_up = {
+            "failCommands": ["insert"],
+            "namespace": database["payment_news"].full_name,
+            "writeConcernError": {"code": 64, "errmsg": "waiting for replication timed out"},
+        }
+        await database.database.client.admin.command(
+            "configureFailPoint", "failCommand", mode={"times": 1}, data=gives_up
+        )
+        with pytest.raises(UnavailableError):
+            await add()
+    assert await add() is False
+
+
+async def test_an_order_that_may_be_stored_is_not_refused(database: Mongo) -> None:
+    async with lagging(database, "orders"):
+        with pytest.raises(PyMongoError):
+            await RushCommit(database)(partial(mongo.insert, database["orders"], [{}]))
+    assert await database["orders"].count_documents({}) == 1
+
+
+async def test_a_transaction_sees_copies_of_the_one_before_it(database: Mongo) -> None:
+    """Their locks do not conflict, so it must know what that one wrote."""
+    found = []
+
+    async def look() -> None:
+        found.extend(await MongoBlocks(database).between("a", "b"))
+
+    async with lagging(database, "blocks"):
+        row = {"_id": "a:b", "blockerId": "a", "blockedId": "b", "active": True}
+        await store_on_primary(database, "blocks", row)
+        with pytest.raises(PyMongoError):
+            await database.transaction(look)
+    assert [block.blocker_id for block in found] == ["a"]
