@@ -189,3 +189,13 @@ async def test_no_more_workers_than_allowed() -> None:
     assert 1 <= len(two._free) <= 2
     await two.close()
     assert two._free == []
+
+
+async def test_an_upload_overtakes_resizes_that_wait(pool: ImageWorkerPool) -> None:
+    async def read() -> bytes:
+        return picture()
+
+    resizes = [asyncio.create_task(pool.resize(read, 320, "webp")) for _ in range(5)]
+    await asyncio.create_task(pool.sanitize(io.BytesIO(picture())))
+    assert sum(one.done() for one in resizes) == 1
+    await asyncio.gather(*resizes)

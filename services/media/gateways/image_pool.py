@@ -4,6 +4,7 @@ import asyncio
 import os
 import sys
 from collections.abc import Awaitable, Callable
+from contextlib import AbstractAsyncContextManager, nullcontext
 from typing import BinaryIO, cast
 
 import msgspec
@@ -108,6 +109,8 @@ class ImageWorkerPool:
         self, *, most: int = MAX_WORKERS, seconds: float = TASK_SECONDS, idle: float = IDLE_SECONDS
     ) -> None:
         self._slots = asyncio.Semaphore(most)
+        # Further resizes wait here, where an upload overtakes them: it has no original to show.
+        self._resizes = asyncio.Semaphore(most)
         self._seconds = seconds
         self._idle = idle
         self._free: list[ImageWorker] = []
@@ -125,7 +128,7 @@ class ImageWorkerPool:
         async def read() -> Task:
             return SanitizeTask(content.read())
 
-        outcome = await self._do(read)
+        outcome = await self._do(read, nullcontext())
         if not isinstance(outcome, Encoded):
             raise InvalidError("file: cannot be stored", field="file")
         return EncodedImage(outcome.content, outcome.media_type)
@@ -138,20 +141,22 @@ class ImageWorkerPool:
         async def task() -> Task:
             return ResizeTask(await read(), width, form)
 
-        outcome = await self._do(task)
+        outcome = await self._do(task, self._resizes)
         return (
             EncodedImage(outcome.content, outcome.media_type)
             if isinstance(outcome, Encoded)
             else None
         )
 
-    async def _do(self, read: Callable[[], Awaitable[Task]]) -> Encoded | Animated:
+    async def _do(
+        self, read: Callable[[], Awaitable[Task]], admission: AbstractAsyncContextManager[None]
+    ) -> Encoded | Animated:
         """Do a task when its turn comes; its bytes are read no earlier."""
         if self._waiting >= MAX_WAITING:
             raise UnavailableError("too many pictures at once")
         self._waiting += 1
         try:
-            async with self._slots:
+            async with admission, self._slots:
                 outcome = await self._run(await read())
         finally:
             self._waiting -= 1
