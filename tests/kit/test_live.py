@@ -21,7 +21,7 @@ from phone import Phone, phone, refusal
 from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.identity.verifier import Identity
-from services.kit.live import presence_updates
+from services.kit.live import presence, presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import open_cache
@@ -924,3 +924,28 @@ async def test_a_polling_page_keeps_its_bookmark_unless_it_says_goodbye(
         await poll(only, session, last)
         assert not only.sockets._connections
         assert await _left_off(journal, *kept)
+
+
+async def test_a_replica_stays_alive_while_it_tells_who_went_with_a_dead_one(
+    cache: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(presence, "BEAT_SECONDS", 0.05)
+    journal, telling = Journal(), asyncio.Event()
+
+    async def slowly(_: str) -> None:
+        telling.set()
+        await asyncio.Event().wait()
+
+    monkeypatch.setattr(journal, "apart", slowly)
+    async with Redis.from_url(cache) as redis:
+        await (
+            redis.pipeline()
+            .sadd(presence.REPLICAS, "dead")
+            .sadd("live:users:dead", "anna")
+            .execute()
+        )
+        async with replicas(journal, cache, 1):
+            await asyncio.wait_for(telling.wait(), MAX_END_SECONDS)
+            signs_of_life = partial(redis.keys, "live:life:*")
+            await redis.delete(*await eventually(signs_of_life))
+            await eventually(signs_of_life, seconds=MAX_END_SECONDS)

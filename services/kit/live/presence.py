@@ -4,8 +4,9 @@ Each replica keeps a set of its users, and a key that expires unless it is renew
 the same for one user and for thousands. Without Redis, each replica knows its own users only.
 """
 
+import asyncio
 import uuid
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from typing import Any
 
 from redis.asyncio import Redis
@@ -15,6 +16,7 @@ from redis.exceptions import RedisError
 from services.kit.runtime import logs
 
 REPLICAS = "live:replicas"
+BEAT_SECONDS = 3.0
 ALIVE_SECONDS = 12
 # Longer than a replica counts as alive: its users are read from the set once it is gone.
 SET_SECONDS = 3_600
@@ -54,8 +56,21 @@ class Presence:
         """Tell whether somebody is connected to any replica."""
         return user_id in self._here or await self._is_elsewhere(user_id)
 
-    async def beat(self) -> Collection[str]:
-        """Give a sign of life; return who went away with replicas that gave none."""
+    async def keep_alive(self) -> None:
+        """Give signs of life, until cancelled; a job of its own, so that nothing delays them."""
+        while True:
+            await self._beat()
+            await asyncio.sleep(BEAT_SECONDS)
+
+    async def sweep(self, went: Callable[[str], Awaitable[None]]) -> None:
+        """Call `went` for whoever went away with a replica that gives none, until cancelled."""
+        while True:
+            for user_id in await self._bury_dead():
+                if not await self.is_online(user_id):
+                    await went(user_id)
+            await asyncio.sleep(BEAT_SECONDS)
+
+    async def _beat(self) -> None:
         mine = _users(self._replica)
 
         def renew(commands: Pipeline) -> None:
@@ -72,13 +87,15 @@ class Presence:
         known = await self._ask(renew)
         if known and known[-1] != len(self._here):  # Redis was away, or forgot
             await self._ask(restate)
+
+    async def _bury_dead(self) -> set[str]:
         others = await self._others()
         alive = await self._ask(lambda commands: [commands.exists(_life(one)) for one in others])
         gone: set[str] = set()
         for replica, lives in zip(others, alive, strict=False):
             if not lives:
                 gone |= await self._bury(replica)
-        return [user_id for user_id in gone if not await self.is_online(user_id)]
+        return gone
 
     async def _bury(self, replica: str) -> set[str]:
         """Return the users of a dead replica, to one of those who find it dead."""

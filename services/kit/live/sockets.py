@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 
@@ -194,6 +195,8 @@ class Sockets:
             "session audit": self._audit.run,
             "broadcasts": self._broadcasts.send,
             "subscription": self._broadcasts.listen,
+            "presence heartbeat": self._presence.keep_alive,
+            "presence sweep": lambda: self._presence.sweep(partial(self._announce, "user-offline")),
             "presence updates": self._updates.tell_everybody,
             "garbage collection": collect_garbage,
         }
@@ -399,8 +402,6 @@ class Sockets:
     async def _sweep(self) -> None:
         """End what has to end, and look for what did not come by itself, until cancelled."""
         while True:
-            for user_id in await self._presence.beat():
-                await self._announce("user-offline", user_id)
             ended, now = await self._journal.ended_sessions(), time.time()
             for socket, connection in self._connections.items():
                 connection.requests = 0
