@@ -106,7 +106,7 @@ class Messages(Protocol):
         ...
 
     async def pictured(self, user_id: str) -> Sequence[Message]:
-        """Return what somebody wrote that has a picture."""
+        """Return what somebody wrote that has a picture, within the `write_budget`."""
         ...
 
     async def forget_user(self, user_id: str) -> int:

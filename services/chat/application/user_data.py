@@ -7,7 +7,6 @@ from services.contracts.messages import Kept
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.contracts.pictures import NAMES
 from services.kit.erasure import Erased
-from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
 from services.kit.web.paging import Window
 
@@ -20,9 +19,7 @@ class UserData(Ports):
 
     async def erase(self, user_id: str) -> Erased:
         """Remove all that somebody wrote, and their name from what others wrote to them."""
-        pictured = write_budget.take(
-            await self.messages.pictured(user_id), write_budget.ROUND_TRIPS
-        )
+        pictured = await self.messages.pictured(user_id)
         for message in pictured:
             await self.messages.remove(message)
             await self.tell_of_deletion(message)  # media deletes the picture then

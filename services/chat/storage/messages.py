@@ -10,6 +10,7 @@ from datetime import timedelta
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
 from services.chat.domain import Message
+from services.kit.runtime import write_budget
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -18,14 +19,13 @@ from services.kit.web.paging import Window
 
 COLLECTION, REMOVED = "messages", "removed_messages"
 RETRIES = timedelta(days=1)
-# More than anybody sends.
-MAX_PICTURES = 10_000
 # Requests wait while a batch is read; the driver would take 16 MB.
 BATCH = 500
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("conversationId", ASCENDING), ("number", DESCENDING)]),
         IndexModel([("senderId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
+        IndexModel("senderId", partialFilterExpression={"hasPicture": True}, name="pictured"),
         IndexModel(
             [("unreadBy", ASCENDING), ("conversationId", ASCENDING), ("number", ASCENDING)],
             partialFilterExpression={"unreadBy": {"$exists": True}},
@@ -107,9 +107,10 @@ class MongoMessages:
             yield from_document(row, Message)
 
     async def pictured(self, user_id: str) -> Sequence[Message]:
-        """Return what somebody wrote that has a picture."""
+        """Return what somebody wrote that has a picture, within the `write_budget`."""
         query = {"senderId": user_id, "hasPicture": True}
-        rows = self._rows.find(query, session=mongo.session()).limit(MAX_PICTURES)
+        some = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
+        rows = self._rows.find(some, session=mongo.session())
         return [from_document(row, Message) async for row in rows]
 
     async def forget_user(self, user_id: str) -> int:

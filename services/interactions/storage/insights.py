@@ -54,7 +54,17 @@ class MongoInsights:
         """Take an event's likes and guests off the days; to be called before it is removed."""
         row = await self._events.find_one({"_id": event_id}, session=mongo.session())
         if row is not None:
+            await self._lock_last_day(row.get("creatorId") or "")
             await self._count_event(event_id, row.get("creatorId"), -1)
+
+    async def _lock_last_day(self, organization_id: str) -> None:
+        """Write the day that others write all the time: after a long count it would be too late."""
+        await self._days.find_one_and_update(
+            _between(organization_id, date.min, date.max),
+            {"$inc": {"locks": 1}},
+            sort=[("_id", DESCENDING)],
+            session=mongo.session(),
+        )
 
     async def _count_event(self, event_id: str, creator_id: str | None, by: int) -> None:
         at = {"$dateTrunc": {"date": "$createdAt", "unit": "day"}}

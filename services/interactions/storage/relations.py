@@ -137,6 +137,8 @@ class MongoRelation:
         session = mongo.session()
         theirs = await mongo.within_budget(self._rows, {"userId": user_id})
         rows = await self._rows.find(theirs, session=session).to_list()
+        if not rows:
+            return 0
         await self._rows.delete_many(theirs, session=session)
         targets = {"_id": {"$in": [row["target"] for row in rows]}}
         change = {"$inc": {self._counter: -1, "revision": 1}}

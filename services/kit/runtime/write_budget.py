@@ -15,6 +15,7 @@ ROWS_PER_PASS = 1_000
 # Costs, in small rows of a bulk write: a row with many indexes, and one with commands of its own.
 LARGE_ROW: Final = 5
 ROUND_TRIPS: Final = 20
+ROWS_PER_SHORT_PASS: Final = 2 * ROUND_TRIPS
 T = TypeVar("T")
 
 
@@ -27,12 +28,23 @@ class Budget:
 
 
 _current: ContextVar[Budget | None] = ContextVar("write_budget", default=None)
+_is_short: ContextVar[bool] = ContextVar("write_budget_is_short", default=False)
+
+
+@contextmanager
+def shortened() -> Iterator[None]:
+    """Make the passes inside short: a long one never gets to a busy row before somebody else."""
+    token = _is_short.set(True)
+    try:
+        yield
+    finally:
+        _is_short.reset(token)
 
 
 @contextmanager
 def limited() -> Iterator[Budget]:
     """Yield the budget of one pass."""
-    budget = Budget(ROWS_PER_PASS)
+    budget = Budget(ROWS_PER_SHORT_PASS if _is_short.get() else ROWS_PER_PASS)
     token = _current.set(budget)
     try:
         yield budget

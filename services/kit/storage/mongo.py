@@ -8,7 +8,7 @@ import asyncio
 import random
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from typing import Any, Generic, TypeVar
 from weakref import WeakKeyDictionary
@@ -43,6 +43,8 @@ SNAPSHOT_SECONDS = 60.0
 WRITE_CONFLICT = 112
 # How long a transaction waits at most before it tries a document again that another one writes.
 CONFLICT_PAUSE_SECONDS = 0.02
+# A transaction that has lost conflicts for so long gets a smaller `write_budget`.
+CONTENDED_SECONDS = 1.5
 INDEXING_SECONDS = 600.0
 INDEXES_CHECK_SECONDS = 60.0
 DISK_CHECK_SECONDS = 30.0
@@ -316,9 +318,11 @@ class Mongo:
             return await work()
         clock = asyncio.get_running_loop().time
         until = clock() + TRANSACTION_SECONDS - COMMIT_SECONDS
+        contended_at = clock() + CONTENDED_SECONDS
 
         async def limited() -> T:
-            with pymongo.timeout(max(until - clock(), 0.001)):
+            budget = write_budget.shortened() if clock() > contended_at else nullcontext()
+            with budget, pymongo.timeout(max(until - clock(), 0.001)):
                 return await work()
 
         with pymongo.timeout(TRANSACTION_SECONDS):

@@ -21,7 +21,7 @@ from services.kit.messaging import inbox, outbox
 from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox, Relay
-from services.kit.runtime import clock
+from services.kit.runtime import clock, write_budget
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import intents, leases, mongo
@@ -592,3 +592,20 @@ async def test_what_the_databases_log_shows_of_a_mutex_names_nobody(store: Mongo
     async with Mutex(store).hold("registration:anna@example.com"):
         (lease,) = await store["leases"].find().to_list()
     assert "anna" not in str(lease)
+
+
+async def test_a_pass_that_keeps_losing_conflicts_gets_shorter(store: Mongo) -> None:
+    await store["a"].insert_one({})
+    write = partial(store["a"].update_one, {}, {"$inc": {"writes": 1}})
+
+    async def run_pass() -> int:
+        await store["a"].find_one(session=mongo.session())
+        with write_budget.limited() as budget:
+            if budget.left == write_budget.ROWS_PER_PASS:
+                await write()  # somebody else is always faster than a long pass
+            await write(session=mongo.session())
+        return budget.left
+
+    assert await store.transaction(run_pass) == write_budget.ROWS_PER_SHORT_PASS
+    with write_budget.limited() as budget:
+        assert budget.left == write_budget.ROWS_PER_PASS
