@@ -4,6 +4,7 @@ import asyncio
 import random
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextvars import Context
 from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from itertools import permutations
@@ -450,3 +451,19 @@ async def test_a_late_message_of_an_event_names_nobody_who_left(
     late = Event(creator_id="club", collaborator_ids=("band", "u0"))
     await InsightUseCases(**replicas[0]).event_changed("e", late, 2)
     assert list((await replicas[0]["events"].get("e")).organizations) == [NOBODY, "u0"]
+
+
+async def test_who_hides_their_nights_while_an_order_is_noted_is_not_listed(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    privacy = PrivacyUseCases(**replicas[1])
+    rivals = [privacy.change(as_caller("u0"), "u0", likes=False, attendance=True)]
+
+    async def overtaken() -> None:
+        await replicas[0]["events"].is_deleted("e")  # which takes the snapshot
+        if rivals:
+            await asyncio.create_task(rivals.pop(), context=Context())
+        await AttendanceUseCases(**replicas[0]).confirmed("e", "u0", instant_text(utc_now()))
+
+    await database.transaction(overtaken)
+    assert await replicas[0]["attendance"].hidden("e") == 1

@@ -3,6 +3,7 @@
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator
+from contextvars import Context
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, get_args
@@ -365,3 +366,21 @@ async def test_what_waits_for_the_daily_mail_goes_soon_when_that_is_turned_off(
     assert await due.claim() is None
     clock.advance(minutes=15)
     assert await due.claim() is not None
+
+
+async def test_a_night_that_is_deleted_during_its_last_batch_leaves_no_interests(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    telling = AnnouncementUseCases(**replicas[0])
+    await telling.interests.put("anna:e", Interest(user_id="anna", subject_id="e", active=True), 1)
+    await telling.event_cancelled("e", 1)
+    rivals = [database.transaction(partial(telling.event_deleted, "e"))]
+
+    async def overtaken() -> None:
+        await telling.events.is_deleted("e")  # which takes the snapshot
+        if rivals:
+            await asyncio.create_task(rivals.pop(), context=Context())
+        await telling.tell_some()
+
+    await database.transaction(overtaken)
+    assert not await telling.interests.subjects("anna")

@@ -22,9 +22,9 @@ class MongoUserEvents:
         self._rows = database[COLLECTION]
 
     async def open_ids(self, user_id: str, now: datetime) -> Sequence[str]:
-        """Return the ids of somebody's drafts and published events, and of those that are on."""
-        ahead, on = {"status": {"$in": ["DRAFT", "PUBLISHED"]}}, {"endsAt": {"$gt": now}}
-        query = {"creatorId": user_id, "$or": [ahead, {"status": "COMPLETED", **on}]}
+        """Return the ids of somebody's drafts, and of their public events that have not ended."""
+        public = {"status": {"$in": ["PUBLISHED", "COMPLETED"]}, "endsAt": {"$gt": now}}
+        query = {"creatorId": user_id, "$or": [{"status": "DRAFT"}, public]}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session())
         return [row["_id"] async for row in rows]
 

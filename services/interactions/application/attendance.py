@@ -60,6 +60,8 @@ class AttendanceUseCases(Ports):
             or await self.attendance.exists(event_id, user_id)
         ):
             return
+        # Written, not only read: whoever hides their nights just now would miss this one.
+        await self.follows.touch(user_id)
         user = await self.users.get(user_id)
         hidden = user is not None and user.hides_attendance
         revision = await self.attendance.add(event_id, user_id, when, hidden=hidden, early=True)

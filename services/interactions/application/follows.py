@@ -56,12 +56,8 @@ class FollowUseCases(Ports):
             NotFoundError: they are not followed.
         """
         caller.check_self(user_id)
-
-        async def work() -> None:
-            if not await self._end(followed_id, user_id):
-                raise NotFoundError("you do not follow this user", code="no-change")
-
-        await self.group_commit(work)
+        if not await self.group_commit(lambda: self._end(followed_id, user_id)):
+            raise NotFoundError("you do not follow this user", code="no-change")
 
     async def _end(self, followed_id: str, follower_id: str) -> bool:
         revision = await self.follows.remove(followed_id, follower_id)

@@ -45,10 +45,7 @@ class ChangeStream:
         self._interrupted = interrupted
         self._whole_at = NEVER
         kept: Document = {"documentKey._id": 1, "operationType": 1}
-        self._pipeline: list[Document] = [
-            {"$changeStream": {}},
-            {"$project": kept | ({"parent": f"$fullDocument.{parent}"} if parent else {})},
-        ]
+        self._fields = kept | ({"parent": f"$fullDocument.{parent}"} if parent else {})
 
     @property
     def is_whole(self) -> bool:
@@ -58,9 +55,10 @@ class ChangeStream:
     async def run(self) -> None:
         """Follow the changes until cancelled; a failure ends the run."""
         loop = asyncio.get_running_loop()
+        start = {"startAtOperationTime": await self._first_unread()}
         # Declared by the driver as the cursor of a find, which has no way to ask for what is there.
         batches: Any = await self._rows.aggregate_raw_batches(
-            self._pipeline, maxAwaitTimeMS=AWAIT_MS
+            [{"$changeStream": start}, {"$project": self._fields}], maxAwaitTimeMS=AWAIT_MS
         )
         self._interrupted()
         in_a_row = 0
@@ -77,6 +75,18 @@ class ChangeStream:
                         await asyncio.sleep(LINGER_SECONDS)
         finally:
             self._whole_at = NEVER
+
+    async def _first_unread(self) -> bson.Timestamp:
+        """Return the time just after what reads see.
+
+        By itself a stream starts after the primary's last write, which may not be replicated yet:
+        neither a read nor the stream would tell of it.
+        """
+        answer = await self._rows.database.command(
+            "find", self._rows.name, filter={"_id": None}, readConcern={"level": "majority"}
+        )
+        read_at = answer["operationTime"]
+        return bson.Timestamp(read_at.time, read_at.inc + 1)
 
     def _tell(self, changes: list[Document]) -> None:
         """Pass on what changed: each document, and what a new one belongs to."""

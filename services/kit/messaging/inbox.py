@@ -6,7 +6,6 @@ from datetime import timedelta
 from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
-from services.contracts.errors import UnavailableError
 from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
@@ -44,8 +43,7 @@ class Inbox:
         try:
             await self._rows.insert_one(row, session=mongo.session())
         except DuplicateKeyError as error:
-            if not await self.seen(message_id):
-                raise UnavailableError("the message's effect is not replicated yet") from error
+            await mongo.wait_until_replicated(self._rows, message_id)
             raise DuplicateMessageError(message_id) from error
 
     async def claim_new(self, message_ids: Sequence[str]) -> Sequence[str]:

@@ -22,6 +22,7 @@ from pymongo.monitoring import CommandListener
 from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
 
+from services.contracts.errors import UnavailableError
 from services.kit import tracing
 from services.kit.runtime import logs, metrics, outages, write_budget
 from services.kit.runtime.batching import Batcher
@@ -97,6 +98,22 @@ async def insert(collection: Collection, rows: Sequence[Document]) -> None:
         await collection.insert_one(rows[0], session=session())
     else:
         await collection.insert_many(rows, session=session())
+
+
+async def wait_until_replicated(collection: Collection, key: str) -> None:
+    """Wait until a majority has a document; to be called before a duplicate key is believed.
+
+    An insert meets what only the primary has, too, and a failover rolls that back.
+
+    Raises:
+        UnavailableError: it was not replicated in time, or is gone.
+    """
+    with suppress(*FAILURES):
+        for level in ("majority", "linearizable"):  # the second waits, and costs a write
+            rows = collection.with_options(read_concern=ReadConcern(level))
+            if await rows.find_one({"_id": key}, {"_id": 1}):
+                return
+    raise UnavailableError("an earlier attempt is not safely stored yet: try again")
 
 
 async def increment(collection: Collection, counts: Mapping[str, Mapping[str, int]]) -> None:

@@ -9,6 +9,8 @@ import contextlib
 import hashlib
 from collections.abc import AsyncIterator
 
+import pymongo
+
 from services.contracts.errors import UnavailableError
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage import mongo
@@ -61,5 +63,6 @@ class Mutex:
 async def _renew(lease: Lease) -> None:
     while True:
         await asyncio.sleep(lease.seconds / 3)
-        with contextlib.suppress(*mongo.FAILURES):
+        # One that waits longer for a majority would put the next one after the lease's end.
+        with contextlib.suppress(*mongo.FAILURES), pymongo.timeout(lease.seconds / 3):
             await lease.claim()

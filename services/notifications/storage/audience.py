@@ -114,10 +114,14 @@ class MongoAnnouncements:
 
     async def is_pending(self, subject_id: str) -> bool:
         """Tell whether some who have an interest in a subject are still to be told something."""
-        query = {"pending": True, "subjectId": subject_id}
-        rows = self._rows.find(query, {"_id": 1}, session=mongo.session())
-        # Few are pending; their index has them in this order.
-        return bool(await rows.sort("claimedAt").limit(1).to_list())
+        # Written, not only read: a last batch that is under way would miss what the caller does.
+        row = await self._rows.find_one_and_update(
+            {"pending": True, "subjectId": subject_id},
+            {"$inc": {"locks": 1}},
+            sort=[("claimedAt", ASCENDING)],  # few are pending; their index has them in this order
+            session=mongo.session(),
+        )
+        return row is not None
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
         """Remove those, of a kind, that name somebody or something; return how many there were."""

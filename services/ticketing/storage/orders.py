@@ -83,6 +83,7 @@ class MongoOrders:
         Raises:
             ConflictError: there is one of this id. A group that finds so at its end is halved
                 until this caller is alone.
+            UnavailableError: there is one, which a failover may still undo.
         """
         row = _document(order)
         try:
@@ -91,6 +92,7 @@ class MongoOrders:
             else:
                 await mongo.insert(self._rows, [row])
         except DuplicateKeyError as error:
+            await mongo.wait_until_replicated(self._rows, order.id)
             raise ConflictError("this purchase is being made already") from error
 
     async def save(self, order: Order) -> None:

@@ -5,7 +5,6 @@ from datetime import timedelta
 from pymongo import ASCENDING, IndexModel, ReturnDocument
 from pymongo.errors import DuplicateKeyError
 
-from services.contracts.errors import UnavailableError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -43,9 +42,8 @@ class MongoProviderNews:
         row = {**to_document(news), "receivedAt": now, "dueAt": now + CLAIM_TIMEOUT}
         try:
             await self._rows.insert_one(row)
-        except DuplicateKeyError as error:
-            if await self._rows.find_one({"_id": news.id}, {"_id": 1}) is None:  # a majority read
-                raise UnavailableError("this news is not replicated yet") from error
+        except DuplicateKeyError:
+            await mongo.wait_until_replicated(self._rows, news.id)
             return False
         return True
 

@@ -1,5 +1,6 @@
 """What only the primary has is acknowledged to nobody: a failover would roll it back."""
 
+import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from functools import partial
@@ -9,15 +10,19 @@ from pymongo import WriteConcern
 from pymongo.errors import PyMongoError
 
 from services.contracts.errors import UnavailableError
+from services.kit.caching.change_stream import ChangeStream
 from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoBlocks
 from services.ticketing.application.ports import News
+from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment
 from services.ticketing.storage.provider_news import MongoProviderNews
 from services.ticketing.storage.rush import RushCommit
+from ticketing.test_storage import EVENT, Replica, sell
 
 
 @pytest.fixture(autouse=True)
@@ -92,3 +97,30 @@ async def test_a_transaction_sees_copies_of_the_one_before_it(database: Mongo) -
         with pytest.raises(PyMongoError):
             await database.transaction(look)
     assert [block.blocker_id for block in found] == ["a"]
+
+
+async def test_a_repeated_purchase_is_not_told_that_its_key_is_used_up(mongo_url: str) -> None:
+    """A client would take a new key then, and buy twice."""
+    shop = Replica(mongo_url)
+    await shop.ports["events"].put(EVENT, Event(creator_id="club", status="PUBLISHED"), 1)
+    buy = partial(shop.buy, (await sell(shop)).id, "anna", key="the-same-key")
+    async with lagging(shop.database, "orders"):
+        with pytest.raises(PyMongoError):
+            await buy()
+        with pytest.raises(UnavailableError):
+            await buy()
+    assert [(await buy()).id] == await shop.database["orders"].distinct("_id")
+    await shop.database.close()
+
+
+async def test_a_new_change_stream_tells_of_what_no_read_could_see_yet(database: Mongo) -> None:
+    changed, opened = asyncio.Queue[list[str]](), asyncio.Event()
+    stream = ChangeStream(database["a"], "", changed=changed.put_nowait, interrupted=opened.set)
+    async with lagging(database, "a"):
+        await store_on_primary(database, "a", {"_id": "late"})
+        following = asyncio.create_task(stream.run())
+        await asyncio.wait_for(opened.wait(), 10)
+    try:
+        assert await asyncio.wait_for(changed.get(), 10) == ["late"]
+    finally:
+        await cancel_and_wait(following)
