@@ -938,12 +938,8 @@ async def test_a_replica_stays_alive_while_it_tells_who_went_with_a_dead_one(
 
     monkeypatch.setattr(journal, "apart", slowly)
     async with Redis.from_url(cache) as redis:
-        await (
-            redis.pipeline()
-            .sadd(presence.REPLICAS, "dead")
-            .sadd("live:users:dead", "anna")
-            .execute()
-        )
+        await redis.sadd(presence.REPLICAS, "dead")
+        await redis.sadd("live:users:dead", "anna")
         async with replicas(journal, cache, 1):
             await asyncio.wait_for(telling.wait(), MAX_END_SECONDS)
             signs_of_life = partial(redis.keys, "live:life:*")

@@ -195,7 +195,9 @@ async def test_an_upload_overtakes_resizes_that_wait(pool: ImageWorkerPool) -> N
     async def read() -> bytes:
         return picture()
 
-    resizes = [asyncio.create_task(pool.resize(read, 320, "webp")) for _ in range(5)]
+    resizes = [
+        asyncio.create_task(pool.resize(read, 320, domain.ImageEncoding.WEBP)) for _ in range(5)
+    ]
     await asyncio.create_task(pool.sanitize(io.BytesIO(picture())))
     assert sum(one.done() for one in resizes) == 1
     await asyncio.gather(*resizes)

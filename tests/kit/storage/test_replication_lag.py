@@ -16,6 +16,7 @@ from services.kit.messaging.inbox import Inbox
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
+from services.kit.storage.ports import Block
 from services.kit.storage.replica import MongoBlocks
 from services.ticketing.application.ports import News
 from services.ticketing.domain.events import Event
@@ -86,7 +87,7 @@ async def test_an_order_that_may_be_stored_is_not_refused(database: Mongo) -> No
 
 async def test_a_transaction_sees_copies_of_the_one_before_it(database: Mongo) -> None:
     """Their locks do not conflict, so it must know what that one wrote."""
-    found = []
+    found: list[Block] = []
 
     async def look() -> None:
         found.extend(await MongoBlocks(database).between("a", "b"))
