@@ -15,7 +15,7 @@ images:
   product: eventonight:0.1.0 # services, landing page, demo
   mongodb: mongo:7.0
   rabbitmq: rabbitmq:4.1-management # the plain image turns off the counts that the operator reads
-  keycloak: quay.io/keycloak/keycloak:26.4
+  keycloak: quay.io/keycloak/keycloak:26.7.3
   postgres: postgres:15
   redis: redis:7.4
   s3: chrislusf/seaweedfs:4.48

@@ -279,3 +279,23 @@ def test_a_reinstallation_takes_no_nodes_from_the_broker(api: ApiServer) -> None
     )
     assert "the volume data-rabbitmq-1 is there" in refused.stderr
     install(api)
+
+
+def test_another_minor_release_of_keycloak_starts_only_after_the_old_one_stopped(
+    api: ApiServer, installed: dict[str, Object]
+) -> None:
+    def stop() -> None:
+        path = f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/keycloak/scale"
+        headers = {"Content-Type": "application/merge-patch+json"}
+        api.http.patch(path, json={"spec": {"replicas": 0}}, headers=headers).raise_for_status()
+
+    (container,) = installed["deployments/keycloak"]["spec"]["template"]["spec"]["containers"]
+    install(api, "--set", f"images.keycloak={container['image'].rpartition('.')[0]}.99")
+    newer = "--set", "images.keycloak=registry.example:5000/keycloak:99.1.0"
+    refused = helm_of(api, "upgrade", "etn", str(CHART), *helm.options("dev"), *newer)
+    assert "cannot run beside 99.1" in refused.stderr
+    stop()
+    install(api, *newer)
+    replicas = everything(api)["deployments/keycloak"]["spec"]["replicas"]
+    stop()
+    assert replicas == 1

@@ -1,6 +1,16 @@
 {{- if .Values.keycloak.enabled }}
 {{- $part := list . "keycloak" }}
 {{- $v := .Values.keycloak }}
+{{- /* A new minor release migrates the database under the old pods. Tags that name none are not compared. */}}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace "keycloak" }}
+{{- if or (dig "spec" "replicas" 0 $running) (dig "status" "replicas" 0 $running) }}
+{{- $minor := `:\d\d\.\d+` }}
+{{- $old := regexFind $minor (first $running.spec.template.spec.containers).image | trimPrefix ":" }}
+{{- $new := regexFind $minor .Values.images.keycloak | trimPrefix ":" }}
+{{- if and $old $new (ne $old $new) }}
+{{- fail (printf "images.keycloak: expected %s, which runs and cannot run beside %s; or back up its database and stop it first: kubectl --namespace %s scale deployment/keycloak --replicas=0" $old $new .Release.Namespace) }}
+{{- end }}
+{{- end }}
 {{- $database := .Values.postgres.external }}
 {{- $ca := "" }}
 {{- $options := "" }}
