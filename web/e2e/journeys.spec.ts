@@ -190,7 +190,8 @@ test("a cancellation whose answer was lost still leads to the refund", async () 
   await organization.getByRole("button", { name: "Cancel event" }).click();
   await loseAnswers(organization, "**/*ifStatus=PUBLISHED");
   await organization.getByRole("dialog").getByRole("button", { name: "Cancel event" }).click();
-  await expect(organization.getByText(/^That could not be saved/).first()).toBeVisible();
+  await expect(organization.getByText(/may be cancelled already/).first()).toBeVisible();
+  await expect(organization.getByRole("button", { name: "Keep it" })).toBeHidden();
   await organization.reload();
   await expect(organization.getByText("The guests wait for their money.")).toBeVisible();
 });

@@ -1,16 +1,21 @@
 /** Asking a service, and reading what it answers. */
 import { Failure, failure } from "@/api/failure";
 
+const ANSWER_MS = 20_000;
+
 /**
- * Sends a request.
- * @param given aborted by whoever wants no answer any more.
- * @throws {Failure} of status 0 where none comes.
+ * Sends a request, with an access token if there is one.
+ * @throws {Failure} of status 0 where no answer comes in time.
  */
-export async function reach(request: Request, given = request.signal): Promise<Response> {
+export async function reach(request: Request, token = ""): Promise<Response> {
+  const sent = new Request(request, {
+    signal: AbortSignal.any([request.signal, AbortSignal.timeout(ANSWER_MS)]),
+  });
+  if (token) sent.headers.set("Authorization", `Bearer ${token}`);
   try {
-    return await fetch(request);
+    return await fetch(sent);
   } catch (error) {
-    if (given.aborted) throw error;
+    if (request.signal.aborted) throw error;
     throw new Failure(0, String(error));
   }
 }

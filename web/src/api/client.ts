@@ -13,8 +13,6 @@ import { accessToken, renew, userId } from "@/users/session";
 
 export { body } from "@/api/answers";
 
-const ANSWER_MS = 20_000;
-
 export const chat = client<ChatPaths>("chat");
 export const events = client<EventPaths>("events");
 export const interactions = client<InteractionPaths>("interactions");
@@ -50,17 +48,17 @@ export function queuedForUser<T>(subject: string, change: () => Promise<T>): Pro
 /** Sends a request as whoever is signed in; once more with a new token where theirs is refused. */
 async function send(request: Request): Promise<Response> {
   const token = await accessToken();
-  const again = token ? request.clone() : request;
-  const response = await transmit(request, token);
-  if (response.status !== 401 || !token) return response;
+  if (!token) return userId.value ? sendUnrenewed(request) : reach(request);
+  const again = request.clone();
+  const response = await reach(request, token);
+  if (response.status !== 401) return response;
   const renewed = await renew();
-  return renewed ? transmit(again, renewed) : response;
+  return renewed ? reach(again, renewed) : response;
 }
 
-async function transmit(request: Request, token: string): Promise<Response> {
-  const sent = new Request(request, {
-    signal: AbortSignal.any([request.signal, AbortSignal.timeout(ANSWER_MS)]),
-  });
-  if (token) sent.headers.set("Authorization", `Bearer ${token}`);
-  return reach(sent, request.signal);
+/** Asks as a visitor for a user who gets no token just now; a visitor's refusal is not theirs. */
+async function sendUnrenewed(request: Request): Promise<Response> {
+  const response = await reach(request);
+  if ([401, 403, 404].includes(response.status)) throw new Failure(503, "session: not renewed");
+  return response;
 }

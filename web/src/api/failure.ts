@@ -15,6 +15,16 @@ export class Failure extends Error {
   ) {
     super(message);
   }
+
+  /** Whether what was asked for may have been done all the same. */
+  get isInDoubt(): boolean {
+    return this.status === 0 || this.status >= 500;
+  }
+
+  /** Whether this says nothing against the request itself: the same may go well later. */
+  get isTransient(): boolean {
+    return this.isInDoubt || [401, 408, 429].includes(this.status);
+  }
 }
 
 interface Told {

@@ -10,15 +10,17 @@ export type Problems = Record<string, string>;
  * Sends a form.
  * @param form its element, whose fields are named as the service names them.
  * @param send what is done with it once every field is filled in.
- * @param read what the form itself has to say of some refusals.
+ * @param read what the form itself has to say of some refusals; told whether an earlier attempt
+ *   may have had its effect.
  */
 export function useSending(
   form: Readonly<Ref<HTMLFormElement | null>>,
   send: () => Promise<unknown>,
-  read: (failure: Failure) => Problems | undefined = () => undefined,
+  read: (failure: Failure, mayHaveArrived: boolean) => Problems | undefined = () => undefined,
 ) {
   const problems = ref<Problems>({});
   const isSending = ref(false);
+  let mayHaveArrived = false;
 
   async function refuse(found: Problems): Promise<void> {
     problems.value = found;
@@ -34,9 +36,11 @@ export function useSending(
     try {
       await send();
       problems.value = {};
+      mayHaveArrived = false;
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
-      await refuse(read(error) ?? placed(toldOf(error), form.value));
+      await refuse(read(error, mayHaveArrived) ?? placed(toldOf(error), form.value));
+      mayHaveArrived ||= error.isInDoubt;
     } finally {
       isSending.value = false;
     }

@@ -170,3 +170,14 @@ it("does not sell again what was withdrawn elsewhere", async () => {
   await stale().save();
   expect(vi.mocked(changeTickets).mock.lastCall?.[1].made).toEqual([]);
 });
+
+it("does not count as saved what is typed back after a save without an answer", async () => {
+  const saving = opened();
+  saving.form.title = "Luna Nuova";
+  vi.mocked(changeEvent).mockRejectedValueOnce(new Error("no connection"));
+  await saving.save();
+  saving.form.title = EVENT.title;
+  expect(saving.isWhole.value).toBe(false);
+  await saving.save();
+  expect(saving.isWhole.value).toBe(true);
+});

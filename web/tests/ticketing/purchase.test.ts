@@ -59,6 +59,17 @@ describe("a purchase", () => {
     expect(held("night")).toEqual(one);
   });
 
+  it("that is turned away holds nothing, and does not forget one whose answer was lost", async () => {
+    async function heldAfter(status: number, items: Item[]): Promise<Item[]> {
+      post.mockRejectedValueOnce(new Failure(status, "not now"));
+      await expect(buy("night", items, () => undefined)).rejects.toThrow();
+      return held("night");
+    }
+    expect(await heldAfter(429, two)).toEqual([]);
+    expect(await heldAfter(0, two)).toEqual(two);
+    expect(await heldAfter(429, one)).toEqual(two);
+  });
+
   it("buys nothing more where what was held is paid by now", async () => {
     await buy("night", two, () => undefined);
     post.mockResolvedValueOnce({ status: { value: "COMPLETED" } });

@@ -107,6 +107,7 @@ export async function giveUp(eventId: string): Promise<void> {
 async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
   const note = (part: Partial<Purchase>) =>
     keep(eventId, { items, key, ...recall(eventId), unanswered: undefined, ...part });
+  const isRepeated = recall(eventId)?.unanswered?.key === key;
   note({ unanswered: { items, key } });
   const answer = ticketing.POST("/checkout-sessions", {
     params: { header: { "Idempotency-Key": key } },
@@ -119,7 +120,9 @@ async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
     },
   });
   const { orderId, redirectUrl, expiresAt } = await body(answer).catch((error: unknown) => {
-    if (isRefusal(error)) note({});
+    // A request that was turned away holds nothing, but says nothing of the one before it.
+    const wasNotDone = error instanceof Failure && !error.isInDoubt;
+    if (isRepeated ? isRefusal(error) : wasNotDone) note({});
     throw error;
   });
   const hold = { items, key, orderId, url: redirectUrl, until: expiresAt * 1_000 };
@@ -129,7 +132,7 @@ async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
 
 /** Tells whether the service said no, so that nothing is held. */
 function isRefusal(error: unknown): boolean {
-  return error instanceof Failure && error.status >= 400 && error.status < 500;
+  return error instanceof Failure && !error.isTransient;
 }
 
 /** The name that is on tickets without another one. */

@@ -36,13 +36,15 @@ const { problems, isSending, submit } = useSending(
   read,
 );
 
-function read({ message, field }: Failure): Problems | undefined {
+function read({ message, field }: Failure, mayHaveArrived: boolean): Problems | undefined {
   if (field === "newPassword") return { newPassword: t("users.weakPassword") };
   if (/one-time code/.test(message)) {
     wantsCode.value = true;
     return { otp: t("users.codeWanted") };
   }
-  if (field === "currentPassword") return { currentPassword: t("users.wrongCurrent") };
+  if (field === "currentPassword") {
+    return { currentPassword: t(mayHaveArrived ? "users.maybeChanged" : "users.wrongCurrent") };
+  }
 }
 </script>
 

@@ -32,10 +32,12 @@ const { problems, isSending, submit } = useSending(
   read,
 );
 
-function read({ code, field }: Failure): Problems | undefined {
+function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | undefined {
   lacksStep.value = code === "required-action";
   if (lacksStep.value) return { "": t("users.stepMissing") };
-  if (code === "already-registered") return { username: t("users.taken") };
+  if (code === "already-registered") {
+    return { username: t(mayHaveArrived ? "users.maybeRegistered" : "users.taken") };
+  }
   if (field === "email") return { email: t("users.notAnEmail") };
   if (field === "username") return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };

@@ -12,6 +12,7 @@ const { id, isDraft } = defineProps<{ id: string; isDraft: boolean }>();
 const emit = defineEmits<{ removed: [] }>();
 
 const isAsking = ref(false);
+const mayBeCancelled = ref(false);
 const { mutateAsync, isLoading } = useRemoval();
 const { sold, refetch } = useSold(() => id);
 watch(isAsking, (asking) => asking && void refetch());
@@ -27,6 +28,8 @@ async function remove(): Promise<void> {
   } catch (error) {
     const isOther = error instanceof Failure && error.status === 409;
     isAsking.value = !isOther;
+    mayBeCancelled.value ||= !isDraft && error instanceof Failure && error.isInDoubt;
+    if (mayBeCancelled.value && !isOther) return tell(t("editor.maybeCancelled"), "bad");
     tell(t(isOther ? "editor.notRemoved" : "problem.notSaved"), "bad");
   }
 }
@@ -42,7 +45,9 @@ async function remove(): Promise<void> {
       <button type="button" class="button danger" :aria-disabled="isLoading" @click="remove">
         {{ t(isDraft ? "editor.delete" : "editor.cancel") }}
       </button>
-      <button type="button" class="button" @click="isAsking = false">{{ t("editor.keep") }}</button>
+      <button v-if="!mayBeCancelled" type="button" class="button" @click="isAsking = false">
+        {{ t("editor.keep") }}
+      </button>
     </p>
   </ModalDialog>
 </template>

@@ -13,7 +13,12 @@ export function useRemoval() {
     mutation: async ({ id, isPaidBack }: { id: string; isPaidBack: boolean }) => {
       // A draft that has been published meanwhile would be cancelled.
       const query = { ifStatus: isPaidBack ? "PUBLISHED" : "DRAFT" };
-      await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
+      try {
+        await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
+      } catch (error) {
+        // Only its creator is offered this: a draft that is "not theirs" is gone already.
+        if (isPaidBack || !(error instanceof Failure && error.status === 403)) throw error;
+      }
       return !isPaidBack || payBack(id);
     },
     onSettled: () => cache.invalidateQueries({ key: ["events"] }, false),
@@ -29,8 +34,8 @@ async function payBack(id: string): Promise<boolean> {
       );
       return true;
     } catch (error) {
-      const isEarly = error instanceof Failure && (error.status === 409 || error.status === 0);
-      if (!isEarly) return false;
+      const mayPass = error instanceof Failure && (error.status === 409 || error.isInDoubt);
+      if (!mayPass) return false;
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   }

@@ -44,11 +44,14 @@ export function useSaving({ event, types }: Start) {
   const isUnsent = computed(
     () => picture.value !== null || !content.isSame(next.value, saved.value),
   );
+  // After a save in doubt, to type the old values again does not bring them back.
   const isWhole = computed(
-    () => isOver.value || (!isUnsent.value && content.isSame(form, saved.value)),
+    () =>
+      isOver.value ||
+      (!failure.value?.isInDoubt && !isUnsent.value && content.isSame(form, saved.value)),
   );
   const state = computed<SaveState>(() => {
-    if (failure.value && !mayPass(failure.value)) return "refused";
+    if (failure.value && !failure.value.isTransient) return "refused";
     // Only drafts are tried again by themselves.
     if (failure.value) return isDraft.value ? "failed" : "changed";
     if (isLoading.value) return "saving";
@@ -82,7 +85,7 @@ export function useSaving({ event, types }: Start) {
         wait = RETRY_MS;
       } catch (error) {
         failure.value = error instanceof Failure ? error : new Failure(0, String(error));
-        if (isDraft.value && mayPass(failure.value)) later(failure.value.wait * 1_000 || wait);
+        if (isDraft.value && failure.value.isTransient) later(failure.value.wait * 1_000 || wait);
         wait = Math.min(wait * 2, MAX_RETRY_MS);
         return false;
       }
@@ -239,9 +242,4 @@ export type Saving = ReturnType<typeof useSaving>;
 
 function copy<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
-}
-
-/** Tells whether trying the same again may go well. */
-function mayPass({ status }: Failure): boolean {
-  return status === 0 || status === 401 || status === 429 || status >= 500;
 }
