@@ -106,6 +106,8 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
     active, ids = isinstance(message, BlockCreated), (message.blocker_id, message.blocked_id)
     await use_cases.notifications.blocks.set_block(*ids, delivery.version, active=active)
     if active:
+        # Followers who are being told just now would be missed.
+        await use_cases.notifications.notifications.lock("friend-goes")
         withdraw = use_cases.notifications.notifications.withdraw
         for user_id, other in (ids, ids[::-1]):
             await withdraw("friend-goes", other, user_id=user_id)

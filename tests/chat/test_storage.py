@@ -1,7 +1,7 @@
 """Two processes on one database: one conversation for a pair, each message stored once."""
 
 import asyncio
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any
 
 import pymongo.monitoring
@@ -16,7 +16,7 @@ from services.chat.storage import conversations, messages, users
 from services.chat.storage.conversations import MongoConversations
 from services.chat.storage.messages import MongoMessages
 from services.chat.storage.users import MongoUsers
-from services.contracts.errors import InvalidError
+from services.contracts.errors import ConflictError, InvalidError
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
@@ -131,3 +131,18 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
     assert len(plans) > 30
     assert [plan.command for plan in plans if "COLLSCAN" in plan.stages] == []
+
+
+async def test_a_retry_that_a_withdrawal_overtakes_brings_nothing_back(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    service = MessageUseCases(**replicas[0])
+    sent = await service.start(ANNA, "anna", "club", "Ciao", "key")
+
+    async def after_the_withdrawal(work: Callable[[], Awaitable[Message]]) -> Message:
+        await service.withdraw(ANNA, "anna", sent.conversation_id, sent.id)
+        return await database.transaction(work)
+
+    overtaken = MessageUseCases(**replicas[0] | {"transaction": after_the_withdrawal})
+    with pytest.raises(ConflictError, match="taken back"):
+        await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")

@@ -384,3 +384,16 @@ async def test_a_night_that_is_deleted_during_its_last_batch_leaves_no_interests
 
     await database.transaction(overtaken)
     assert not await telling.interests.subjects("anna")
+
+
+async def test_a_follower_who_was_just_blocked_is_not_told_where_a_friend_goes(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    telling = AnnouncementUseCases(**replicas[0])
+    for name in ("bruno", "carla"):
+        follow = Interest(user_id=name, subject_id="anna", active=True)
+        await telling.interests.put(f"{name}:anna", follow, 1)
+    await telling.announce("friend-goes", "anna", {"eventId": "e"}, "anna", "e")
+    await telling.blocks.set_block("anna", "bruno", 1, active=True)
+    await database.transaction(telling.tell_some)
+    assert await database["notifications"].distinct("userId") == ["carla"]

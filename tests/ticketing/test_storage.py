@@ -513,3 +513,19 @@ async def test_keys_are_shared_and_older_ones_stay(replicas: list[Replica]) -> N
     assert keys[1].sign("ticket_1").startswith("2.")
     assert keys[0].is_genuine("ticket_1", signed)
     assert keys[0].is_genuine("ticket_1", keys[1].sign("ticket_1"))
+
+
+async def test_a_refund_does_not_miss_the_buyers_order_that_is_paid_meanwhile(
+    replicas: list[Replica],
+) -> None:
+    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    refunded, other = [await replicas[0].buy(sold.id, "anna", count) for count in (1, 2)]
+    rivals = [replicas[1].checkouts.settle(other.id, Payment(id="pi", received=other.total))]
+
+    async def overtaken() -> bool:
+        order = await orders.get(refunded.id)
+        if rivals:
+            await asyncio.create_task(rivals.pop(), context=contextvars.Context())
+        return bool(await orders.has_others(order))
+
+    assert await replicas[0].database.transaction(overtaken)

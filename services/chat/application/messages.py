@@ -1,6 +1,5 @@
 """Writing to each other, and reading it."""
 
-import asyncio
 from collections.abc import Mapping
 from contextlib import suppress
 
@@ -100,9 +99,7 @@ class MessageUseCases(Ports):
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
         draft = _draft(user_id, content, event_id, key)
-        sender, _ = await asyncio.gather(
-            self.writer(user_id, conversation_id), self._check_kept(draft)
-        )
+        sender = await self.writer(user_id, conversation_id)
 
         async def work() -> Message:
             conversation = await self.conversations.advance(conversation_id, self.clock())
@@ -128,6 +125,7 @@ class MessageUseCases(Ports):
                 words = "Idempotency-Key: expected a new one for another message"
                 raise KeyReusedError(words, field="Idempotency-Key")
             return stored
+        await self._check_kept(draft)
         message = Message(
             id=draft.id,
             conversation_id=conversation.id,

@@ -68,7 +68,9 @@ class MongoMessages:
 
     async def is_removed(self, message_id: str) -> bool:
         """Tell whether a message was taken back within the last day."""
-        return await self._removed.find_one({"_id": message_id}, {"_id": 1}) is not None
+        return (
+            await self._removed.find_one({"_id": message_id}, session=mongo.session()) is not None
+        )
 
     async def page(
         self, conversation_id: str, asked: Window, before: int | None

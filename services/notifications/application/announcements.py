@@ -5,7 +5,7 @@ that dies repeats nothing, and two announcements take turns.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -13,7 +13,14 @@ from msgspec.structs import replace
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import local_text
 from services.notifications.application.ports import Ports
-from services.notifications.domain import REMINDER, Announcement, Event, ListedKind, notification
+from services.notifications.domain import (
+    REMINDER,
+    Announcement,
+    Event,
+    ListedKind,
+    Notification,
+    notification,
+)
 
 BATCH = 500
 CANCELLED: Final = "event-cancelled"
@@ -123,7 +130,10 @@ class AnnouncementUseCases(Ports):
             notification(one.type, user_id, one.metadata, one.about, at, one.id)
             for user_id in dict.fromkeys(user_ids)
         ]
-        await self.deliver(news)
+        if news and one.type == "friend-goes":
+            await self._deliver_unless_blocked(news, one.subject_id)
+        else:
+            await self.deliver(news)
         is_last = len(user_ids) < BATCH
         if is_last and one.type == CANCELLED and await self.events.get(one.subject_id) is None:
             with write_budget.limited() as budget:
@@ -132,6 +142,13 @@ class AnnouncementUseCases(Ports):
         position = user_ids[-1] if user_ids else one.position
         await self.announcements.advance(one, None if is_last else position)
         return True
+
+    async def _deliver_unless_blocked(self, news: Sequence[Notification], friend_id: str) -> None:
+        """Tell followers of a friend; a block ends their follow only by a later message."""
+        blocks = await self.blocks.among([(one.user_id, friend_id) for one in news])
+        apart = {user_id for one in blocks for user_id in (one.blocker_id, one.blocked_id)}
+        await self.deliver([one for one in news if one.user_id not in apart])
+        await self.notifications.lock("friend-goes")
 
 
 def _cancellation(event_id: str, event: Event) -> Mapping[str, Any]:

@@ -194,9 +194,11 @@ class MongoOrders:
     async def has_others(self, order: Order) -> bool:
         """Tell whether a buyer has good tickets for the same event by other orders."""
         others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
-        query = {**others, "tickets.status": {"$in": [*SOLD]}}
+        sold, lock = {"tickets.status": {"$in": [*SOLD]}}, {"$inc": {"locks": 1}}
         # Written, not only read: two refunds at once would each count on the other's tickets.
-        done = await self._rows.update_one(query, {"$inc": {"locks": 1}}, session=mongo.session())
+        done = await self._rows.update_one(others | sold, lock, session=mongo.session())
+        if not done.matched_count:  # and one that is paid just now would be missed
+            await self._rows.update_many(others, lock, session=mongo.session())
         return done.matched_count == 1
 
     async def event_ids(self, user_id: str) -> Collection[str]:
