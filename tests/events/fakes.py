@@ -114,7 +114,7 @@ class Events:
     async def open_ids(self, user_id: str, now: datetime) -> Sequence[str]:
         open_ = {Status.DRAFT, Status.PUBLISHED}
         mine = [one for one in self._rows.values() if one.creator_id == user_id]
-        return [one.id for one in mine if one.status in open_ or one.ongoing_at(now)]
+        return [one.id for one in mine if one.status_at(now) in open_ or one.ongoing_at(now)]
 
     async def ended_between(
         self, user_id: str, since: datetime, until: datetime

@@ -68,9 +68,8 @@ class MongoMessages:
 
     async def is_removed(self, message_id: str) -> bool:
         """Tell whether a message was taken back within the last day."""
-        return (
-            await self._removed.find_one({"_id": message_id}, session=mongo.session()) is not None
-        )
+        row = await self._removed.find_one({"_id": message_id}, session=mongo.session())
+        return row is not None
 
     async def page(
         self, conversation_id: str, asked: Window, before: int | None

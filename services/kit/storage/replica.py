@@ -55,9 +55,8 @@ class MongoReplica(Generic[T]):
         """Return the copies that there are, by id, as the caller's transaction sees them."""
         if not keys:
             return {}
-        rows = self._rows.find({"_id": {"$in": list(keys)}}, session=mongo.session()).limit(
-            len(keys)
-        )
+        query = {"_id": {"$in": list(keys)}}
+        rows = self._rows.find(query, session=mongo.session()).limit(len(keys))
         return {row["_id"]: msgspec.convert(row, self._kind) async for row in rows}
 
     async def put(self, key: str, value: T, version: int) -> T | None:

@@ -36,10 +36,10 @@ async function save(given: Rating): Promise<void> {
       await body(interactions.POST("/events/{event_id}/reviews", { params, body: created }));
       return;
     } catch (error) {
-      const status = error instanceof Failure ? error.status : 0;
-      mayHaveArrived ||= status === 0 || status >= 500;
+      const failure = error instanceof Failure ? error : new Failure(0, String(error));
+      mayHaveArrived ||= failure.isInDoubt;
       // Any other review that is there was written elsewhere, and is not replaced unseen.
-      if (status !== 409 || !mayHaveArrived) throw error;
+      if (failure.status !== 409 || !mayHaveArrived) throw error;
     }
   }
   await body(interactions.PUT("/events/{event_id}/reviews/{user_id}", { params, body: sent }));
