@@ -1,7 +1,7 @@
 /** One typed client per service, all on the page's own origin. */
 import createClient from "openapi-fetch";
 import { reach } from "@/api/answers";
-import { Failure, failure } from "@/api/failure";
+import { Failure, failure, NOT_RENEWED } from "@/api/failure";
 import { queued } from "@/api/queue";
 import type { paths as ChatPaths } from "@/api/types/chat";
 import type { paths as EventPaths } from "@/api/types/events";
@@ -59,6 +59,8 @@ async function send(request: Request): Promise<Response> {
 /** Asks as a visitor for a user who gets no token just now; a visitor's refusal is not theirs. */
 async function sendUnrenewed(request: Request): Promise<Response> {
   const response = await reach(request);
-  if ([401, 403, 404].includes(response.status)) throw new Failure(503, "session: not renewed");
+  if ([401, 403, 404].includes(response.status)) {
+    throw new Failure(503, "session: not renewed", "", NOT_RENEWED);
+  }
   return response;
 }

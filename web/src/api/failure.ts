@@ -1,3 +1,6 @@
+/** The code of the app's own 503: a request was turned away for want of a token. */
+export const NOT_RENEWED = "session-not-renewed";
+
 /** An answer that is none of the wished ones, in one form whatever service gave it. */
 export class Failure extends Error {
   /**
@@ -18,12 +21,12 @@ export class Failure extends Error {
 
   /** Whether what was asked for may have been done all the same. */
   get isInDoubt(): boolean {
-    return this.status === 0 || this.status >= 500;
+    return this.status === 0 || (this.status >= 500 && this.code !== NOT_RENEWED);
   }
 
   /** Whether this says nothing against the request itself: the same may go well later. */
   get isTransient(): boolean {
-    return this.isInDoubt || [401, 408, 429].includes(this.status);
+    return this.isInDoubt || [401, 408, 429, 503].includes(this.status);
   }
 }
 

@@ -17,6 +17,19 @@ it.each([
   await expect(beside(ADDRESS)).rejects.toMatchObject({ status });
 });
 
+it.each([
+  [401, false],
+  [503, true],
+])("tells whether a %i without a token leaves a doubt: %s", async (status, isInDoubt) => {
+  userId.value = "ada";
+  vi.stubGlobal("fetch", async () => new Response("", { status }));
+  await expect(beside(ADDRESS)).rejects.toMatchObject({
+    status: 503,
+    isInDoubt,
+    isTransient: true,
+  });
+});
+
 it("gives up any request whose time is over", async () => {
   vi.spyOn(AbortSignal, "timeout").mockReturnValueOnce(AbortSignal.abort());
   vi.stubGlobal("fetch", async ({ signal }: Request) => signal.throwIfAborted());

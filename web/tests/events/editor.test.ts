@@ -87,6 +87,20 @@ describe("what is typed", () => {
     expect(ticketChanges(saved, saveable(form, saved, true)).removed).toEqual([]);
   });
 
+  it("has a type once whose renaming got no response", () => {
+    const typed = opened();
+    Object.assign(typed.tickets[0] ?? {}, { name: "Late" });
+    const current = formOf(EVENT, [{ ...TYPE, id: "ett_2", type: "Late" }], ZONE);
+    expect(restored(current, opened(), typed).tickets).toMatchObject([
+      { id: "ett_2", name: "Late" },
+    ]);
+  });
+
+  it("leaves a type alone that was made anew elsewhere", () => {
+    const current = formOf(EVENT, [{ ...TYPE, id: "ett_2", lastPrice: 99 }], ZONE);
+    expect(restored(current, opened(), opened()).tickets).toEqual(current.tickets);
+  });
+
   it("is put on top of what was saved elsewhere meanwhile", () => {
     const typed = { ...opened(), title: "Luna Nuova", tickets: [...opened().tickets, ticket()] };
     const other = { ...TYPE, id: "ett_2", type: "vip" };

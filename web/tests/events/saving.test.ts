@@ -19,6 +19,7 @@ vi.mock("@pinia/colada", () => ({
   useQueryCache: () => ({ invalidateQueries() {} }),
 }));
 
+import { Failure } from "@/api/failure";
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
 import { changeEvent, changeTickets, readTickets } from "@/events/editor/saving/store";
 import { newTicket } from "@/events/editor/tickets/tickets";
@@ -169,6 +170,17 @@ it("takes over a price with its currency", async () => {
 it("does not sell again what was withdrawn elsewhere", async () => {
   await stale().save();
   expect(vi.mocked(changeTickets).mock.lastCall?.[1].made).toEqual([]);
+});
+
+it("stays in doubt of a save when the next one is turned away", async () => {
+  const saving = opened();
+  saving.form.title = "Luna Nuova";
+  for (const status of [0, 429]) {
+    vi.mocked(changeEvent).mockRejectedValueOnce(new Failure(status, ""));
+    await saving.save();
+  }
+  saving.form.title = EVENT.title;
+  expect(saving.isWhole.value).toBe(false);
 });
 
 it("does not count as saved what is typed back after a save without an answer", async () => {

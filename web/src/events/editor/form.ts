@@ -127,7 +127,7 @@ export function merged(current: Form, earlier: Form, typed: Form): Form {
 export function restored(current: Form, earlier: Form, typed: Form): Form {
   return merged(current, earlier, {
     ...typed,
-    tickets: recognized(typed.tickets, current.tickets),
+    tickets: recognized(earlier, typed, current.tickets),
   });
 }
 
@@ -179,11 +179,14 @@ export function madeUnanswered(saved: Form, tried: Form, stored: TicketFields[])
 }
 
 /** Returns types with the ids of those that were saved although no answer came. */
-function recognized(tickets: TicketFields[], saved: TicketFields[]): TicketFields[] {
-  const taken = new Set(tickets.map(({ id }) => id));
-  return tickets.map((ticket) => {
+function recognized(earlier: Form, typed: Form, saved: TicketFields[]): TicketFields[] {
+  const taken = new Set(typed.tickets.map(({ id }) => id));
+  const { made } = ticketChanges(earlier, typed);
+  return typed.tickets.map((ticket) => {
+    // A renamed type is made anew, but only after its old id is withdrawn.
+    if (!made.includes(ticket) || saved.some(({ id }) => id === ticket.id)) return ticket;
     const found = saved.find((one) => !taken.has(one.id) && folded(one) === folded(ticket));
-    return ticket.id || !found ? ticket : { ...ticket, id: found.id };
+    return found ? { ...ticket, id: found.id } : ticket;
   });
 }
 

@@ -1,8 +1,14 @@
 /** Beginning with an earlier event: a new draft of it, a week or more later. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { useRouter } from "vue-router";
-import { formOf } from "@/events/editor/form";
-import { changeTickets, makeDraft, readTickets, setPoster } from "@/events/editor/saving/store";
+import { formOf, type Form } from "@/events/editor/form";
+import {
+  changeTickets,
+  findUntouchedDraft,
+  makeDraft,
+  readTickets,
+  setPoster,
+} from "@/events/editor/saving/store";
 import { weeksLater } from "@/events/editor/when/when";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
@@ -17,6 +23,19 @@ export function hasOwnPoster({ poster }: Partial<Event>): boolean {
 export function useDuplicate() {
   const router = useRouter();
   const cache = useQueryCache();
+  // When a copy was asked for without a good response, by the id of its original.
+  const triedAt = new Map<string, number>();
+
+  async function makeCopy(originalId: string, form: Form): Promise<string> {
+    const at = triedAt.get(originalId);
+    const lost = at && (await findUntouchedDraft({ form, at }));
+    triedAt.set(originalId, at ?? Date.now());
+    // An original that is a fresh draft can look just like its copy.
+    const id = lost && lost !== originalId ? lost : await makeDraft(form);
+    triedAt.delete(originalId);
+    return id;
+  }
+
   return useMutation({
     mutation: async (event: Event) => {
       const earlier = formOf(event, await readTickets(event.eventId), "UTC");
@@ -27,7 +46,7 @@ export function useDuplicate() {
         ...{ id: "", saleStart: "", saleEnd: "", phases: [] },
       }));
       const form = { ...earlier, when: weeksLater(earlier.when, today), tickets };
-      const id = await makeDraft(form);
+      const id = await makeCopy(event.eventId, form);
       try {
         if (hasOwnPoster(event)) await setPoster(id, await picture(event.poster ?? ""));
         const changes = { made: tickets, changed: [], removed: [] };

@@ -34,7 +34,8 @@ async function payBack(id: string): Promise<boolean> {
       );
       return true;
     } catch (error) {
-      const mayPass = error instanceof Failure && (error.status === 409 || error.isInDoubt);
+      const mayPass =
+        error instanceof Failure && ([409, 503].includes(error.status) || error.isInDoubt);
       if (!mayPass) return false;
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }

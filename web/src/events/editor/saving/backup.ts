@@ -1,5 +1,6 @@
 /** What is typed and not saved yet, kept on this device over a reload, until signing out. */
 import type { Form } from "@/events/editor/form";
+import type { DraftAttempt } from "@/events/editor/saving/store";
 import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { onSignOut, userId } from "@/users/session";
 
@@ -7,6 +8,8 @@ export interface Backup {
   /** What was saved when it was typed. */
   earlier: Form;
   typed: Form;
+  /** The first save of a new event, while it has no good response. */
+  tried?: DraftAttempt;
 }
 
 /** What this tab has kept, as JSON by key. */

@@ -36,6 +36,7 @@ export function useSaving({ event, types }: Start) {
   const picture = shallowRef<Blob | null>(null);
   const isOver = ref(false);
   const failure = shallowRef<Failure | null>(null);
+  const isInDoubt = ref(false);
   const cache = useQueryCache();
   const { mutateAsync, isLoading } = useMutation({ mutation: saveAll });
 
@@ -47,8 +48,7 @@ export function useSaving({ event, types }: Start) {
   // After a save in doubt, to type the old values again does not bring them back.
   const isWhole = computed(
     () =>
-      isOver.value ||
-      (!failure.value?.isInDoubt && !isUnsent.value && content.isSame(form, saved.value)),
+      isOver.value || (!isInDoubt.value && !isUnsent.value && content.isSame(form, saved.value)),
   );
   const state = computed<SaveState>(() => {
     if (failure.value && !failure.value.isTransient) return "refused";
@@ -62,7 +62,7 @@ export function useSaving({ event, types }: Start) {
 
   let timer = 0;
   let wait = RETRY_MS;
-  let tried: { title: string; at: number } | undefined;
+  const tried = shallowRef(backup?.tried);
   // What was last sent without a good answer.
   let triedEvent: Form | undefined;
   let triedTickets: Form | undefined;
@@ -82,9 +82,11 @@ export function useSaving({ event, types }: Start) {
       try {
         await mutateAsync(wanted);
         failure.value = null;
+        isInDoubt.value = false;
         wait = RETRY_MS;
       } catch (error) {
         failure.value = error instanceof Failure ? error : new Failure(0, String(error));
+        isInDoubt.value ||= failure.value.isInDoubt;
         if (isDraft.value && failure.value.isTransient) later(failure.value.wait * 1_000 || wait);
         wait = Math.min(wait * 2, MAX_RETRY_MS);
         return false;
@@ -141,12 +143,19 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function make(sent: Form): Promise<void> {
-    const lost = tried && (await store.findDraft(tried.title, tried.at));
+    const lost = tried.value && (await findLost(tried.value));
     if (lost) await store.changeEvent(await eventOf(lost), sent, "DRAFT");
-    else tried = { title: sent.title, at: Date.now() };
+    else tried.value = { form: sent, at: Date.now() };
     const made = lost || (await store.makeDraft(sent));
     forget("");
     id.value = made;
+    tried.value = undefined;
+  }
+
+  function findLost(attempt: store.DraftAttempt): Promise<string> {
+    // A backup can be days old: it must not overwrite what was made of its draft since.
+    if (attempt === backup?.tried) return store.findUntouchedDraft(attempt);
+    return store.findDraft(attempt.form.title, attempt.at);
   }
 
   async function sendPicture(sent: Blob): Promise<void> {
@@ -209,9 +218,9 @@ export function useSaving({ event, types }: Start) {
   }
 
   const text = computed(() => JSON.stringify(form));
-  watch([text, saved, id], () => {
+  watch([text, saved, id, tried], () => {
     if (content.isSame(form, saved.value)) forget(id.value);
-    else keep(id.value, { earlier: saved.value, typed: form });
+    else keep(id.value, { earlier: saved.value, typed: form, tried: tried.value });
   });
   watch([text, picture], () => isDraft.value && later(PAUSE_MS));
   if (backup && isDraft.value) later(PAUSE_MS);

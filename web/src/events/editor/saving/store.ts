@@ -1,13 +1,19 @@
 /** Saving events, their posters and what is sold for them. */
 import { body, events, ticketing } from "@/api/client";
 import { Failure } from "@/api/failure";
-import { eventBody, isSame, type Form, type TicketChanges } from "@/events/editor/form";
+import { eventBody, formOf, isSame, type Form, type TicketChanges } from "@/events/editor/form";
 import { ticketBody, type TicketFields } from "@/events/editor/tickets/tickets";
 import { whenOf } from "@/events/editor/when/when";
-import type { Event } from "@/events/queries";
+import { eventOf, type Event } from "@/events/queries";
 import { userId } from "@/users/session";
 
 const SKEW_MS = 60_000;
+
+/** What was sent to make a draft, and when. */
+export interface DraftAttempt {
+  form: Form;
+  at: number;
+}
 
 /** Makes a draft, and returns its id. */
 export async function makeDraft(form: Form): Promise<string> {
@@ -28,6 +34,14 @@ export async function findDraft(title: string, since: number): Promise<string> {
   const isIt = (one: (typeof items)[number]) =>
     (one.title ?? "") === title.trim() && Date.parse(one.instant) > since - SKEW_MS;
   return items.find(isIt)?.eventId ?? "";
+}
+
+/** Does what `findDraft` does, but not for a draft with other fields or with tickets by now. */
+export async function findUntouchedDraft({ form, at }: DraftAttempt): Promise<string> {
+  const id = await findDraft(form.title, at);
+  if (!id || (await readTickets(id)).length) return "";
+  const stored = formOf(await eventOf(id), [], form.when.timeZone);
+  return isSame(eventBody(stored, "DRAFT"), eventBody(form, "DRAFT")) ? id : "";
 }
 
 /** Saves a form over an event as it is stored; its time stays to the second unless it was changed. */

@@ -1,0 +1,110 @@
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { effectScope, nextTick, ref } from "vue";
+
+vi.mock("@/users/session", () => ({ userId: { value: "me" }, onSignOut() {} }));
+vi.mock("@/kit/language", () => ({ t: String }));
+vi.mock("@/kit/pictures", () => ({}));
+vi.mock("vue-router", () => ({ useRouter() {} }));
+vi.mock("@/events/queries", () => ({
+  eventOf: async (id: string) => drafts.find(({ eventId }) => eventId === id),
+}));
+vi.mock("@/api/client", () => ({
+  body: (response: unknown) => response,
+  events: {
+    GET: async () => ({ items: drafts.toReversed() }),
+    POST: async (_: string, { body }: { body: { event: string } }) => post(JSON.parse(body.event)),
+    PUT() {},
+  },
+  ticketing: { GET: async () => types },
+}));
+vi.mock("@pinia/colada", () => ({
+  useMutation: ({ mutation }: { mutation: unknown }) => ({
+    mutateAsync: mutation,
+    isLoading: ref(false),
+  }),
+  useQueryCache: () => ({ invalidateQueries() {} }),
+}));
+
+import { Failure } from "@/api/failure";
+import { useDuplicate } from "@/events/editor/actions/duplicate";
+import { formOf } from "@/events/editor/form";
+import { keep } from "@/events/editor/saving/backup";
+import { useSaving, type Saving } from "@/events/editor/saving/saving";
+import type { Event } from "@/events/queries";
+
+const EVENT = { eventId: "earlier", title: "Luna", timeZone: "Europe/Rome" } as Event;
+const post = vi.fn(create);
+let drafts: Event[];
+let types: object[];
+
+function create(event: Event): Event {
+  const draft = { ...event, eventId: `${drafts.length + 1}`, instant: new Date().toISOString() };
+  drafts.push(draft);
+  return draft;
+}
+
+function loseNext(part: "request" | "response"): void {
+  post.mockImplementationOnce((event) => {
+    if (part === "response") create(event);
+    throw new Failure(0, "no connection");
+  });
+}
+
+beforeEach(() => {
+  drafts = [];
+  types = [];
+  vi.stubGlobal("window", Object.assign(new EventTarget(), { setTimeout() {} }));
+  for (const name of ["localStorage", "sessionStorage"]) {
+    const items = new Map<string, string>();
+    vi.stubGlobal(name, {
+      getItem: items.get.bind(items),
+      setItem: items.set.bind(items),
+      removeItem: items.delete.bind(items),
+    });
+  }
+});
+
+describe("a reloaded editor", () => {
+  const opened = () => effectScope().run(() => useSaving({ event: {}, types: [] })) as Saving;
+
+  it.each([
+    ["goes on with the draft whose response was lost", {}, [], "1"],
+    ["leaves that draft alone once it was edited", { description: "Due sale" }, [], "2"],
+    ["leaves that draft alone once it has tickets", {}, [{}], "2"],
+  ])("%s", async (_, edits, addedTypes, id) => {
+    const first = opened();
+    first.form.title = "Luna";
+    loseNext("response");
+    await first.save();
+    first.form.title = "Luna Nuova";
+    await nextTick();
+    Object.assign(drafts[0] ?? {}, edits);
+    types = addedTypes;
+    const second = opened();
+    expect(await second.save()).toBe(true);
+    expect(second.id.value).toBe(id);
+  });
+
+  it("saves a backup that tells of no attempt", async () => {
+    keep("", { earlier: formOf({}, [], "UTC"), typed: formOf(EVENT, [], "UTC") });
+    await opened().save();
+    expect(drafts).toMatchObject([{ title: "Luna" }]);
+  });
+});
+
+describe("duplicating again", () => {
+  it("goes on with the draft whose response was lost, once", async () => {
+    const { mutateAsync } = useDuplicate();
+    loseNext("response");
+    await expect(mutateAsync(EVENT)).rejects.toThrow("no connection");
+    expect([await mutateAsync(EVENT), await mutateAsync(EVENT)]).toEqual(["1", "2"]);
+  });
+
+  it("does not take a fresh original for its copy", async () => {
+    const { mutateAsync } = useDuplicate();
+    const original = create(EVENT);
+    loseNext("request");
+    await expect(mutateAsync(original)).rejects.toThrow("no connection");
+    expect(await mutateAsync(original)).toBe("2");
+  });
+});
