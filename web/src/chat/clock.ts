@@ -1,8 +1,6 @@
 /** When something was written, by the reader's own clock. */
 import { t } from "@/kit/language";
-import { day, instant, timeOf } from "@/kit/time";
-
-const DAY_MS = 86_400_000;
+import { day, daysAgo, instant, timeOf } from "@/kit/time";
 
 /** Returns the day of a moment, as `2026-10-23`. */
 export function dayOf(moment: Date): string {
@@ -12,8 +10,9 @@ export function dayOf(moment: Date): string {
 
 /** Returns the name of a day that `dayOf` gave. */
 export function dayName(one: string, style: "short" | "long" = "long"): string {
-  if (one === dayOf(new Date())) return t("chat.today");
-  if (one === dayOf(new Date(Date.now() - DAY_MS))) return t("chat.yesterday");
+  const age = daysAgo(new Date(`${one}T12:00`));
+  if (age === 0) return t("chat.today");
+  if (age === 1) return t("chat.yesterday");
   return day({ nightOf: one }, style);
 }
 

@@ -112,7 +112,20 @@ export function ago(text: string, now = Date.now()): string {
   }
   const [unit, length] = UNITS.find(([, size]) => Math.abs(minutes) >= size) ?? ["minute", 1];
   const words = new Intl.RelativeTimeFormat(locale.value, { numeric: "auto" });
-  return words.format(Math.trunc(minutes / length), unit);
+  const count = unit === "day" ? -daysAgo(instant(text), now) : Math.trunc(minutes / length);
+  return words.format(count, unit);
+}
+
+/** Returns how many of the reader's midnights have passed since a moment: 1 for yesterday. */
+export function daysAgo(at: Date, now = Date.now()): number {
+  const midnight = (of: Date | number) => new Date(of).setHours(0, 0, 0, 0);
+  // Where clocks change, a day has an hour more or less.
+  return Math.round((midnight(now) - midnight(at)) / (1_440 * MINUTE));
+}
+
+/** Returns the time zone of the reader's device: `Europe/Rome`. */
+export function ownZone(): string {
+  return Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
 function zoneName(at: Date, timeZone?: string): string {

@@ -28,7 +28,11 @@ const isDaily = computed({
           <span class="quiet small hint">{{ t("notifications.dailyHint") }}</span>
         </span>
       </label>
-      <QuietHours :hours="data.quietHours" @change="(quietHours) => change({ quietHours })" />
+      <QuietHours
+        :hours="data.quietHours"
+        :time-zone="data.timeZone"
+        @change="(quietHours) => change({ quietHours })"
+      />
     </div>
   </LoadedData>
 </template>

@@ -2,15 +2,15 @@
 /** From which hour until which one nothing is mailed or pushed, by the reader's clock. */
 import { computed } from "vue";
 import { locale, t } from "@/kit/language";
+import { ownZone } from "@/kit/time";
 import type { Preferences } from "@/notifications/queries";
 
 type Hours = Preferences["quietHours"];
 
-const { hours } = defineProps<{ hours: Hours }>();
+const { hours, timeZone } = defineProps<{ hours: Hours; timeZone: string }>();
 const emit = defineEmits<{ change: [hours: Hours] }>();
 
 const NIGHT = { begin: 23, end: 8 };
-const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
 const names = computed(() => {
   const clock = new Intl.DateTimeFormat(locale.value, { timeStyle: "short", timeZone: "UTC" });
   return Array.from({ length: 24 }, (_, hour) => clock.format(Date.UTC(2026, 0, 1, hour)));
@@ -40,7 +40,9 @@ function choose(end: "begin" | "end", { target }: Event): void {
         </select>
       </label>
     </p>
-    <p class="quiet small">{{ t("notifications.quietHint", { zone: timeZone }) }}</p>
+    <p class="quiet small">
+      {{ t("notifications.quietHint", { zone: hours ? timeZone : ownZone() }) }}
+    </p>
   </fieldset>
 </template>
 

@@ -4,6 +4,7 @@ import { body, notifications, queuedForUser } from "@/api/client";
 import { useOptimisticUpdate } from "@/api/optimistic";
 import type { components } from "@/api/types/notifications";
 import { tellTabs } from "@/notifications/live";
+import { ownZone } from "@/kit/time";
 import { userId } from "@/users/session";
 
 export type Notification = components["schemas"]["NewerView"];
@@ -56,10 +57,9 @@ export function usePreferences() {
 export function usePreferencesChange() {
   return useOptimisticUpdate<Preferences, Partial<Preferences>>({
     key: preferencesKey,
-    apply: (before, changes) => before && { ...before, ...changes },
+    apply: (before, changes) => before && { ...before, ...changes, timeZone: ownZone() },
     send: (changes) => {
-      const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-      const given = { ...changes, timeZone };
+      const given = { ...changes, timeZone: ownZone() };
       return queuedForUser("preferences", () =>
         body(notifications.PUT("/v2/notifications/preferences", { body: given })),
       );

@@ -210,3 +210,13 @@ describe("a poster's part of a picture", () => {
     expect(moved(picture, whole, 0, 0, 99).zoom).toBe(4);
   });
 });
+
+describe("the length of an event in Rome", () => {
+  it.each([
+    ["2026-12-23", "22:00", "2027-01-06", "22:00", undefined],
+    ["2026-12-23", "22:00", "2027-01-06", "22:01", "end"],
+    ["2027-03-28", "02:30", "", "03:30", "end"],
+  ])("from %s %s to %s %s has the problem %s", (day, begin, endDay, end, problem) => {
+    expect(whenProblem({ ...whenOf({}, "Europe/Rome"), day, begin, endDay, end })).toBe(problem);
+  });
+});

@@ -1,5 +1,5 @@
-import { expect, test, vi } from "vitest";
-import { hours } from "@/kit/time";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { ago, hours } from "@/kit/time";
 
 vi.mock("@/kit/language", () => ({ locale: { value: "en-GB" } }));
 
@@ -15,4 +15,14 @@ test.each([
   ],
 ])("Rome's night of %s from %s to %s is %s", (nightOf, date, endDate, expected) => {
   expect(hours({ nightOf, date, endDate, timeZone: "Europe/Rome" })).toMatch(expected);
+});
+
+test.each([
+  ["2026-12-31T20:00+01:00", "2027-01-01T21:00+01:00", "yesterday"],
+  ["2026-12-30T23:00+01:00", "2027-01-01T21:00+01:00", "2 days ago"],
+  ["2027-03-27T23:00+01:00", "2027-03-29T00:30+02:00", "2 days ago"],
+])("in Rome, %s read at %s is %s", (then, now, expected) => {
+  vi.stubEnv("TZ", "Europe/Rome");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(ago(new Date(then).toISOString(), Date.parse(now))).toBe(expected);
 });

@@ -4,10 +4,16 @@ import { computed } from "vue";
 import { useSearch } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
+import { DOOR_TIMES } from "@/ticketing/door/doorEvent";
 import { userId } from "@/users/session";
 
-const { data } = useSearch(() => ({ organizationId: userId.value, when: "tonight", limit: 3 }));
-const nights = computed(() => data.value?.pages[0]?.items ?? []);
+const searches = DOOR_TIMES.map((when) =>
+  useSearch(() => ({ organizationId: userId.value, when, limit: 3 })),
+);
+const nights = computed(() => {
+  const found = searches.flatMap(({ data }) => data.value?.pages[0]?.items ?? []);
+  return [...new Map(found.map((night) => [night.eventId, night])).values()];
+});
 </script>
 
 <template>

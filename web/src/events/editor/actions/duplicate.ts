@@ -9,6 +9,7 @@ import {
   readTickets,
   setPoster,
 } from "@/events/editor/saving/store";
+import { wallTimeOf } from "@/events/editor/when/wallClock";
 import { weeksLater } from "@/events/editor/when/when";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
@@ -39,7 +40,7 @@ export function useDuplicate() {
   return useMutation({
     mutation: async (event: Event) => {
       const earlier = formOf(event, await readTickets(event.eventId), "UTC");
-      const today = new Date().toISOString().slice(0, 10);
+      const today = wallTimeOf(new Date().toISOString(), earlier.when.timeZone).day;
       // What was sold early or for a while ended with that night.
       const tickets = earlier.tickets.map((ticket) => ({
         ...ticket,

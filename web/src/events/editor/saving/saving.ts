@@ -12,6 +12,7 @@ import { eventOf, type Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { noteReplaced } from "@/kit/pictures";
+import { ownZone } from "@/kit/time";
 
 const PAUSE_MS = 1_000;
 const RETRY_MS = 4_000;
@@ -25,10 +26,9 @@ export interface Start {
 export type SaveState = "new" | "saved" | "partly" | "saving" | "changed" | "failed" | "refused";
 
 export function useSaving({ event, types }: Start) {
-  const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const id = ref(event.eventId ?? "");
   const status = ref(event.status ?? "DRAFT");
-  const saved = shallowRef(content.formOf(event, types, ownZone));
+  const saved = shallowRef(content.formOf(event, types, ownZone()));
   const backup = kept(id.value);
   const form = reactive(
     copy(backup ? content.restored(saved.value, backup.earlier, backup.typed) : saved.value),
@@ -133,7 +133,7 @@ export function useSaving({ event, types }: Start) {
   /** Takes over what others have changed meanwhile, in fields that were not changed here. */
   async function catchUp(): Promise<Event> {
     const stored = await eventOf(id.value);
-    const current = content.formOf(stored, [], ownZone);
+    const current = content.formOf(stored, [], ownZone());
     if (triedEvent) saved.value = { ...saved.value, ...content.retyped(current, triedEvent, form) };
     const theirs = content.untouched(current, saved.value, form);
     Object.assign(form, copy(theirs));

@@ -54,7 +54,8 @@ export function nextAfter(begin: WallTime, time: string, isSecond: boolean, time
   const start = instantOf(begin, timeZone);
   const sameDay = [isSecond, true].map((second) => ({ day: begin.day, time, isSecond: second }));
   const found = sameDay.find((wall) => instantOf(wall, timeZone) > start);
-  return found ?? { day: daysLater(begin.day, 1), time, isSecond };
+  // A begin that the clocks skip can overtake its end: that is a mistake, not a whole day.
+  return found ?? { day: daysLater(begin.day, time > begin.time ? 0 : 1), time, isSecond };
 }
 
 export function daysLater(day: string, days: number): string {

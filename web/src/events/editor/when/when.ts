@@ -20,7 +20,7 @@ export interface When {
   timeZone: string;
 }
 
-const MAX_DAYS = 14;
+const MAX_LENGTH_MS = 14 * 86_400_000;
 const MORNING = "06:00";
 
 /** Returns the fields of an event's time. */
@@ -73,8 +73,9 @@ export function whenProblem(when: When): "half" | "year" | "end" | undefined {
   if (!begin) return when.day || when.begin || when.end ? "half" : undefined;
   if (when.day < "2000" || when.day > "2999") return "year";
   const { date, endDate } = instants(when);
-  const days = when.endDay ? daysBetween(when.day, when.endDay) : 0;
-  return endDate && date && (endDate <= date || days >= MAX_DAYS) ? "end" : undefined;
+  if (!date || !endDate) return undefined;
+  const length = Date.parse(`${endDate}Z`) - Date.parse(`${date}Z`);
+  return length > 0 && length <= MAX_LENGTH_MS ? undefined : "end";
 }
 
 /** Returns the same time on the next such weekday that is still to come. */
