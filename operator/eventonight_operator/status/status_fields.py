@@ -78,11 +78,11 @@ def converged(old: Converged, system: str, generation: int) -> Converged:
 
 
 def drifted(old: Drift, actions: list[Action], now: str, *, corrected: bool) -> Drift:
-    """Return the drift with these differences noted."""
+    """Return the drift with these differences noted, the newest first."""
     if not actions:
         return old
     fresh = [f"{one.kind}/{one.name}" for one in actions]
-    objects = [*dict.fromkeys(reversed([*old.objects, *fresh]))][:MAX_DRIFT]
+    objects = [*dict.fromkeys([*reversed(fresh), *old.objects])][:MAX_DRIFT]
     return Drift(
         last_detected=now,
         last_corrected=now if corrected else old.last_corrected,

@@ -6,6 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from eventonight_operator.engine.plan import Action
+from eventonight_operator.spec.status import Drift
 from eventonight_operator.status import status_fields
 
 documents = st.recursive(
@@ -47,3 +48,11 @@ def test_passing_credentials_on_is_no_repair() -> None:
         Action("x", "update", "Deployment", "a", (wish,)), secret_changed=False
     )
     assert not status_fields.is_repair(Action("x", "create", "member", "a"), secret_changed=False)
+
+
+def test_drift_names_the_newest_first_and_each_once() -> None:
+    drift = Drift()
+    for name in "abcdb":
+        repair = Action("x", "create", "queue", name)
+        drift = status_fields.drifted(drift, [repair], "2026-12-31T00:00:00Z", corrected=True)
+    assert drift.objects == ["queue/b", "queue/d", "queue/c", "queue/a"]
