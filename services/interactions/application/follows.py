@@ -29,8 +29,6 @@ class FollowUseCases(Ports):
         if user_id == followed_id:
             raise ConflictError("nobody follows themselves")
         user = await known(self.users, user_id)
-        if await self.follows.exists(followed_id, user_id):
-            raise ConflictError("you follow this user already", code="no-change")
         followed = FollowCreated(
             followed_id=followed_id,
             follower_id=user_id,
@@ -46,7 +44,8 @@ class FollowUseCases(Ports):
                 raise NotFoundError("no such user")
             await self.outbox.append(followed, key=followed_id, version=revision)
 
-        await self.group_commit(work)
+        if not await self.add_once(self.follows, followed_id, user_id, work):
+            raise ConflictError("you follow this user already", code="no-change")
 
     async def unfollow(self, caller: Identity, user_id: str, followed_id: str) -> None:
         """Follow somebody no longer and tell of it.
@@ -154,15 +153,17 @@ class FollowUseCases(Ports):
         """
         caller.check_self(user_id)
 
-        async def work() -> None:
-            removed = await self.blocks.remove(blocked_id, user_id)
+        async def work() -> bool:
+            if await self.blocks.remove(blocked_id, user_id) is None:
+                return False
             revision = await self.follows.touch(user_id)
-            if removed is None or revision is None:
-                raise NotFoundError("you do not block this user", code="no-change")
             unblocked = BlockDeleted(blocker_id=user_id, blocked_id=blocked_id)
-            await self.outbox.append(unblocked, key=user_id, version=revision)
+            await self.outbox.append(unblocked, key=user_id, version=revision or 0)
+            return True
 
-        await self.transaction(work)
+        # Raised after the commit, which waits until an earlier removal is replicated.
+        if not await self.transaction(work):
+            raise NotFoundError("you do not block this user", code="no-change")
 
     async def blocked(self, caller: Identity, user_id: str, asked: Window) -> People:
         """Return whom somebody blocks.

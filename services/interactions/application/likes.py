@@ -29,8 +29,6 @@ class LikeUseCases(Ports):
         creator_id = event.creator_id or ""
         if await self.blocks.exists(user_id, creator_id):
             raise NotFoundError("no such event")
-        if await self.likes.exists(event_id, user_id):
-            raise ConflictError("you like this event already", code="no-change")
         liked = LikeCreated(
             creator_id=creator_id,
             event_id=event_id,
@@ -48,7 +46,8 @@ class LikeUseCases(Ports):
                 raise NotFoundError("no such event")
             await self.outbox.append(liked, key=_key(event_id, user_id), version=revision)
 
-        await self.group_commit(work)
+        if not await self.add_once(self.likes, event_id, user_id, work):
+            raise ConflictError("you like this event already", code="no-change")
 
     async def unlike(self, caller: Identity, event_id: str, user_id: str) -> None:
         """Take a like back and tell of it.

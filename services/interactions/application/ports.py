@@ -1,10 +1,12 @@
 """What the use cases need from outside."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple, Protocol
 
+from services.contracts.errors import ConflictError
 from services.interactions.domain import Day, Event, Ratings, Review, User
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
@@ -173,3 +175,22 @@ class Ports:
     transaction: Transaction
     group_commit: Transaction
     clock: Clock = utc_now
+
+    async def add_once(
+        self, relation: Relation, target: str, user_id: str, add: Callable[[], Awaitable[None]]
+    ) -> bool:
+        """Commit work that adds a pair; ``False`` if a majority has that pair already."""
+        if await relation.exists(target, user_id):
+            return False
+        with suppress(ConflictError):
+            await self.group_commit(add)
+            return True
+
+        # It met a pair that a failover may still undo. A commit waits until what it read is safe.
+        async def unless_there() -> bool:
+            if await relation.exists(target, user_id):
+                return False
+            await add()
+            return True
+
+        return await self.transaction(unless_there)

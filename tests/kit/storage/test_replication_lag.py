@@ -9,7 +9,11 @@ import pytest
 from pymongo import WriteConcern
 from pymongo.errors import PyMongoError
 
-from services.contracts.errors import UnavailableError
+from interactions import test_storage as interactions
+from services.contracts.errors import RefusedError, UnavailableError
+from services.interactions import domain
+from services.interactions.application.follows import FollowUseCases
+from services.interactions.application.likes import LikeUseCases
 from services.kit.caching.change_stream import ChangeStream
 from services.kit.messaging.consumer import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
@@ -125,3 +129,29 @@ async def test_a_new_change_stream_tells_of_what_no_read_could_see_yet(database:
         assert await asyncio.wait_for(changed.get(), 10) == ["late"]
     finally:
         await cancel_and_wait(following)
+
+
+@pytest.mark.parametrize("action", ["like", "follow", "unblock"])
+async def test_a_repetition_is_no_change_only_once_it_is_replicated(
+    database: Mongo, action: str
+) -> None:
+    """Clients take that refusal for success."""
+    ports, anna = interactions.ports(database), interactions.as_caller("anna")
+    for name in ("anna", "bruno", "club"):
+        await ports["users"].put(name, domain.User(name=name), 1)
+    await ports["events"].put("e", domain.Event(creator_id="club", status="PUBLISHED"), 1)
+    follows = FollowUseCases(**ports)
+    await follows.block(anna, "anna", "bruno")
+    await database.database.create_collection("follows")
+    act = {
+        "like": partial(LikeUseCases(**ports).like, anna, "e"),
+        "follow": partial(follows.follow, anna, "anna", "club"),
+        "unblock": partial(follows.unblock, anna, "anna", "bruno"),
+    }[action]
+    async with lagging(database, "likes"):
+        for _ in range(2):
+            with pytest.raises(PyMongoError):
+                await act()
+    with pytest.raises(RefusedError) as refused:
+        await act()
+    assert refused.value.code == "no-change"
