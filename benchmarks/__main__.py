@@ -3,6 +3,7 @@
 import argparse
 import asyncio
 import importlib
+import signal
 import sys
 import time
 
@@ -35,6 +36,8 @@ RESULTS = ROOT / ".cache" / "benchmarks"
 
 async def run(names: list[str]) -> list[Figure]:
     """Run benchmarks on one set of servers and show what they find."""
+    if task := asyncio.current_task():  # or `timeout` would leave the servers' children running
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, task.cancel)
     every: list[Figure] = []
     async with running_environment() as env:
         for name in names:
