@@ -56,6 +56,16 @@ class Cluster:
         """Run a shell script as root of a node of kind; it has to succeed."""
         _run(["docker", "exec", node, "sh", "-ec", script], None, 180)
 
+    def kill(self, name: str) -> None:
+        """Delete a pod by force; on kind its process gets no chance to hand anything over."""
+        if self.context.startswith("kind-"):
+            # Even without a grace period the kubelet sends SIGTERM first, and waits a moment.
+            pod = self.get("pod", name)
+            container = pod["status"]["containerStatuses"][0]["containerID"].rpartition("/")[2]
+            find_pid = "crictl inspect --output go-template --template '{{.info.pid}}'"
+            self.on_node(pod["spec"]["nodeName"], f"kill -STOP $({find_pid} {container})")
+        self.kubectl("delete", "pod", name, "--grace-period=0", "--force")
+
     def contexts(self) -> list[str]:
         """Return the names of the contexts there are."""
         return _run(["kubectl", "config", "get-contexts", "--output", "name"]).split()

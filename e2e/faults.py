@@ -213,7 +213,8 @@ class Faults(AsyncExitStack):
         """Add an entry that cannot be summed, and that stays recent."""
         rows, entry = self._mongodb.ticketing_db.ledger, {"_id": "e2e"}
         self.callback(rows.delete_one, entry)
-        rows.insert_one({**entry, "eventId": "e2e", "at": utc_now() + timedelta(days=1)})
+        tomorrow = utc_now() + timedelta(days=1)
+        rows.insert_one({**entry, "eventId": "e2e", "moved": "no accounts", "at": tomorrow})
 
     async def lose_provider(self) -> None:
         """Stop the payment provider while a hold ends and people want to buy."""
@@ -228,11 +229,12 @@ class Faults(AsyncExitStack):
     async def stall_database(self) -> None:
         """Have the database hold writes for two seconds at a time, as a snapshot does."""
         call = self._caller(await self._public.register(), "notifications")
+        prefer = partial(call, "PUT", "/v2/notifications/preferences", json={"daily": True})
 
         async def write() -> None:
             self._mongodb.admin.command("fsync", lock=True)
             try:
-                writes = asyncio.gather(*(call("POST", "/read-all") for _ in range(5)))
+                writes = asyncio.gather(*(prefer() for _ in range(5)))
                 await asyncio.sleep(2)
             finally:
                 self._mongodb.admin.command("fsyncUnlock")

@@ -152,7 +152,8 @@ def test_what_others_change_outside_is_repaired_in_time(
         people = {one["id"] for one in realms.get(f"{base}/users?max=100").json()}
         (client,) = realms.get(f"{base}/clients?clientId=users-service").json()
         queues = waited(lambda: arguments_of_queues(etn, broker), seconds=30)
-        times = repair_times(changes(etn, broker, realms))
+        each = changes(etn, broker, realms)
+        times = [seconds for _ in range(ROUNDS) for seconds in repair_times(each)]
         assert {one["id"] for one in realms.get(f"{base}/users?max=100").json()} == people
         (after,) = realms.get(f"{base}/clients?clientId=users-service").json()
         assert (after["id"], after["secret"]) == (client["id"], client["secret"])
@@ -191,7 +192,7 @@ def repair_times(each: list[Change]) -> list[float]:
         look()
         return time.monotonic() >= moment
 
-    for number, one in enumerate(each * ROUNDS):
+    for number, one in enumerate(each):
         one.break_it()
         assert not one.is_repaired(), one
         broken[number] = (one, time.monotonic())
@@ -248,6 +249,7 @@ def test_while_paused_nothing_is_repaired(
     path = f"queues/{spec['vhost']}/{spec['queues'][0]['name']}"
     etn.annotate("eventonight.io/paused=true")
     etn.holds("Paused", "True", "ReconcilePaused", seconds=30)
+    corrections = etn.get()["status"].get("drift", {}).get("corrections", 0)
     assert etn.condition("Ready")[0] == "Unknown"
     with etn.broker() as broker:
         broker.delete(path).raise_for_status()
@@ -260,4 +262,5 @@ def test_while_paused_nothing_is_repaired(
         waited(lambda: etn.cluster.find("service", "media"), seconds=30)
         thresholds.hold("repaired after a pause", time.monotonic() - started, 60)
     # The status follows once the whole broker was looked at, some time after the queue is back.
+    waited(lambda: etn.get()["status"]["drift"]["corrections"] >= corrections + 2, seconds=60)
     waited(lambda: "queue/" in json.dumps(etn.get()["status"]["drift"]["objects"]), seconds=60)

@@ -122,10 +122,12 @@ def test_an_operator_killed_amid_changes_ends_up_the_same(
     each = edits(etn, dice)
     takeovers = []
     for number in range(changes):
+        # The bar is that of a standby; a pod that is still starting has not watched the lease.
+        etn.cluster.kubectl("rollout", "status", f"deployment/{OPERATOR}", "--timeout=120s")
         each[number % len(each)]()
         lasting(lambda: leader(etn), seconds=dice.uniform(0, 4), every=0.5)
         killed, at = leader(etn), time.monotonic()
-        etn.cluster.kubectl("delete", "pod", killed, "--grace-period=0", "--force")
+        etn.cluster.kill(killed)
         waited(partial(is_followed, etn, killed), seconds=60)
         takeovers.append(time.monotonic() - at)
     thresholds.hold(f"takeover, longest of {changes}", max(takeovers), TAKEOVER_SECONDS)

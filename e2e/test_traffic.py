@@ -114,6 +114,12 @@ def members(etn: Installation) -> list[str]:
     return [one["metadata"]["name"] for one in etn.cluster.pods("mongodb")]
 
 
+def member_states(etn: Installation) -> list[str]:
+    """Return the states of MongoDB's members as the first one sees them, sorted."""
+    with etn.mongodb() as first:
+        return sorted(one["stateStr"] for one in first.admin.command("replSetGetStatus")["members"])
+
+
 def test_members_come_and_go_and_no_write_is_lost(
     etn: Installation, writer: Writer, thresholds: Thresholds
 ) -> None:
@@ -121,7 +127,11 @@ def test_members_come_and_go_and_no_write_is_lost(
     thresholds.hold("from one member to three", etn.holds("Ready", seconds=400), 300)
     assert etn.get()["status"]["summary"]["mongo"] == "3/3"
     assert sorted(members(etn)) == ["mongodb-0", "mongodb-1", "mongodb-2"]
-    etn.cluster.kubectl("delete", "pod", "mongodb-0", "--grace-period=0", "--force")
+    etn.cluster.kill("mongodb-0")
+    # The status is as before until the operator looks again.
+    waited(lambda: etn.cluster.find("pod", "mongodb-0"), seconds=60)
+    etn.cluster.kubectl("wait", "pod/mongodb-0", "--for=condition=Ready", "--timeout=150s")
+    waited(lambda: member_states(etn) == ["PRIMARY", "SECONDARY", "SECONDARY"], seconds=120)
     etn.holds("Ready", seconds=200)
     etn.change(MONGODB, 1)
     thresholds.hold("from three members to one", etn.holds("Ready", seconds=400), 300)

@@ -9,6 +9,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -43,6 +44,7 @@ WALKS: tuple[Walk, ...] = (
     ("registration", registering, ("users", "events")),
     ("publication", publishing, ("events", "media")),
     ("another poster", changing_a_poster, ("events", "media")),
+    ("a first avatar", partial(changing_an_avatar, first=True), ("users", "media")),
     ("another avatar", changing_an_avatar, ("users", "media")),
     ("back to the default avatar", removing_an_avatar, ("users", "media")),
     ("deletion of an account", deleting_an_account, ("users", "events", "media")),
@@ -96,12 +98,12 @@ class Walker:
         """Count the writes of an undisturbed run, then crash after the first, the second ..."""
         control = Control(self._stack.crash_control(service))
         writes = await self._undisturbed(f"{name}, undisturbed", begin, control)
-        points = list(range(1, len(writes) + 1))
-        for point in points[:: 3 if SHORT else 1]:
-            await self._cut_off(
-                f"{name}: {service} after {writes[point - 1]}", begin, control, point
-            )
-        report.note(f"crash points of {name} in {service}: {len(writes)}")
+        crashes = 0
+        for point in range(1, len(writes) + 1, 3 if SHORT else 1):
+            label = f"{name}: {service} after {writes[point - 1]}"
+            crashes += await self._cut_off(label, begin, control, point)
+        assert crashes, f"{name} never ended {service}"
+        report.note(f"crash points of {name} in {service}: {crashes} of {len(writes)} reached")
 
     async def _undisturbed(self, label: str, begin: Begin, control: Control) -> list[str]:
         run = await self._begun(label, begin)
@@ -118,17 +120,19 @@ class Walker:
         assert await self._checker.settle(intents=False) == []
         return run
 
-    async def _cut_off(self, label: str, begin: Begin, control: Control, point: int) -> None:
+    async def _cut_off(self, label: str, begin: Begin, control: Control, point: int) -> bool:
+        """Tell whether the process crashed: a run may need fewer writes than the counted one."""
         run = await self._begun(label, begin)
         service = control.path.name
         restarts = self._stack.restarts(service)
         control.arm(point)
         await run.attempt()
-        if await control.fired():
+        if crashed := await control.fired():
             await self._stack.returned(service, restarts)
         control.disarm()
         if self._seeded.random() < 0.5:
             await run.again()
+        return crashed
 
     async def left(self) -> list[str]:
         return [f"{label}: {words}" for label, run in self.runs for words in await run.left()]

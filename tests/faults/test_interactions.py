@@ -5,6 +5,7 @@ import random
 import uuid
 from collections import Counter
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 import pytest
@@ -115,9 +116,14 @@ async def _compare_rows(stack: FaultStack, kind: str, target: str, expected: lis
         places.append(("events", "ties", {"target": target, "until": None}))
     if kind in {"like", "follow"}:
         places.append(("notifications", "interests", {"subjectId": target, "active": True}))
-    for service, collection, query in places:
+
+    async def has_expected(service: str, collection: str, query: dict[str, Any]) -> bool:
         rows = stack.database(service)[collection].find(query)
-        assert sorted([row["userId"] async for row in rows]) == expected, (service, kind)
+        return sorted([row["userId"] async for row in rows]) == expected
+
+    for service, collection, query in places:
+        # A queue counts as empty while its consumer still holds what it has prefetched.
+        await eventually(partial(has_expected, service, collection, query), seconds=60)
 
 
 async def _compare_counters(stack: FaultStack, fans: Fans) -> None:

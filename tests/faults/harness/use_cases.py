@@ -93,18 +93,13 @@ def changing_a_poster(crowd: Crowd) -> Begin:
     return begin
 
 
-def changing_an_avatar(crowd: Crowd) -> Begin:
-    """For the first time, or once more: by turns."""
-    first = True
-
+def changing_an_avatar(crowd: Crowd, *, first: bool = False) -> Begin:
     async def begin() -> Run:
-        nonlocal first
         person = await crowd.register("member")
         before = await crowd.picture("/users/default.png")
         if not first:
             await crowd.set_avatar(person, OLD)
             before = OLD
-        first = not first
         version = await _version(crowd, person)
 
         async def left() -> list[str]:
