@@ -12,7 +12,7 @@ from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts import texts
-from services.kit.runtime.clock import utc_now
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -139,8 +139,9 @@ class MongoUsers:
 class MongoResetRequests:
     """The queue of reset mails, shared by all replicas."""
 
-    def __init__(self, database: Mongo) -> None:
+    def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[RESET_REQUESTS]
+        self._clock = clock
 
     async def count(self) -> int:
         """Return how many wait."""
@@ -148,18 +149,15 @@ class MongoResetRequests:
 
     async def add(self, email: str) -> None:
         """Store one, due at once."""
-        now = utc_now()
+        now = self._clock()
         times = {"dueAt": now, "expiresAt": now + REQUEST_LIFETIME}
         await self._rows.insert_one(to_document(ResetRequest(str(ObjectId()), email)) | times)
 
     async def claim(self) -> ResetRequest | None:
         """Return the one that is due longest; unless it is removed, it is due again soon."""
-        now = utc_now()
-        row = await self._rows.find_one_and_update(
-            {"dueAt": {"$lte": now}, "expiresAt": {"$gt": now}},
-            {"$set": {"dueAt": now + CLAIM_TIMEOUT}},
-            sort=[("dueAt", ASCENDING)],
-        )
+        now = self._clock()
+        awaited = {"expiresAt": {"$gt": now}}
+        row = await mongo.claim_due(self._rows, awaited, now, until=now + CLAIM_TIMEOUT)
         return None if row is None else from_document(row, ResetRequest)
 
     async def remove(self, request_id: str) -> None:

@@ -10,7 +10,7 @@ import pytest
 from PIL import Image
 
 from client import Client, Person, picture
-from crash_injection import cut_off
+from fault_injection import cut_off
 from services.contracts.errors import UnavailableError
 from services.events.app import Settings, build
 from services.events.application.events import EventUseCases

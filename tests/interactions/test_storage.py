@@ -4,7 +4,6 @@ import asyncio
 import random
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
-from contextvars import Context
 from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from itertools import permutations
@@ -14,6 +13,7 @@ import pymongo.monitoring
 import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
+from fault_injection import run_overtaken
 from services.contracts.errors import ConflictError, RefusedError
 from services.contracts.messages import NOBODY, Message, OrderConfirmed, encode
 from services.contracts.personal_data import Item
@@ -457,13 +457,7 @@ async def test_who_hides_their_nights_while_an_order_is_noted_is_not_listed(
     replicas: list[dict[str, Any]], database: Mongo
 ) -> None:
     privacy = PrivacyUseCases(**replicas[1])
-    rivals = [privacy.change(as_caller("u0"), "u0", likes=False, attendance=True)]
-
-    async def overtaken() -> None:
-        await replicas[0]["events"].is_deleted("e")  # which takes the snapshot
-        if rivals:
-            await asyncio.create_task(rivals.pop(), context=Context())
-        await AttendanceUseCases(**replicas[0]).confirmed("e", "u0", instant_text(utc_now()))
-
-    await database.transaction(overtaken)
+    hiding = privacy.change(as_caller("u0"), "u0", likes=False, attendance=True)
+    note = partial(AttendanceUseCases(**replicas[0]).confirmed, "e", "u0", instant_text(utc_now()))
+    await run_overtaken(database, note, by=hiding)
     assert await replicas[0]["attendance"].hidden("e") == 1

@@ -3,7 +3,6 @@
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator
-from contextvars import Context
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, get_args
@@ -15,6 +14,7 @@ import pytest
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
 from fakes import Clock
+from fault_injection import run_overtaken
 from notifications.fakes import Sockets
 from services.contracts.messages import LikeCreated, LikeDeleted
 from services.kit import database_context
@@ -374,15 +374,8 @@ async def test_a_night_that_is_deleted_during_its_last_batch_leaves_no_interests
     telling = AnnouncementUseCases(**replicas[0])
     await telling.interests.put("anna:e", Interest(user_id="anna", subject_id="e", active=True), 1)
     await telling.event_cancelled("e", 1)
-    rivals = [database.transaction(partial(telling.event_deleted, "e"))]
-
-    async def overtaken() -> None:
-        await telling.events.is_deleted("e")  # which takes the snapshot
-        if rivals:
-            await asyncio.create_task(rivals.pop(), context=Context())
-        await telling.tell_some()
-
-    await database.transaction(overtaken)
+    deletion = database.transaction(partial(telling.event_deleted, "e"))
+    await run_overtaken(database, telling.tell_some, by=deletion)
     assert not await telling.interests.subjects("anna")
 
 

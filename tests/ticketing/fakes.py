@@ -23,6 +23,7 @@ from services.ticketing.domain.orders import (
     Payment,
     StockChange,
     Ticket,
+    TicketStatus,
 )
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -44,7 +45,7 @@ class Events(Replica[Event]):
 class TicketTypes:
     def __init__(self, database: Database) -> None:
         self.rows: Table[TicketType] = Table(database)
-        self.to_close: Table[str] = Table(database)
+        self.to_close: Table[TicketStatus] = Table(database)
         self.repriced_at: Table[datetime] = Table(database)
         self.seen: dict[str, TicketType] = {}
 
@@ -96,12 +97,15 @@ class TicketTypes:
         for one in await self.of_event(event_id):
             self.rows[one.id] = replace(one, is_open=is_open)
 
-    async def close(self, type_ids: Collection[str], ticket_status: str) -> None:
+    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
         for type_id in type_ids:
             self.to_close[type_id] = ticket_status
 
-    async def closing(self) -> Sequence[tuple[TicketType, str]]:
+    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
         return [(self.rows[key], status) for key, status in self.to_close.items()]
+
+    async def closing_status(self, type_id: str) -> TicketStatus | None:
+        return self.to_close.get(type_id)
 
     async def closed(self, type_id: str) -> None:
         del self.to_close[type_id]

@@ -16,6 +16,7 @@ from pymongo.errors import ConnectionFailure, ExecutionTimeout
 
 from client import eventually
 from fakes import Clock
+from fault_injection import run_overtaken
 from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
 from services.kit import database_context
@@ -520,12 +521,18 @@ async def test_a_refund_does_not_miss_the_buyers_order_that_is_paid_meanwhile(
 ) -> None:
     sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
     refunded, other = [await replicas[0].buy(sold.id, "anna", count) for count in (1, 2)]
-    rivals = [replicas[1].checkouts.settle(other.id, Payment(id="pi", received=other.total))]
+    payment = replicas[1].checkouts.settle(other.id, Payment(id="pi", received=other.total))
+    assert await run_overtaken(
+        replicas[0].database, lambda: orders.has_others(refunded), by=payment
+    )
 
-    async def overtaken() -> bool:
-        order = await orders.get(refunded.id)
-        if rivals:
-            await asyncio.create_task(rivals.pop(), context=contextvars.Context())
-        return bool(await orders.has_others(order))
 
-    assert await replicas[0].database.transaction(overtaken)
+async def test_a_withdrawn_type_is_closing_until_its_tickets_are_taken_back(
+    replicas: list[Replica],
+) -> None:
+    sold, types = await sell(replicas[0]), replicas[1].ports["types"]
+    assert await types.closing_status(sold.id) is None
+    await replicas[0].selling.withdraw(as_caller("club"), sold.id)
+    assert await types.closing_status(sold.id) == "CANCELLED"
+    await RefundUseCases(**replicas[0].ports).take_back_closed()
+    assert await types.closing_status(sold.id) is None

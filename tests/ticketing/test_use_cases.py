@@ -1167,3 +1167,11 @@ async def test_closed_types_take_turns(context: Context, monkeypatch: pytest.Mon
     await context.selling.withdraw_all(CLUB, EVENT)
     await context.refunds.take_back_closed()
     assert bought[-1].id in [one.key for one in context.outbox.sent[-4:-2]]
+
+
+async def test_a_withdrawn_type_admits_nobody_while_its_refunds_wait(context: Context) -> None:
+    withdrawn, kept = await context.sell(), await context.sell("VIP")
+    tickets = [(await context.paid(one.id)).tickets[0].id for one in (withdrawn, kept)]
+    await context.selling.withdraw(CLUB, withdrawn.id)
+    found = [await context.tickets.admit(CLUB, ticket, None) for ticket in tickets]
+    assert [one.refusal for one in found] == ["cancelled", None]

@@ -280,11 +280,10 @@ async def test_a_second_mail_hides_no_reset_by_the_first(database: Mongo) -> Non
 
 
 async def test_a_reset_request_of_a_dead_process_goes_to_another_until_it_expires(
-    database: Mongo, monkeypatch: pytest.MonkeyPatch
+    database: Mongo,
 ) -> None:
     now = utc_now()
-    monkeypatch.setattr(storage, "utc_now", lambda: now)
-    dead, other = storage.MongoResetRequests(database), storage.MongoResetRequests(database)
+    dead, other = (storage.MongoResetRequests(database, clock=lambda: now) for _ in range(2))
     await dead.add("anna@example.com")
     request = await dead.claim()
     assert request is not None

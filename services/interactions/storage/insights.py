@@ -61,7 +61,7 @@ class MongoInsights:
         """Write the day that others write all the time: after a long count it would be too late."""
         await self._days.find_one_and_update(
             _between(organization_id, date.min, date.max),
-            {"$inc": {"locks": 1}},
+            mongo.LOCK,
             sort=[("_id", DESCENDING)],
             session=mongo.session(),
         )

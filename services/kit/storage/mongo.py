@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext, suppress
 from contextvars import ContextVar
+from datetime import datetime
 from typing import Any, Generic, TypeVar
 from weakref import WeakKeyDictionary
 
@@ -58,6 +59,8 @@ MAX_ID = 1_000
 OUTAGE_CODES = frozenset(
     {6, 7, 11, 13, 18, 89, 91, 189, 262, 371, 9001, 10107, 11600, 11602, 13435, 13436, 14031}
 )
+# An update without meaning, as SELECT FOR UPDATE: a transaction conflicts only over what it writes.
+LOCK: Document = {"$inc": {"locks": 1}}
 # Whatever a call of the driver may raise.
 FAILURES = (errors.PyMongoError, TimeoutError)
 
@@ -163,6 +166,30 @@ async def keep_newest(collection: Collection, query: Document, field: str, most:
     rows = collection.find(query, {"_id": 1}).sort(field, pymongo.DESCENDING)
     if older := [row["_id"] async for row in rows.skip(most).limit(MAX_TOGETHER)]:
         await collection.delete_many({**query, "_id": {"$in": older}})
+
+
+async def claim_due(
+    collection: Collection,
+    query: Document,
+    now: datetime,
+    *,
+    until: datetime | Document,
+    first_by: Sequence[str] = (),
+) -> Document | None:
+    """Put off the row whose ``dueAt`` is longest past and return it: a queue's visibility timeout.
+
+    Args:
+        collection: the queue.
+        query: which of its rows count.
+        now: the caller's time.
+        until: when the row is due again if its taker dies; a moment, or an expression for one.
+        first_by: fields that order the rows before their time does.
+    """
+    return await collection.find_one_and_update(
+        {**query, "dueAt": {"$lte": now}},
+        [{"$set": {"dueAt": until}}],
+        sort=[(field, pymongo.ASCENDING) for field in (*first_by, "dueAt")],
+    )
 
 
 def shared() -> Document | None:

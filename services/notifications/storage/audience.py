@@ -117,7 +117,7 @@ class MongoAnnouncements:
         # Written, not only read: a last batch that is under way would miss what the caller does.
         row = await self._rows.find_one_and_update(
             {"pending": True, "subjectId": subject_id},
-            {"$inc": {"locks": 1}},
+            mongo.LOCK,
             sort=[("claimedAt", ASCENDING)],  # few are pending; their index has them in this order
             session=mongo.session(),
         )

@@ -15,7 +15,15 @@ from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.kit.web.paging import Window
 from services.ticketing.domain import orders
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import Checkout, Due, Order, Payment, StockChange, Ticket
+from services.ticketing.domain.orders import (
+    Checkout,
+    Due,
+    Order,
+    Payment,
+    StockChange,
+    Ticket,
+    TicketStatus,
+)
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -100,12 +108,16 @@ class TicketTypes(Protocol):
         """Open or close the sale of an event."""
         ...
 
-    async def close(self, type_ids: Collection[str], ticket_status: str) -> None:
+    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
         """Have all good tickets of some types taken back and paid back, in the background."""
         ...
 
-    async def closing(self) -> Sequence[tuple[TicketType, str]]:
+    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
         """Return types whose tickets are being taken back, each with the status these get."""
+        ...
+
+    async def closing_status(self, type_id: str) -> TicketStatus | None:
+        """Return the status that a type's tickets are about to get, ``None`` if they stay good."""
         ...
 
     async def closed(self, type_id: str) -> None:
@@ -399,7 +411,7 @@ class Ports:
         gone = await self.users.deleted(event.creator_id, *(event.collaborator_ids or ()))
         return await self.events.put(event_id, event.without(gone), version)
 
-    async def pay_back(self, event_id: str, ticket_status: str) -> None:
+    async def pay_back(self, event_id: str, ticket_status: TicketStatus) -> None:
         """Have all tickets of an event taken back and paid back, in the background."""
         types = await self.types.every(event_id)
         await self.types.close([one.id for one in types], ticket_status)

@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Collection
-from typing import cast
 
 from msgspec.structs import replace
 
@@ -72,7 +71,7 @@ class RefundUseCases(Ports):
                 alike = {other.id for other, its_status in closing if its_status == status}
                 found = await self.orders.sold(ticket_type, BATCH)
                 for order in found:
-                    await self._take_back_types(order.id, alike, cast("TicketStatus", status))
+                    await self._take_back_types(order.id, alike, status)
                 if not found:
                     await self.types.closed(ticket_type.id)
 

@@ -227,6 +227,11 @@ class TicketUseCases(Ports):
     async def _use(self, order: Order, ticket: Ticket, event: Event, key: str | None) -> Admission:
         if event.status == "CANCELLED":
             return Admission(order=order, ticket=ticket, event=event, refusal="cancelled")
+        # To take back all tickets of a large type takes minutes.
+        if ticket.status == "ACTIVE" and (
+            status := await self.types.closing_status(ticket.type_id)
+        ):
+            return Admission(order=order, ticket=ticket, event=event, refusal=REFUSALS[status])
         now = self.clock()
         if await self.orders.admit(ticket.id, now, key):
             return Admission(order=order, ticket=ticket, event=event, used_at=now)

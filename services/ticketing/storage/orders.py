@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Collection, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument
+from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
@@ -194,11 +194,11 @@ class MongoOrders:
     async def has_others(self, order: Order) -> bool:
         """Tell whether a buyer has good tickets for the same event by other orders."""
         others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
-        sold, lock = {"tickets.status": {"$in": [*SOLD]}}, {"$inc": {"locks": 1}}
+        sold = {"tickets.status": {"$in": [*SOLD]}}
         # Written, not only read: two refunds at once would each count on the other's tickets.
-        done = await self._rows.update_one(others | sold, lock, session=mongo.session())
+        done = await self._rows.update_one(others | sold, mongo.LOCK, session=mongo.session())
         if not done.matched_count:  # and one that is paid just now would be missed
-            await self._rows.update_many(others, lock, session=mongo.session())
+            await self._rows.update_many(others, mongo.LOCK, session=mongo.session())
         return done.matched_count == 1
 
     async def event_ids(self, user_id: str) -> Collection[str]:
@@ -225,22 +225,17 @@ class MongoOrders:
         Holds go by their time. Refunds go round robin by event: those of a large night take hours.
         """
         if due == "hold":
-            return await self._claim({"status": "PENDING"}, now, "dueAt")
+            return await self._claim({"status": "PENDING"}, now)
         for after in dict.fromkeys((self._last_refunded_event, "")):
             owing = {**OWING, "eventId": {"$gt": after}}
-            order = await self._claim(owing, now, "eventId", "dueAt")
+            order = await self._claim(owing, now, "eventId")
             self._last_refunded_event = order.event_id if order else ""
             if order:
                 return order
         return None
 
-    async def _claim(self, query: Document, now: datetime, *sort: str) -> Order | None:
-        row = await self._rows.find_one_and_update(
-            {**query, "dueAt": {"$lte": now}},
-            {"$set": {"dueAt": now + PAUSE}},
-            sort=[(key, ASCENDING) for key in sort],
-            return_document=ReturnDocument.AFTER,
-        )
+    async def _claim(self, query: Document, now: datetime, *first_by: str) -> Order | None:
+        row = await mongo.claim_due(self._rows, query, now, until=now + PAUSE, first_by=first_by)
         return None if row is None else from_document(row, Order)
 
     async def overdue(self, since: datetime) -> int:

@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from pymongo import ASCENDING, IndexModel, ReturnDocument
+from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.kit.runtime.clock import Clock, utc_now
@@ -56,10 +56,6 @@ class MongoProviderNews:
         """Return news that waits for its effect; nobody else gets it for a while."""
         now = self._clock()
         backoff = {"$multiply": [{"$subtract": [now, "$receivedAt"]}, BACKOFF_SHARE]}
-        row = await self._rows.find_one_and_update(
-            {"dueAt": {"$lte": now}},
-            [{"$set": {"dueAt": {"$add": [now + CLAIM_TIMEOUT, backoff]}}}],
-            sort=[("dueAt", ASCENDING)],
-            return_document=ReturnDocument.AFTER,
-        )
+        until = {"$add": [now + CLAIM_TIMEOUT, backoff]}
+        row = await mongo.claim_due(self._rows, {}, now, until=until)
         return None if row is None else from_document(row, News)

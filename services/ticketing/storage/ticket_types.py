@@ -20,7 +20,7 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import PriceRange
-from services.ticketing.domain.orders import StockChange
+from services.ticketing.domain.orders import StockChange, TicketStatus
 from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType
 
 COLLECTION = "ticket_types"
@@ -155,15 +155,20 @@ class MongoTicketTypes:
         change = {"$set": {"isOpen": is_open}}
         await self._rows.update_many(query, change, session=mongo.session())
 
-    async def close(self, type_ids: Collection[str], ticket_status: str) -> None:
+    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
         """Have all good tickets of some types taken back and paid back, in the background."""
         query, change = {"_id": {"$in": list(type_ids)}}, {"$set": {"closing": ticket_status}}
         await self._rows.update_many(query, change, session=mongo.session())
 
-    async def closing(self) -> Sequence[tuple[TicketType, str]]:
+    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
         """Return types whose tickets are being taken back, each with the status these get."""
         rows = self._rows.find({"closing": {"$exists": True}}).limit(MAX_CLOSING)
         return [(from_document(row, TicketType), row["closing"]) async for row in rows]
+
+    async def closing_status(self, type_id: str) -> TicketStatus | None:
+        """Return the status that a type's tickets are about to get, ``None`` if they stay good."""
+        row = await self._rows.find_one({"_id": type_id}, {"closing": 1})
+        return None if row is None else row.get("closing")
 
     async def closed(self, type_id: str) -> None:
         """Note that all tickets of a type were taken back."""
