@@ -69,11 +69,13 @@ describe("a reloaded editor", () => {
 
   it.each([
     ["goes on with the draft whose response was lost", {}, [], "1"],
+    ["knows that draft without its empty fields", { location: { city: "Rimini" } }, [], "1"],
     ["leaves that draft alone once it was edited", { description: "Due sale" }, [], "2"],
     ["leaves that draft alone once it has tickets", {}, [{}], "2"],
   ])("%s", async (_, edits, addedTypes, id) => {
     const first = opened();
     first.form.title = "Luna";
+    first.form.place.city = "Rimini";
     loseNext("response");
     await first.save();
     first.form.title = "Luna Nuova";

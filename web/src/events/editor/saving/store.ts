@@ -41,7 +41,9 @@ export async function findUntouchedDraft({ form, at }: DraftAttempt): Promise<st
   const id = await findDraft(form.title, at);
   if (!id || (await readTickets(id)).length) return "";
   const stored = formOf(await eventOf(id), [], form.when.timeZone);
-  return isSame(eventBody(stored, "DRAFT"), eventBody(form, "DRAFT")) ? id : "";
+  // A stored place has its fields in another order, and none of the empty ones.
+  const typed = (one: Form) => eventBody({ ...one, place: { ...one.place, found: null } }, "DRAFT");
+  return isSame(typed(stored), typed(form)) ? id : "";
 }
 
 /** Saves a form over an event as it is stored; its time stays to the second unless it was changed. */
