@@ -62,8 +62,8 @@ class Cluster:
             # Even without a grace period the kubelet sends SIGTERM first, and waits a moment.
             pod = self.get("pod", name)
             container = pod["status"]["containerStatuses"][0]["containerID"].rpartition("/")[2]
-            find_pid = "crictl inspect --output go-template --template '{{.info.pid}}'"
-            self.on_node(pod["spec"]["nodeName"], f"kill -STOP $({find_pid} {container})")
+            freeze = f"ctr --namespace k8s.io tasks kill --all --signal SIGSTOP {container}"
+            self.on_node(pod["spec"]["nodeName"], freeze)
         self.kubectl("delete", "pod", name, "--grace-period=0", "--force")
 
     def contexts(self) -> list[str]:
