@@ -14,13 +14,14 @@ from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus, Night
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
+from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.results import Bar, Figure
 from services.contracts.roles import MEMBER
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, Tie, TieKind
 from services.events.storage.events import PROFILES, MongoEvents
 from services.events.storage.feeds import FEED_INDEXES, FEEDS, MongoFeeds
+from services.events.storage.search.index_scan import DERIVED
 from services.events.storage.tastes import MUTED, TASTE_INDEXES, TIES, MongoTastes
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
@@ -80,7 +81,7 @@ def _asked(database: Mongo, feed: FeedUseCases) -> dict[str, Ask]:
 
     async def find() -> Any:
         coming = {"status": "PUBLISHED", "date": {"$gt": utc_now()}}
-        found = rows.find(coming, WITHOUT_TERMS).sort({"date": 1, "_id": 1})
+        found = rows.find(coming, DERIVED).sort({"date": 1, "_id": 1})
         with raw_driver():
             return await found.limit(PAGE + 1).to_list()
 

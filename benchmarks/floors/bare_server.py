@@ -10,8 +10,9 @@ from typing import Any
 import msgspec
 
 from benchmarks.floors import listener
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
+from benchmarks.measuring.raw_driver import raw_driver
 from services.events.domain import times
+from services.events.storage.search.index_scan import DERIVED
 from services.kit.storage.mongo import Document, Mongo
 
 HEADERS = [(b"content-type", b"application/json")]
@@ -29,7 +30,7 @@ class BareServer:
         if scope["type"] == "lifespan":
             await _lifespan(receive, send)
             return
-        row = await self._rows.find_one({"_id": scope["path"][1:]}, WITHOUT_TERMS)
+        row = await self._rows.find_one({"_id": scope["path"][1:]}, DERIVED)
         body = self._encode(_view(row or {}))
         length = (b"content-length", str(len(body)).encode())
         await send({"type": "http.response.start", "status": 200, "headers": [*HEADERS, length]})

@@ -8,9 +8,6 @@ from pymongo.asynchronous import pool
 
 from services.kit.storage import pymongo_patch
 
-# A floor must not pay for reading what events are only found by.
-WITHOUT_TERMS = {"terms": 0, "termPairs": 0}
-
 
 @contextmanager
 def raw_driver() -> Iterator[None]:

@@ -24,13 +24,14 @@ from benchmarks.measuring import http_client, interleave, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
 from benchmarks.measuring.http_client import Connection
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
+from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.results import Bar, Figure
 from search import corpus
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.domain.search.synonyms import TAGS_BY_WORD
 from services.events.storage.events import MongoEvents
+from services.events.storage.search.index_scan import DERIVED
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
@@ -121,7 +122,7 @@ class Town:
 
     async def find(self, pair: Pair) -> list[Document]:
         """Return the documents of the driver's same find."""
-        rows = self.rows.find(pair.query, WITHOUT_TERMS)
+        rows = self.rows.find(pair.query, DERIVED)
         if pair.sort:
             rows = rows.sort(pair.sort)
         with raw_driver():

@@ -22,9 +22,10 @@ from benchmarks.data.corpus import Corpus
 from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
-from benchmarks.measuring.raw_driver import WITHOUT_TERMS, raw_driver
+from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.results import Bar, Figure
 from benchmarks.search import OF_THE_DRIVER, PAGE, PRICES, SPOTS, TYPED
+from services.events.storage.search.index_scan import DERIVED
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Collection, Document, Mongo
 
@@ -134,7 +135,7 @@ async def _floor(served: Served, query: Query) -> Ask:
         return partial(_nearest, served.rows, *map(float, query["near"].split(",")))
     if not ids and "query" not in query:
         raise WrongAnswerError(f"nothing is found by {query}")
-    return lambda: served.rows.find({"_id": {"$in": ids}}, WITHOUT_TERMS).to_list()
+    return lambda: served.rows.find({"_id": {"$in": ids}}, DERIVED).to_list()
 
 
 async def _nearest(rows: Collection, lat: float, lon: float) -> list[Document]:
@@ -146,7 +147,7 @@ async def _nearest(rows: Collection, lat: float, lon: float) -> list[Document]:
     stages: list[Document] = [
         {"$geoNear": near},
         {"$limit": PAGE.limit},
-        {"$project": WITHOUT_TERMS},
+        {"$project": DERIVED},
     ]
     return await (await rows.aggregate(stages)).to_list()
 
