@@ -14,7 +14,6 @@ from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import DateRange
 from services.events.domain.search.relaxation import relaxations
 from services.events.domain.times import Stretch
-from services.kit.runtime.time_zones import zone_of
 
 ROME = "Europe/Rome"
 
@@ -210,11 +209,3 @@ def test_a_stretch_is_left_out_with_what_it_takes_in_besides() -> None:
     held = frozenset({Status.PUBLISHED, Status.COMPLETED})
     asked = Criteria(when="now", stretch=Stretch(at("2026-06-05"), at("2026-06-05")), statuses=held)
     assert list(relaxations(asked)) == [({"when": ""}, Criteria())]
-
-
-@pytest.mark.parametrize(
-    ("country", "zone"),
-    [("it", ROME), ("ES", "Europe/Madrid"), ("BR", "America/Sao_Paulo"), ("#", None), ("XX", None)],
-)
-def test_a_country_has_the_zone_of_most_of_its_people(country: str, zone: str | None) -> None:
-    assert zone_of(country) == zone

@@ -161,8 +161,8 @@ class Checker:
         return [*found, *_replica(stored)]
 
     def _erased(self, heard: Sequence[Heard]) -> list[str]:
-        """Look for media's report on everybody who left."""
-        told = {one.key for one in heard if one.routing_key == "user.erased"}
+        """Look for media's report on everybody who left: the only one that has no version."""
+        told = {one.key for one in heard if one.routing_key == "user.erased" and not one.version}
         return [f"media did not report on {one}" for one in self._ledger.gone - told]
 
     def _nights(self, stored: Stored) -> list[str]:
