@@ -19,7 +19,7 @@ from eventonight_operator.status.conditions import LastResult
 UNKNOWN = "unknown"
 APPLIED_HASH = "metadata.annotations.eventonight.io/applied"
 # Steps of a scaling under way are no repair of what others did.
-OF_SCALING = frozenset({"pods", "member", "primary", "group"})
+OF_SCALING = frozenset({"pods", "member", "vote", "primary", "group"})
 # Nor is what we note for ourselves, or the end of a rotation.
 UNCOUNTED = OF_SCALING | {"owner", "client-rotation"}
 # What a rotation makes anew.

@@ -183,3 +183,20 @@ def test_a_replica_set_is_critical_when_one_more_member_stops_it(second: str, th
     whole = {"a": "PRIMARY", "b": "SECONDARY", "c": "SECONDARY"}
     assert not is_critical(ReplicaSetView(states=whole))
     assert not is_critical(ReplicaSetView(states={"a": "PRIMARY"}))
+
+
+@pytest.mark.parametrize(
+    ("state", "goal", "expected"),
+    [
+        ("SECONDARY", 3, ("create", "vote")),
+        ("CATCHING_UP", 3, ("waiting", "member")),
+        ("CATCHING_UP", 1, ("delete", "member")),
+    ],
+)
+def test_a_learner_is_promoted_awaited_or_given_up(
+    state: str, goal: int, expected: tuple[str, str]
+) -> None:
+    promotable = (HOSTS[1],) if state == "SECONDARY" else ()
+    seen = ReplicaSetView({HOSTS[0]: "PRIMARY", HOSTS[1]: state}, learners=1, promotable=promotable)
+    (step,) = next_step("rs", HOSTS[:goal], seen)
+    assert (step.verb, step.kind) == expected

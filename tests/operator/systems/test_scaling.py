@@ -22,6 +22,7 @@ from eventonight_operator.engine.pods import Pods
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.spec import MongoDB
 from eventonight_operator.systems.mongodb import Mongo
+from eventonight_operator.systems.mongodb.replicaset import MAX_LEARNER_LAG
 from local import fetch
 from local.ports import free_ports
 
@@ -41,6 +42,7 @@ class Pods5:
         self.running: list[subprocess.Popen[bytes]] = []
         self.desired: list[int] = []
         self.orphaned: list[str] = []
+        self.options: tuple[str, ...] = ()
 
     async def pods(self, _: str) -> Pods:
         return Pods(self.desired[-1] if self.desired else 0, len(self.running))
@@ -48,7 +50,7 @@ class Pods5:
     async def scale(self, _: str, replicas: int) -> None:
         self.desired.append(replicas)
         while len(self.running) < replicas:
-            self._start(len(self.running))
+            self._start(len(self.running), *self.options)
         if self.running[replicas:]:
             async with admin(self) as client:
                 config = (await client.admin.command("replSetGetConfig"))["config"]
@@ -214,29 +216,33 @@ async def test_three_members_come_back_after_a_reinstallation(
         assert await client["d"]["rows"].count_documents({}) == 1
 
 
-async def test_a_new_member_is_waited_for_until_it_votes(pods: Pods5) -> None:
-    """Before, losing another one would leave the set without a majority."""
+async def test_a_member_on_an_old_volume_votes_only_once_it_has_caught_up(pods: Pods5) -> None:
+    """It is a secondary at once; with a vote, each write would wait for all that it has missed."""
     store = Secrets(pods.key)
+    await reach(pods, store, 3)
     await reach(pods, store, 1)
+    pods.options = ("--setParameter", 'failpoint.stopReplProducer={"mode":"alwaysOn"}')
     wanted = system(pods, store, 3)
-
-    async def is_waited_for() -> bool:
-        outcome = await attempt(wanted, Terms(InMemoryInventory(), OWNER))
-        assert not outcome.ready
-        return "until the one before it votes" in outcome.message
+    await asyncio.sleep(MAX_LEARNER_LAG.total_seconds() + 1)  # the age of its volume
 
     async with admin(pods) as client:
-        await fail(client, "alwaysOn")
+        rows = client["d"].get_collection("rows", write_concern=WriteConcern("majority"))
+
+        async def is_waited_for() -> bool:
+            await rows.insert_one({})
+            outcome = await attempt(wanted, Terms(InMemoryInventory(), OWNER))
+            assert not outcome.ready
+            return outcome.health is not None and "CATCHING_UP" in outcome.health.message
+
         await eventually(is_waited_for, seconds=60, every=0.5)
-        assert pods.desired == [1, 2]
-        await fail(client, "off")
+        assert await is_waited_for()
+        assert pods.desired[-1] == 2
+        pods.options = ()
+        only: Any = {**ADMIN, "directConnection": True}
+        async with AsyncMongoClient[Any](pods.hosts[1], **only) as late:
+            await late.admin.command("configureFailPoint", "stopReplProducer", mode="off")
         await reach(pods, store, 3)
         assert (await client.admin.command("replSetGetStatus"))["votingMembersCount"] == 3
-
-
-async def fail(client: AsyncMongoClient[dict[str, Any]], mode: str) -> None:
-    """Have the primary leave new members without their vote, or no longer."""
-    await client.admin.command("configureFailPoint", "doNotRemoveNewlyAddedOnHeartbeats", mode=mode)
 
 
 async def make_primary(client: AsyncMongoClient[dict[str, Any]], host: str) -> None:

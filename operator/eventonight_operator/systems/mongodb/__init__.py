@@ -25,6 +25,7 @@ ORDER = (
     "user",
     "primary",
     "member",
+    "vote",
     "pods",
 )
 

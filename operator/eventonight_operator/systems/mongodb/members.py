@@ -12,7 +12,9 @@ from eventonight_operator.spec.status import Reason
 
 NAME = "mongodb"
 HEALTHY = frozenset({"PRIMARY", "SECONDARY", "ARBITER"})
-JOINING = frozenset({"STARTUP", "STARTUP2"})
+# Ours, for a learner that lags: on an old volume MongoDB calls it SECONDARY from the start.
+CATCHING_UP = "CATCHING_UP"
+JOINING = frozenset({"STARTUP", "STARTUP2", CATCHING_UP})
 
 
 class ReplicaSetView(msgspec.Struct, frozen=True):
@@ -22,14 +24,15 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
         states: member state by host:port, of every configured member.
         reachable: hosts that answer but are no members yet.
         pods: the StatefulSet, if one runs the members.
-        learners: members that are to vote and do not yet: a new one is given its vote by the
-            primary some time after it is in step, and until then no majority is made with it.
+        learners: members that are to vote and do not yet: no majority is made with them, so that
+            no write waits for them to catch up.
         renamed: declared hosts that are members under another address, which is the value.
         blocked: what ends it that an administrator has the set refuse all writes, else empty.
         stranded: where no host is a member, the one that has stored the newest configuration, else
             empty. A server that starts while its name is not known does not find itself in it.
         configured: the members of that configuration.
         pods_needed: the replicas of the StatefulSet with which every configured member has its pod.
+        promotable: the learners that are in step.
     """
 
     states: dict[str, str] = {}
@@ -41,6 +44,7 @@ class ReplicaSetView(msgspec.Struct, frozen=True):
     stranded: str = ""
     configured: tuple[str, ...] = ()
     pods_needed: int = 0
+    promotable: tuple[str, ...] = ()
 
     @property
     def primary(self) -> str | None:
@@ -61,6 +65,8 @@ def next_step(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Ac
         return _left_to(seen.pods.owner, name, wanted, seen)
     if restart := _at_least(name, seen.pods, seen.pods_needed):
         return [restart]
+    if seen.promotable and not seen.renamed:
+        return [_act("create", "vote", f"{name}/{seen.promotable[0]}")]
     steps = (_rename, _shrink, _drop_pod, _grow)
     return [step for step in (one(name, wanted, seen) for one in steps) if step][:1]
 

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import asynccontextmanager
+from datetime import timedelta
 from typing import Any, Protocol
 
 import msgspec
@@ -25,7 +26,7 @@ from eventonight_operator.spec.mongodb import MAX_MEMBERS, Database
 from eventonight_operator.systems.mongodb import connection
 from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, MARKS, Accounts, user_name
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
-from eventonight_operator.systems.mongodb.members import NAME, ReplicaSetView
+from eventonight_operator.systems.mongodb.members import CATCHING_UP, NAME, ReplicaSetView
 
 ALREADY_INITIALIZED, NOT_YET_INITIALIZED = 23, 94
 # How a server that never was a member refuses to show its configuration: it has no accounts either.
@@ -33,6 +34,10 @@ UNCONFIGURED = {NOT_YET_INITIALIZED, connection.AUTHENTICATION_FAILED}
 WRITES_BLOCKED = 2
 STEP_DOWN_SECONDS = 60
 CATCH_UP_SECONDS = 10
+# The tag tells members that are to be promoted from those that an administrator wants without vote.
+LEARNER = "eventonightLearner"
+# Heartbeats tell of a member's progress every two seconds, in whole seconds.
+MAX_LEARNER_LAG = timedelta(seconds=5)
 
 
 class Scaler(Protocol):
@@ -138,11 +143,12 @@ class ReplicaSetClient:
             found["administrator", name] = {"password": AS_IN_SECRET if matches else "other"}
             async with self._connector.one(best, login) as client:
                 status = await client.admin.command("replSetGetStatus")
-                learners = _learners(status, await _config(client))
-                states = _states(status)
-                self._renamed = _renamed(heard, states)
+                seen = _membership(status, await _config(client))
+                self._renamed = _renamed(heard, seen.states)
                 blocked = await _writes_blocked_by(client)
-                seen = ReplicaSetView(states, outside, pods, learners, self._renamed, blocked)
+                seen = msgspec.structs.replace(
+                    seen, reachable=outside, pods=pods, renamed=self._renamed, blocked=blocked
+                )
                 found |= await self._accounts.listed(client, best)
         self._known = list(seen.states)
         self._best = best
@@ -216,6 +222,7 @@ class ReplicaSetClient:
                 "user": self._put_user,
                 "primary": self._step_down,
                 "member": self._join,
+                "vote": self._promote,
             }
             await steps[action.kind](rest)
 
@@ -333,8 +340,17 @@ class ReplicaSetClient:
             if host in {member["host"] for member in config["members"]}:
                 return
             number = max(member["_id"] for member in config["members"]) + 1
-            config["members"].append({"_id": number, "host": host})
+            learner = {"votes": 0, "priority": 0, "tags": {LEARNER: "true"}}
+            config["members"].append({"_id": number, "host": host, **learner})
             await _reconfigure(client, config)
+
+    async def _promote(self, host: str) -> None:
+        async with self._primary(await self._accounts.admin_login()) as client:
+            config = await _config(client)
+            for member in config["members"]:
+                if member["host"] == host and member["tags"].pop(LEARNER, None):
+                    member.update(votes=1, priority=1)
+                    await _reconfigure(client, config)
 
     async def _rename(self, host: str, known_as: str) -> None:
         """Change a member's address; the primary's own may be the wrong one."""
@@ -400,23 +416,27 @@ def _usefulness(hello: dict[str, Any]) -> tuple[bool, bool]:
     return bool(hello.get("isWritablePrimary")), bool(hello.get("secondary"))
 
 
-def _states(status: dict[str, Any]) -> dict[str, str]:
-    return {member["name"]: member["stateStr"] for member in status["members"]}
+def _membership(status: dict[str, Any], config: dict[str, Any]) -> ReplicaSetView:
+    """Return the states of the members, and how far the learners are."""
+    states = {member["name"]: member["stateStr"] for member in status["members"]}
+    tagged = [member["host"] for member in config["members"] if LEARNER in member["tags"]]
+    copying = [host for host in tagged if states.get(host) == "SECONDARY"]
+    promotable = tuple(host for host in copying if _is_in_step(host, status["members"]))
+    states |= {host: CATCHING_UP for host in copying if host not in promotable}
+    return ReplicaSetView(states, learners=len(tagged), promotable=promotable)
+
+
+def _is_in_step(host: str, members: Sequence[dict[str, Any]]) -> bool:
+    """Tell whether there is a primary, and a secondary has nearly all of its writes."""
+    applied = next(one["optimeDate"] for one in members if one["name"] == host)
+    newest = [one["optimeDate"] for one in members if one["stateStr"] == "PRIMARY"]
+    return bool(newest and max(newest) - applied <= MAX_LEARNER_LAG)
 
 
 def _renamed(heard: Mapping[str, Mapping[str, Any]], states: Mapping[str, str]) -> dict[str, str]:
     """Return the hosts that are members under another address: that one is what they call "me"."""
     names = {host: str(answer.get("me")) for host, answer in heard.items()}
     return {host: me for host, me in names.items() if host not in states and me in states}
-
-
-def _learners(status: dict[str, Any], config: dict[str, Any]) -> int:
-    """Return how many members are to vote, but do not yet; the configuration only has the former.
-
-    A server that does not tell its voters (before MongoDB 4.4) gives new members theirs at once.
-    """
-    desired = sum(member["votes"] for member in config["members"])
-    return int(desired - status.get("votingMembersCount", desired))
 
 
 async def _writes_blocked_by(client: Connection) -> str:
