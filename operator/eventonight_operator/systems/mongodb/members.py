@@ -65,9 +65,7 @@ def next_step(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> list[Ac
         return _left_to(seen.pods.owner, name, wanted, seen)
     if restart := _at_least(name, seen.pods, seen.pods_needed):
         return [restart]
-    if seen.promotable and not seen.renamed:
-        return [_act("create", "vote", f"{name}/{seen.promotable[0]}")]
-    steps = (_rename, _shrink, _drop_pod, _grow)
+    steps = (_rename, _promote, _shrink, _drop_pod, _grow)
     return [step for step in (one(name, wanted, seen) for one in steps) if step][:1]
 
 
@@ -152,6 +150,12 @@ def _rename(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> Action | 
                 "update", "member", f"{name}/{host}", f"host: {seen.renamed[host]} -> {host}"
             )
     return None
+
+
+def _promote(name: str, _: Sequence[str], seen: ReplicaSetView) -> Action | None:
+    if not seen.promotable or seen.renamed:
+        return None
+    return _act("create", "vote", f"{name}/{seen.promotable[0]}")
 
 
 def _shrink(name: str, wanted: Sequence[str], seen: ReplicaSetView) -> Action | None:
