@@ -1,6 +1,7 @@
 """The client's address from X-Forwarded-For, as far as our own proxies wrote it."""
 
 import ipaddress
+import re
 from contextlib import suppress
 from typing import Annotated, Any
 
@@ -11,6 +12,8 @@ from litestar.di import NamedDependency
 MAX_ADDRESS = 64
 # What one household or phone is given; it may use any address in it.
 IPV6_PREFIX = 64
+# Some proxies append the client's port, which is another with each connection.
+WITH_PORT = re.compile(r"([\d.]+):\d+|\[([^]]+)\](?::\d+)?")
 
 ClientAddress = NamedDependency[str]
 # Proxies in front of the gateway.
@@ -43,6 +46,8 @@ class TrustedProxies:
 
 
 def _normal(text: str) -> str:
+    if found := WITH_PORT.fullmatch(text):
+        text = found[1] or found[2]
     with suppress(ValueError):
         address = ipaddress.ip_address(text)
         if isinstance(address, ipaddress.IPv4Address):
