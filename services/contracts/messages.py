@@ -182,13 +182,14 @@ class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
     """A buyer asks the bank for the money back; `creator_id` is whose event it was for.
 
     It is told again when the bank has decided: `outcome` is ``won`` if the payment stands, else
-    ``lost``.
+    ``lost``. A payment can be disputed more than once: `dispute_id` tells these apart.
     """
 
     routing_key: ClassVar[str] = "payments.order.disputed"
 
     creator_id: str | None = None
     outcome: str | None = None
+    dispute_id: str | None = None
 
 
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
@@ -196,11 +197,13 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
 
     `keeps_tickets` says whether the buyer has others for the event. `creator_id` is whose event it
     is for, and only there where the refund was made at the provider: they know nothing of it yet.
+    `is_whole` says that no ticket of this order is left; earlier versions did not tell.
     """
 
     routing_key: ClassVar[str] = "payments.order.refunded"
 
     keeps_tickets: bool
+    is_whole: bool = False
     creator_id: str | None = None
 
 

@@ -180,7 +180,8 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
 
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
-    await _holds_tickets(use_cases, message, delivery, active=message.keeps_tickets)
+    is_partial = message.keeps_tickets and not message.is_whole
+    await _holds_tickets(use_cases, message, delivery, active=is_partial)
     if not message.keeps_tickets:
         going = message.user_id, message.event_id
         await use_cases.announcements.announcements.stop("friend-goes", *going)
@@ -206,7 +207,8 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
     both = sorted({message.user_id, message.creator_id or message.user_id})
     outcome, tell = message.outcome or "", use_cases.notifications.tell
     metadata = _order(message) | ({"outcome": outcome} if outcome else {})
-    await tell("payment-disputed", both, metadata, message.order_id, key=outcome)
+    key = outcome + (message.dispute_id or "")
+    await tell("payment-disputed", both, metadata, message.order_id, key=key)
 
 
 def _order(message: Order) -> dict[str, str]:

@@ -432,6 +432,25 @@ async def test_the_outcome_of_a_dispute_is_news_of_its_own(context: Context) -> 
         assert [one.metadata.get("outcome") for one, _ in listed.items] == ["won", None]
 
 
+async def test_a_second_dispute_of_an_order_is_told_too(context: Context) -> None:
+    for one in ("first", "second", "second"):
+        await context.told(
+            OrderDisputed(order_id="o", user_id="anna", event_id="e", dispute_id=one)
+        )
+    assert len((await context.notifications.newer(ANNA, None, 9)).items) == 2
+
+
+async def test_a_night_concerns_a_buyer_until_the_last_order_is_refunded(context: Context) -> None:
+    ids = {"user_id": "anna", "event_id": "e"}
+    for order_id in "ab":
+        await context.told(OrderConfirmed(**ids, order_id=order_id), 1)
+    for order_id, keeps in (("a", True), ("b", False)):
+        await context.told(
+            OrderRefunded(**ids, order_id=order_id, keeps_tickets=keeps, is_whole=True), 2
+        )
+        assert bool(await context.notifications.interests.subjects("anna")) is keeps
+
+
 async def test_who_counted_on_a_night_is_told_though_it_is_deleted(context: Context) -> None:
     ids = {"order_id": "o", "user_id": "bruno", "event_id": "e", "event_name": "Notte"}
     await context.told(like())

@@ -697,7 +697,8 @@ async def test_late_money_that_goes_back_says_that_its_buyer_has_other_tickets(
     await context.paid(sold.id)
     await context.checkouts.settle(first.id, Payment(id="pi_late", received=1_500))
     sent = [row.message for row in context.outbox.sent]
-    assert [one.keeps_tickets for one in sent if isinstance(one, OrderRefunded)] == [True]
+    (refunded,) = (one for one in sent if isinstance(one, OrderRefunded))
+    assert (refunded.keeps_tickets, refunded.is_whole) == (True, True)
 
 
 async def test_a_cancelled_night_lets_nobody_in_and_pays_everybody_back(context: Context) -> None:
@@ -1041,6 +1042,7 @@ async def test_a_dispute_and_its_outcome_are_told_of_once(context: Context, outc
     sent = [row.message for row in context.outbox.sent]
     told = [(one.creator_id, one.outcome) for one in sent if isinstance(one, OrderDisputed)]
     assert told == [("club", None), ("club", outcome)]
+    assert {one.dispute_id for one in sent if isinstance(one, OrderDisputed)} == {dispute.id}
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ def order_changed(
         "event_name": changed.checkout.title,
     }
     told: list[Message] = [
-        OrderDisputed(**ids, creator_id=creator_id, outcome=dispute.outcome)
+        OrderDisputed(**ids, creator_id=creator_id, outcome=dispute.outcome, dispute_id=dispute.id)
         for dispute in changed.payment.disputes
         if before is not None and dispute not in before.payment.disputes
     ]
@@ -48,9 +48,12 @@ def order_changed(
         has_failed = changed.payment.is_processing and not changed.payment.received
         told.append(OrderRejected(**ids, payment_failed=has_failed))
     if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
-        keeps = has_others or changed.has_tickets(*SOLD)
+        is_whole = not changed.has_tickets(*SOLD)
+        keeps = has_others or not is_whole
         unaware = creator_id if _is_refunded_unasked(before, changed) else None
-        told.append(OrderRefunded(**ids, keeps_tickets=keeps, creator_id=unaware))
+        told.append(
+            OrderRefunded(**ids, keeps_tickets=keeps, is_whole=is_whole, creator_id=unaware)
+        )
     return told
 
 
