@@ -121,7 +121,8 @@ async def _compare_rows(stack: FaultStack, kind: str, target: str, expected: lis
         rows = stack.database(service)[collection].find(query)
         return sorted([row["userId"] async for row in rows]) == expected
 
-    for service, collection, query in places:
+    assert await has_expected(*places[0]), kind
+    for service, collection, query in places[1:]:
         # A queue counts as empty while its consumer still holds what it has prefetched.
         await eventually(partial(has_expected, service, collection, query), seconds=60)
 

@@ -1,7 +1,6 @@
 """What the use cases need from outside."""
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple, Protocol
@@ -182,8 +181,12 @@ class Ports:
         """Commit work that adds a pair; ``False`` if a majority has that pair already."""
         if await relation.exists(target, user_id):
             return False
-        with suppress(ConflictError):
+        try:
             await self.group_commit(add)
+        except ConflictError as error:
+            if error.code != "no-change":
+                raise
+        else:
             return True
 
         # It met a pair that a failover may still undo. A commit waits until what it read is safe.
