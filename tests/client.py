@@ -197,7 +197,7 @@ class Client:
         return str(answer.json()["eventId"])
 
     async def post_event(
-        self, organizer: Person, *, poster: bytes | None = None, **fields: Any
+        self, organizer: Person, *, poster: bytes | None = None, key: str = "", **fields: Any
     ) -> httpx.Response:
         event = {
             "creatorId": organizer.id,
@@ -208,11 +208,12 @@ class Client:
             "tags": ["Party", "Club"],
             **fields,
         }
-        event = {key: value for key, value in event.items() if value is not None}
+        event = {name: value for name, value in event.items() if value is not None}
         files: dict[str, Any] = {"event": (None, json.dumps(event))}
         if event.get("status") == "PUBLISHED" or poster is not None:
             files["poster"] = ("poster.jpg", poster or picture(), "image/jpeg")
-        return await self.events("POST", "/", files=files, headers=organizer.auth)
+        headers = organizer.auth | ({"Idempotency-Key": key} if key else {})
+        return await self.events("POST", "/", files=files, headers=headers)
 
 
 def picture(kind: str = "JPEG", size: tuple[int, int] = (60, 80)) -> bytes:

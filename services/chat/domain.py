@@ -6,11 +6,11 @@ from datetime import datetime, timedelta
 import msgspec
 from msgspec.structs import replace
 
-from services.contracts import texts
+from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError
 from services.contracts.messages import NOBODY
 
-MAX_CONTENT, MAX_KEY = 10_000, 255
+MAX_CONTENT = 10_000
 ORGANIZATION, MEMBER = "organization", "member"
 # For how long a message may be changed or taken back after it was sent.
 CHANGEABLE = timedelta(minutes=15)
@@ -152,8 +152,7 @@ def message_id(sender_id: str, key: str | None) -> str:
     """
     if key is None:
         return str(uuid.uuid4())
-    checked = texts.plain("Idempotency-Key", key, MAX_KEY)
-    return str(uuid.uuid5(_MESSAGE_IDS, f"{sender_id}:{checked}"))
+    return str(uuid.uuid5(_MESSAGE_IDS, idempotency.scoped(sender_id, key)))
 
 
 def contains(search_name: str, part: str) -> bool:

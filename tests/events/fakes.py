@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from fakes import Database, Replica, Table, replace_many
 from services.contracts.messages import NOBODY
-from services.events.application.ports import TicketType, Tie, TieKind
+from services.events.application.ports import KeyedRequest, TicketType, Tie, TieKind
 from services.events.domain.distance import Position
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.feed import Entry, Muted, Taste
@@ -26,6 +26,7 @@ class Events:
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[Event] = Table(database)
+        self._requests: Table[KeyedRequest] = Table(database)
         self._popularity: Table[float] = Table(database)
         self._ticket_types: Replica[TicketType] = Replica(database)
 
@@ -38,7 +39,17 @@ class Events:
         found = {one: await self.get(one) for one in event_ids}
         return {key: event for key, event in found.items() if event is not None}
 
-    async def insert(self, event: Event, popularity: float) -> None:
+    async def by_request_key(self, key: str) -> tuple[Event, str] | None:
+        for event_id, request in self._requests.items():
+            if request.key == key and event_id in self._rows:
+                return self._rows[event_id], request.fingerprint
+        return None
+
+    async def insert(
+        self, event: Event, popularity: float, request: KeyedRequest | None = None
+    ) -> None:
+        if request is not None:
+            self._requests[event.id] = request
         assert event.id not in self._rows
         self._rows[event.id] = event
         self._popularity[event.id] = popularity

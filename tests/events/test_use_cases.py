@@ -25,6 +25,7 @@ from fakes import (
 from services.contracts.errors import (
     ForbiddenError,
     InvalidError,
+    KeyReusedError,
     NotFoundError,
     RefusedError,
     UnauthenticatedError,
@@ -786,3 +787,15 @@ async def test_an_event_that_is_postponed_at_its_start_is_not_completed(
 
     monkeypatch.setattr(context.background.events, "past", found_before)
     assert await context.background.complete_past() == 0
+
+
+async def test_a_key_counts_for_its_sender_and_while_its_event_exists(context: Context) -> None:
+    create = context.use_cases.create
+    first = await create(CLUB, "club", DRAFT, None, "k")
+    assert await create(CLUB, "club", DRAFT, None, "k") == first
+    assert await create(BAND, "band", DRAFT, None, "k") != first
+    with pytest.raises(KeyReusedError):
+        await create(CLUB, "club", DRAFT, PICTURE, "k")
+    await context.use_cases.delete(CLUB, first.id)
+    # Other contexts keep a tombstone of that id.
+    assert await create(CLUB, "club", DRAFT, None, "k") != first

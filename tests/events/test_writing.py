@@ -67,6 +67,23 @@ async def test_a_wrong_event_names_the_field(
     assert word in answer.json()["error"]
 
 
+@pytest.mark.parametrize("status", ["DRAFT", "PUBLISHED"])
+async def test_one_key_sent_many_times_at_once_creates_one_event(
+    product: Client, status: str
+) -> None:
+    club, date = await product.register("organization"), local_date(days=3)
+    posts = [product.post_event(club, key="k", status=status, date=date) for _ in range(6)]
+    answers = await asyncio.gather(*posts)
+    assert {one.status_code for one in answers} == {201}
+    (event_id,) = {one.json()["eventId"] for one in answers}
+    query = {"organizationId": club.id, "status": status}
+    found = await product.events("GET", "/search", params=query, headers=club.auth)
+    assert [one["eventId"] for one in found.json()["items"]] == [event_id]
+    other = await product.post_event(club, key="k", title="Un'altra Notte")
+    assert other.status_code == 422
+    assert "Idempotency-Key" in other.json()["error"]
+
+
 async def test_who_may_create(product: Client, organizer: Person) -> None:
     member = await product.register()
     refused = await product.post_event(member)

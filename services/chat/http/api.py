@@ -1,11 +1,10 @@
 """The chat API as a whole: its controllers, the form of its errors, and its parameters."""
 
-from services.chat.domain import MAX_KEY
 from services.chat.http.controllers import PairController, UserController
 from services.chat.http.parameters import CONVERSATIONS, MAX_LIMIT, MESSAGES
 from services.chat.http.pictures import PictureController
 from services.chat.http.schemas import EXAMPLE_ID
-from services.kit.web.api_docs.openapi import Parameters, described, whole_number
+from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
 from services.kit.web.error_responses import status_object
 from services.kit.web.http import Api
 
@@ -36,11 +35,7 @@ PARAMETERS: Parameters = {
     "recipientId": described(
         "The beginning of the other's id.", EXAMPLE_ID, maxLength=255, default=""
     ),
-    "Idempotency-Key": described(
-        "A text of your choice, new for each message: one sent again with it is stored once.",
-        "2f6e1a7b-9d10",
-        maxLength=MAX_KEY,
-    ),
+    "Idempotency-Key": idempotency_key("message"),
 }
 
 API = Api(

@@ -10,7 +10,6 @@ from services.chat.http import schemas
 from services.chat.http.parameters import (
     CONVERSATIONS,
     MESSAGES,
-    Key,
     Limit,
     RecipientId,
     Text,
@@ -30,7 +29,7 @@ from services.chat.http.schemas import (
 )
 from services.contracts import texts
 from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, check_names
+from services.kit.web.http import BEARER, Caller, IdempotencyKey, check_names
 
 Conversations = NamedDependency[ConversationUseCases]
 Messages = NamedDependency[MessageUseCases]
@@ -55,7 +54,7 @@ class UserController(Controller):
         data: JSONBody[FirstMessageInput],
         caller: Caller,
         messages: Messages,
-        key: Key = None,
+        key: IdempotencyKey = None,
     ) -> SentMessage:
         """Start a conversation between an organization and somebody else."""
         stored = await messages.start(
@@ -145,7 +144,7 @@ class UserController(Controller):
         data: JSONBody[MessageInput],
         caller: Caller,
         messages: Messages,
-        key: Key = None,
+        key: IdempotencyKey = None,
     ) -> SentMessage:
         """Store a message; with an `Idempotency-Key` once, however often it is sent."""
         stored = await messages.send(

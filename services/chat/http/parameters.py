@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from litestar.params import FromQuery, HeaderParameter, QueryParameter
+from litestar.params import FromQuery, QueryParameter
 
 from services.kit.web import paging
 
@@ -11,7 +11,6 @@ CONVERSATIONS, MESSAGES = 20, 50
 Limit = FromQuery[str | None]
 Text = Annotated[str, QueryParameter(max_length=255)]
 RecipientId = Annotated[str, QueryParameter(name="recipientId", max_length=255)]
-Key = Annotated[str | None, HeaderParameter(name="Idempotency-Key")]
 
 
 def window(limit: str | None, offset: str | None, default: int) -> paging.Window:

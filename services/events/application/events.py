@@ -1,6 +1,7 @@
 """Creating, reading, changing and deleting events, and their posters."""
 
 import asyncio
+import hashlib
 import uuid
 from collections.abc import Awaitable
 from dataclasses import dataclass, field
@@ -9,10 +10,12 @@ from functools import cached_property, partial
 import msgspec
 from msgspec.structs import replace
 
+from services.contracts import idempotency
 from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
     InvalidError,
+    KeyReusedError,
     NotFoundError,
     UnavailableError,
 )
@@ -22,6 +25,7 @@ from services.events.application import outgoing_messages
 from services.events.application.ports import (
     POSTER,
     EventRepository,
+    KeyedRequest,
     Profile,
 )
 from services.events.domain import times
@@ -76,9 +80,14 @@ class EventUseCases:
         )
 
     async def create(
-        self, caller: Identity, creator_id: str, draft: Draft, poster: bytes | None
+        self,
+        caller: Identity,
+        creator_id: str,
+        draft: Draft,
+        poster: bytes | None,
+        key: str | None = None,
     ) -> Created:
-        """Store an event with its poster and tell of it.
+        """Store an event with its poster and tell of it; with an idempotency key once.
 
         The poster goes first, under an intent, and the event is stored with its address in one
         transaction: a crash leaves either all of it or a picture that the sweeper removes.
@@ -86,15 +95,12 @@ class EventUseCases:
         Raises:
             ForbiddenError: for somebody else, or with the token of an account that is gone.
             InvalidError: not an organization, not publishable, or not a picture.
+            KeyReusedError: the key has created another event.
         """
-        if caller.user_id != creator_id:
-            raise ForbiddenError("creatorId: is not yours")
-        if ORGANIZATION not in caller.roles:
-            raise InvalidError("creatorId: only organizations create events", field="creatorId")
-        if draft.status is not Status.DRAFT and not poster:
-            raise InvalidError("poster: is needed unless the event is a draft", field="poster")
-        if draft.status not in {Status.DRAFT, Status.PUBLISHED}:
-            raise InvalidError("status: a new event is DRAFT or PUBLISHED", field="status")
+        _check_creation(caller, creator_id, draft, poster)
+        request = None if key is None else _keyed_request(creator_id, key, draft, poster)
+        if earlier := await self._created_by(request):
+            return _created(earlier, poster)
         await self._check_collaborators(draft)
         event, poster_error = self._new(creator_id, draft), None
         # Asked while the event is written: one after the other took a tenth longer.
@@ -107,8 +113,17 @@ class EventUseCases:
                 event = replace(event, poster=await self.poster.store_first(event.id, poster))
             except UnavailableError as error:
                 poster_error = error.message
-        await self._insert(event, account_checked)
-        return Created(event.id, poster_error)
+        stored = await self._insert(event, request, account_checked)
+        return _created(stored, poster, poster_error)
+
+    async def _created_by(self, request: KeyedRequest | None) -> Event | None:
+        if request is None or (found := await self.events.by_request_key(request.key)) is None:
+            return None
+        event, fingerprint = found
+        if fingerprint != request.fingerprint:
+            words = f"{idempotency.HEADER}: expected a new one for another event"
+            raise KeyReusedError(words, field=idempotency.HEADER)
+        return event
 
     async def _check_account(self, creator_id: str) -> None:
         if await self.profiles.is_deleted(creator_id):
@@ -142,9 +157,14 @@ class EventUseCases:
             words = f"collaboratorIds: not organizations: {', '.join(unknown[:5])}"
             raise InvalidError(words, field="collaboratorIds")
 
-    async def _insert(self, event: Event, account_checked: Awaitable[None]) -> None:
-        async def work() -> None:
-            await self.events.insert(event, first_popularity(event.created_at))
+    async def _insert(
+        self, event: Event, request: KeyedRequest | None, account_checked: Awaitable[None]
+    ) -> Event:
+        async def work() -> Event:
+            # Of two requests at once, the key's unique index makes one run again, and end here.
+            if earlier := await self._created_by(request):
+                return earlier
+            await self.events.insert(event, first_popularity(event.created_at), request)
             outgoing = [
                 outgoing_messages.created(event),
                 *await self._status_changed(Status.DRAFT, event),
@@ -153,8 +173,9 @@ class EventUseCases:
             if event.poster is not None:
                 await self.poster.finish(event.id)
             await account_checked
+            return event
 
-        await self.group_commit(work)
+        return await self.group_commit(work)
 
     async def _status_changed(self, old: Status, event: Event) -> list[Message]:
         if event.status == old:
@@ -297,3 +318,26 @@ class EventUseCases:
             raise ForbiddenError("this event is not yours")
         if event.status_at(self.clock()) is Status.COMPLETED:
             raise InvalidError("status: a completed event keeps its poster", field="status")
+
+
+def _check_creation(caller: Identity, creator_id: str, draft: Draft, poster: bytes | None) -> None:
+    if caller.user_id != creator_id:
+        raise ForbiddenError("creatorId: is not yours")
+    if ORGANIZATION not in caller.roles:
+        raise InvalidError("creatorId: only organizations create events", field="creatorId")
+    if draft.status is not Status.DRAFT and not poster:
+        raise InvalidError("poster: is needed unless the event is a draft", field="poster")
+    if draft.status not in {Status.DRAFT, Status.PUBLISHED}:
+        raise InvalidError("status: a new event is DRAFT or PUBLISHED", field="status")
+
+
+def _keyed_request(creator_id: str, key: str, draft: Draft, poster: bytes | None) -> KeyedRequest:
+    # Sets are in another order in each process.
+    body = msgspec.json.encode(draft, order="deterministic") + (poster or b"")
+    return KeyedRequest(idempotency.digest(creator_id, key), hashlib.sha256(body).hexdigest())
+
+
+def _created(event: Event, poster: bytes | None, poster_error: str | None = None) -> Created:
+    if poster and event.poster is None:
+        return Created(event.id, poster_error or "the poster could not be stored")
+    return Created(event.id)

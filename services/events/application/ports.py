@@ -72,12 +72,25 @@ class Tie(msgspec.Struct, frozen=True, rename="camel"):
     is_refunded: bool = False
 
 
+class KeyedRequest(msgspec.Struct, frozen=True):
+    """The request that created an event: SHA-256 in hex of its idempotency key, and of its body."""
+
+    key: str
+    fingerprint: str
+
+
 class EventRepository(Protocol):
     """The stored events."""
 
     async def get(self, event_id: str) -> Event | None: ...
     async def get_many(self, event_ids: Sequence[str]) -> Mapping[str, Event]: ...
-    async def insert(self, event: Event, popularity: float) -> None: ...
+    async def by_request_key(self, key: str) -> tuple[Event, str] | None:
+        """Return the event that was created with a key, and that request's fingerprint."""
+        ...
+
+    async def insert(
+        self, event: Event, popularity: float, request: KeyedRequest | None = None
+    ) -> None: ...
     async def save(self, event: Event) -> None: ...
     async def remove(self, event_id: str) -> None: ...
     async def newest(self, limit: int) -> Page[Event]: ...

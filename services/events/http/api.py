@@ -7,7 +7,7 @@ from services.events.http.controllers import EventController
 from services.events.http.feed import FeedController
 from services.events.http.internal import details_of
 from services.events.http.search import SearchController
-from services.kit.web.api_docs.openapi import Parameters, described, whole_number
+from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
 from services.kit.web.error_responses import error_object
 from services.kit.web.http import Api
 
@@ -22,6 +22,7 @@ PARAMETERS: Parameters = {
     "organization_id": described(
         "The organization's id.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="id of a user"
     ),
+    "Idempotency-Key": idempotency_key("event"),
     "secret": described("The end of the calendar's address.", "x", format="opaque"),
     "category": described("A category of tags; an unknown one has none.", "Venue", format="name"),
     "limit": described("How many events a page has; 10 by default, never over 20.", 10)

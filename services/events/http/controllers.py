@@ -27,7 +27,7 @@ from services.events.http.schemas import (
 from services.kit.caching.response_cache import cacheable
 from services.kit.runtime.clock import utc_now
 from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, Visitor
+from services.kit.web.http import BEARER, Caller, IdempotencyKey, Visitor
 from services.kit.web.multipart import file_limit, json_part
 from services.kit.web.schemas import Confirmation
 
@@ -60,18 +60,25 @@ class EventController(Controller):
         request_max_body_size=FORM_BYTES,
         opt=POSTER_LIMIT,
         summary="Create an event",
-        responses=documented(400, 401, 403, 413, 503) | PARTLY,
+        responses=documented(400, 401, 403, 413, 422, 503) | PARTLY,
     )
     async def create(
-        self, caller: Caller, events: NamedDependency[EventUseCases], data: MultipartBody[EventForm]
+        self,
+        caller: Caller,
+        events: NamedDependency[EventUseCases],
+        data: MultipartBody[EventForm],
+        key: IdempotencyKey = None,
     ) -> Response[CreatedView]:
-        """Create a draft, or publish at once; the poster is needed to publish."""
+        """Create a draft, or publish at once; the poster is needed to publish.
+
+        Sent again with its `Idempotency-Key`, it answers with the same event while that exists.
+        """
         event_input = json_part(data.event, EventInput, "event")
         if event_input.creator_id is None:
             raise InvalidError("creatorId: is required", field="creatorId")
         poster = await data.poster.read() if data.poster is not None else None
         created = await events.create(
-            caller, event_input.creator_id, schemas.draft(event_input), poster
+            caller, event_input.creator_id, schemas.draft(event_input), poster, key
         )
         status = HTTPStatus.MULTI_STATUS if created.poster_error else HTTPStatus.CREATED
         body = CreatedView(event_id=created.id, error=created.poster_error)

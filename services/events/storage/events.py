@@ -7,7 +7,7 @@ from typing import Any
 import pymongo
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
-from services.events.application.ports import TicketType
+from services.events.application.ports import KeyedRequest, TicketType
 from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
@@ -22,6 +22,7 @@ from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
+from services.kit.storage.documents import to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.web.paging import Page, Window, cut
@@ -58,6 +59,7 @@ INDEXES: Indexes = {
         _index("binned", "priceBins", "status", "date", "_id"),
         _index("ticket_types", "prices.id"),
         _index("at", "spot", "status", "date", "_id"),
+        IndexModel("request.key", name="requested", unique=True, sparse=True),
     ],
     **term_index.INDEXES,
     **places.INDEXES,
@@ -88,9 +90,18 @@ class MongoEvents:
         rows = self._rows.find({"_id": {"$in": list(event_ids)}}, DERIVED).limit(len(event_ids))
         return {row["_id"]: documents.event(row) async for row in rows}
 
-    async def insert(self, event: Event, popularity: float) -> None:
+    async def by_request_key(self, key: str) -> tuple[Event, str] | None:
+        """Return the event that was created with a key, and that request's fingerprint."""
+        row = await self._rows.find_one({"request.key": key}, session=mongo.session())
+        return None if row is None else (documents.event(row), row["request"]["fingerprint"])
+
+    async def insert(
+        self, event: Event, popularity: float, request: KeyedRequest | None = None
+    ) -> None:
         """Store a new event."""
         row = documents.new_document(event, popularity)
+        if request is not None:
+            row["request"] = to_document(request)
         await self.index_maintenance.index([row])
         await mongo.insert(self._rows, [row])
 

@@ -7,7 +7,7 @@ from functools import partial
 from http import HTTPStatus
 from importlib import metadata
 from types import MappingProxyType
-from typing import Any, Protocol
+from typing import Annotated, Any, Protocol
 
 import msgspec
 from litestar import Controller, Litestar, MediaType, Request, Response, get
@@ -19,10 +19,11 @@ from litestar.handlers import BaseRouteHandler, HTTPRouteHandler
 from litestar.openapi import OpenAPIConfig
 from litestar.openapi.plugins import JsonRenderPlugin
 from litestar.openapi.spec import Components, SecurityScheme
-from litestar.params import FromPath, QueryParameter
+from litestar.params import FromPath, HeaderParameter, QueryParameter
 from litestar.router import Router
 from litestar.routes import HTTPRoute
 
+from services.contracts import idempotency
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
@@ -56,6 +57,7 @@ AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
 Caller = NamedDependency[Identity]
 Visitor = NamedDependency[Identity | None]
+IdempotencyKey = Annotated[str | None, HeaderParameter(name=idempotency.HEADER)]
 
 
 async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> None:

@@ -12,7 +12,7 @@ import msgspec
 from msgspec.structs import replace
 from prometheus_client import Counter as Metric
 
-from services.contracts import texts
+from services.contracts import idempotency, texts
 from services.contracts.errors import (
     ConflictError,
     InvalidError,
@@ -27,7 +27,6 @@ from services.ticketing.application.ports import ReturnAddresses
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
     HOLD,
-    MAX_KEY,
     MAX_TICKETS,
     SESSION,
     Checkout,
@@ -316,8 +315,7 @@ def _order_id(user_id: str, key: str | None) -> str:
     """
     if key is None:
         return f"order_{uuid.uuid4()}"
-    checked = texts.plain("Idempotency-Key", key, MAX_KEY)
-    return f"order_{uuid.uuid5(_IDS, f'{user_id}:{checked}')}"
+    return f"order_{uuid.uuid5(_IDS, idempotency.scoped(user_id, key))}"
 
 
 def _ticket(item: Item, type_name: str, price: int) -> Ticket:

@@ -1,6 +1,5 @@
 """Tickets: who has them, how they are printed, and who is let in with them."""
 
-import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -8,13 +7,13 @@ from typing import Literal, Protocol
 
 import msgspec
 
-from services.contracts import texts
+from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import MAX_KEY, MAX_TICKETS, Order, Ticket, TicketStatus
+from services.ticketing.domain.orders import MAX_TICKETS, Order, Ticket, TicketStatus
 
 Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event"]
 # Of one event, those that were given up among them.
@@ -202,7 +201,7 @@ class TicketUseCases(Ports):
                 lets in; whether there is such a ticket is not told.
             InvalidError: the key is empty or too long.
         """
-        key = None if key is None else _admission_key(caller, key)
+        key = None if key is None else idempotency.digest(caller.user_id or "", key)
         order = await self._order_of_code(ticket_id, signature)
         event = await self.events.get(order.event_id) or Event()
         ticket = order.ticket(ticket_id)
@@ -302,9 +301,3 @@ class TicketUseCases(Ports):
             for order, ticket in found
         ]
         return printed, user.language
-
-
-def _admission_key(caller: Identity, key: str) -> str:
-    """Return what is stored of a key: two doors may count alike, and orders name neither."""
-    checked = texts.plain("Idempotency-Key", key, MAX_KEY)
-    return hashlib.sha256(f"{caller.user_id}:{checked}".encode()).hexdigest()

@@ -30,8 +30,6 @@ OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
 # What can be due of an order: the end of its hold, or money that it owes.
 Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
-# Characters of an idempotency key.
-MAX_KEY: Final = 255
 # The payment provider ends no session earlier than half an hour after it was made.
 SESSION = timedelta(minutes=31)
 # After the session: clocks differ, and the provider tells of a payment in the last second, too.

@@ -1,9 +1,8 @@
 """The ticketing API as a whole: its controllers, the form of its errors, and its parameters."""
 
-from services.kit.web.api_docs.openapi import Parameters, described, whole_number
+from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
 from services.kit.web.error_responses import status_object
 from services.kit.web.http import Api
-from services.ticketing.domain.orders import MAX_KEY
 from services.ticketing.http.parameters import MAX_LIMIT, STATUSES
 from services.ticketing.http.sales import SalesController
 from services.ticketing.http.schemas import EXAMPLE_ID, EXAMPLE_TICKET, EXAMPLE_TYPE
@@ -47,11 +46,7 @@ PARAMETERS: Parameters = {
     "limit": described(f"How many a page has, never over {MAX_LIMIT}; that many without one.", 20)
     | whole_number(1),
     "offset": described("How many to pass over.", 0) | whole_number(0),
-    "Idempotency-Key": described(
-        "A text of your choice, new for each purchase or check: sent again, it counts once.",
-        "2f6e1a7b-9d10",
-        maxLength=MAX_KEY,
-    ),
+    "Idempotency-Key": idempotency_key("purchase or check"),
 }
 
 API = Api(

@@ -2,7 +2,7 @@
 
 from typing import Annotated, get_args
 
-from litestar.params import FromQuery, HeaderParameter, QueryParameter
+from litestar.params import FromQuery, QueryParameter
 
 from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
@@ -19,7 +19,6 @@ MinPrice = Annotated[str | None, QueryParameter(name="minPrice")]
 MaxPrice = Annotated[str | None, QueryParameter(name="maxPrice")]
 RedirectTo = Annotated[str, QueryParameter(name="redirect_to", max_length=2_048)]
 Token = Annotated[str, QueryParameter(max_length=2_000)]
-Key = Annotated[str | None, HeaderParameter(name="Idempotency-Key")]
 
 
 def window(limit: str | None, offset: str | None) -> paging.Window:

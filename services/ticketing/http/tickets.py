@@ -16,6 +16,7 @@ from services.kit.web.http import (
     REVEALS_CREDENTIAL,
     AnyRequest,
     Caller,
+    IdempotencyKey,
     check_names,
     check_session,
 )
@@ -30,7 +31,6 @@ from services.ticketing.http.parameters import (
     STATUSES,
     Choice,
     EventId,
-    Key,
     Number,
     RedirectTo,
     Token,
@@ -83,7 +83,7 @@ class CheckoutController(Controller):
         data: JSONBody[PurchaseInput],
         caller: Caller,
         checkouts: Checkouts,
-        key: Key = None,
+        key: IdempotencyKey = None,
     ) -> CheckoutView:
         """Hold tickets for half an hour and return where they are paid.
 
@@ -243,7 +243,7 @@ class TicketController(Controller):
         caller: Caller,
         tickets: Tickets,
         data: JSONBody[AdmissionInput | None] = None,
-        key: Key = None,
+        key: IdempotencyKey = None,
     ) -> AdmissionView:
         """Do what `verify` does, and tell whose ticket it is, why not, and since when.
 

@@ -3,8 +3,8 @@ import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/c
 import { body, notifications, queuedForUser } from "@/api/client";
 import { useOptimisticUpdate } from "@/api/optimistic";
 import type { components } from "@/api/types/notifications";
-import { tellTabs } from "@/notifications/live";
 import { ownZone } from "@/kit/time";
+import { tellTabs } from "@/notifications/live";
 import { userId } from "@/users/session";
 
 export type Notification = components["schemas"]["NewerView"];

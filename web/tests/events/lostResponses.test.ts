@@ -11,8 +11,8 @@ vi.mock("@/events/queries", () => ({
 vi.mock("@/api/client", () => ({
   body: (response: unknown) => response,
   events: {
-    GET: async () => ({ items: drafts.toReversed() }),
-    POST: async (_: string, { body }: { body: { event: string } }) => post(JSON.parse(body.event)),
+    POST: async (_: string, { body, params }: Post) =>
+      post(JSON.parse(body.event), params.header["Idempotency-Key"]),
     PUT() {},
   },
   ticketing: { GET: async () => types },
@@ -32,20 +32,27 @@ import { keep } from "@/events/editor/saving/backup";
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
 import type { Event } from "@/events/queries";
 
+interface Post {
+  body: { event: string };
+  params: { header: Record<string, string> };
+}
+
 const EVENT = { eventId: "earlier", title: "Luna", timeZone: "Europe/Rome" } as Event;
 const post = vi.fn(create);
-let drafts: Event[];
+let drafts: (Event & { key?: string })[];
 let types: object[];
 
-function create(event: Event): Event {
-  const draft = { ...event, eventId: `${drafts.length + 1}`, instant: new Date().toISOString() };
+function create(event: Event, key?: string): Event {
+  const earlier = key && drafts.find((one) => one.key === key);
+  if (earlier) return earlier;
+  const draft = { ...event, eventId: `${drafts.length + 1}`, key };
   drafts.push(draft);
   return draft;
 }
 
 function loseNext(part: "request" | "response"): void {
-  post.mockImplementationOnce((event) => {
-    if (part === "response") create(event);
+  post.mockImplementationOnce((event, key) => {
+    if (part === "response") create(event, key);
     throw new Failure(0, "no connection");
   });
 }
@@ -72,6 +79,7 @@ describe("a reloaded editor", () => {
     ["knows that draft without its empty fields", { location: { city: "Rimini" } }, [], "1"],
     ["leaves that draft alone once it was edited", { description: "Due sale" }, [], "2"],
     ["leaves that draft alone once it has tickets", {}, [{}], "2"],
+    ["leaves it alone once it is published", { status: "PUBLISHED" }, [], "2"],
   ])("%s", async (_, edits, addedTypes, id) => {
     const first = opened();
     first.form.title = "Luna";
@@ -87,6 +95,19 @@ describe("a reloaded editor", () => {
     expect(second.id.value).toBe(id);
   });
 
+  it("does not stay with an attempt that is refused", async () => {
+    const editor = opened();
+    const refuse = () => {
+      throw new Failure(400, "title: no");
+    };
+    post.mockImplementationOnce(refuse).mockImplementationOnce(refuse);
+    editor.form.title = "Luna";
+    expect(await editor.save()).toBe(false);
+    editor.form.title = "Luna Nuova";
+    expect(await editor.save()).toBe(true);
+    expect(drafts).toMatchObject([{ title: "Luna Nuova" }]);
+  });
+
   it("saves a backup that tells of no attempt", async () => {
     keep("", { earlier: formOf({}, [], "UTC"), typed: formOf(EVENT, [], "UTC") });
     await opened().save();
@@ -95,10 +116,10 @@ describe("a reloaded editor", () => {
 });
 
 describe("duplicating again", () => {
-  it("goes on with the draft whose response was lost, once", async () => {
+  it("goes on with the draft whose response was lost, once, also after a reload", async () => {
     const { mutateAsync } = useDuplicate();
     loseNext("response");
-    await expect(mutateAsync(EVENT)).rejects.toThrow("no connection");
+    await expect(useDuplicate().mutateAsync(EVENT)).rejects.toThrow("no connection");
     expect([await mutateAsync(EVENT), await mutateAsync(EVENT)]).toEqual(["1", "2"]);
   });
 

@@ -10,7 +10,18 @@ from services.kit.storage.mongo import Collection, Document
 
 # What events are only found by; sort keys are read, as cursors hold them.
 DERIVED = dict.fromkeys(
-    ("terms", "geo", "spot", "cityKey", "organizations", "endsAt", "priceBins", "termPairs"), 0
+    (
+        "terms",
+        "geo",
+        "spot",
+        "cityKey",
+        "organizations",
+        "endsAt",
+        "priceBins",
+        "termPairs",
+        "request",
+    ),
+    0,
 )
 # Above so many terms an index's ranges cannot be merged in order any more.
 MAX_MERGED_RANGES = 150

@@ -8,6 +8,7 @@ import msgspec
 from litestar import Litestar
 from litestar.openapi.datastructures import ResponseSpec
 
+from services.contracts import idempotency
 from services.kit.web.error_responses import ErrorFormat, error_object, plain_text, status_object
 from services.kit.web.paging import MAX_OFFSET
 
@@ -60,6 +61,12 @@ def documented(*statuses: int, problem: bool = False) -> dict[int, ResponseSpec]
 def described(meaning: str, example: object, **schema: object) -> dict[str, Any]:
     """Return what a document tells of a parameter; a text unless the schema has another type."""
     return {"description": meaning, "example": example, "schema": {"type": "string", **schema}}
+
+
+def idempotency_key(request: str) -> dict[str, Any]:
+    """Return the description of that header, given what one request is called."""
+    words = f"A text of your choice, new for each {request}: sent again with it, that counts once."
+    return described(words, "2f6e1a7b-9d10", maxLength=idempotency.MAX_LENGTH)
 
 
 def whole_number(least: int, most: int = MAX_OFFSET) -> dict[str, Any]:

@@ -1,19 +1,21 @@
 /** Beginning with an earlier event: a new draft of it, a week or more later. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { useRouter } from "vue-router";
-import { formOf, type Form } from "@/events/editor/form";
+import { eventBody, formOf, isSame, type Form } from "@/events/editor/form";
 import {
   changeTickets,
-  findUntouchedDraft,
   makeDraft,
   readTickets,
+  resumeDraft,
   setPoster,
+  type DraftAttempt,
 } from "@/events/editor/saving/store";
 import { wallTimeOf } from "@/events/editor/when/wallClock";
 import { weeksLater } from "@/events/editor/when/when";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
+import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { source } from "@/kit/pictures";
 
 /** Tells whether an event has a poster of its own. */
@@ -24,19 +26,6 @@ export function hasOwnPoster({ poster }: Partial<Event>): boolean {
 export function useDuplicate() {
   const router = useRouter();
   const cache = useQueryCache();
-  // When a copy was asked for without a good response, by the id of its original.
-  const triedAt = new Map<string, number>();
-
-  async function makeCopy(originalId: string, form: Form): Promise<string> {
-    const at = triedAt.get(originalId);
-    const lost = at && (await findUntouchedDraft({ form, at }));
-    triedAt.set(originalId, at ?? Date.now());
-    // An original that is a fresh draft can look just like its copy.
-    const id = lost && lost !== originalId ? lost : await makeDraft(form);
-    triedAt.delete(originalId);
-    return id;
-  }
-
   return useMutation({
     mutation: async (event: Event) => {
       const earlier = formOf(event, await readTickets(event.eventId), "UTC");
@@ -64,6 +53,21 @@ export function useDuplicate() {
     },
     onError: () => tell(t("problem.notSaved"), "bad"),
   });
+}
+
+/** Returns the id of a new draft; its attempt stays on the device until a good response. */
+async function makeCopy(originalId: string, form: Form): Promise<string> {
+  const name = `copy:${originalId}`;
+  const tried = own<DraftAttempt>(name);
+  const isRepeated = tried && isSame(eventBody(tried.form, "DRAFT"), eventBody(form, "DRAFT"));
+  let id = isRepeated && (await resumeDraft(tried, true));
+  if (!id) {
+    const attempt = { form, key: crypto.randomUUID() };
+    keepOwn(name, attempt);
+    id = await makeDraft(attempt);
+  }
+  forgetOwn(name);
+  return id;
 }
 
 async function picture(url: string): Promise<Blob> {

@@ -143,19 +143,15 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function make(sent: Form): Promise<void> {
-    const lost = tried.value && (await findLost(tried.value));
-    if (lost) await store.changeEvent(await eventOf(lost), sent, "DRAFT");
-    else tried.value = { form: sent, at: Date.now() };
-    const made = lost || (await store.makeDraft(sent));
+    let made = tried.value && (await store.resumeDraft(tried.value, tried.value === backup?.tried));
+    if (made) await store.changeEvent(await eventOf(made), sent, "DRAFT");
+    else {
+      tried.value = { form: sent, key: crypto.randomUUID() };
+      made = await store.makeDraft(tried.value);
+    }
     forget("");
     id.value = made;
     tried.value = undefined;
-  }
-
-  function findLost(attempt: store.DraftAttempt): Promise<string> {
-    // A backup can be days old: it must not overwrite what was made of its draft since.
-    if (attempt === backup?.tried) return store.findUntouchedDraft(attempt);
-    return store.findDraft(attempt.form.title, attempt.at);
   }
 
   async function sendPicture(sent: Blob): Promise<void> {

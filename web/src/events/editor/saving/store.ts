@@ -7,43 +7,42 @@ import { whenOf } from "@/events/editor/when/when";
 import { eventOf, type Event } from "@/events/queries";
 import { userId } from "@/users/session";
 
-const SKEW_MS = 60_000;
-
-/** What was sent to make a draft, and when. */
+/** A request to make a draft, with its idempotency key. */
 export interface DraftAttempt {
   form: Form;
-  at: number;
+  key: string;
 }
 
-/** Makes a draft, and returns its id. */
-export async function makeDraft(form: Form): Promise<string> {
+/** Makes a draft, one only however often the attempt is sent, and returns its id. */
+export async function makeDraft({ form, key }: DraftAttempt): Promise<string> {
   const event = JSON.stringify({ ...eventBody(form, "DRAFT"), creatorId: userId.value });
-  const made = await body(events.POST("/", { body: { event }, bodySerializer: multipart }));
+  const params = { header: { "Idempotency-Key": key } };
+  const made = await body(events.POST("/", { params, body: { event }, bodySerializer: multipart }));
   return made.eventId;
 }
 
-/** Returns the id of a draft that was made since, although no answer came; else an empty text. */
-export async function findDraft(title: string, since: number): Promise<string> {
-  const query = {
-    status: ["DRAFT"],
-    organizationId: userId.value,
-    sortBy: "instant" as const,
-    sortOrder: "desc" as const,
-  };
-  const { items } = await body(events.GET("/search", { params: { query } }));
-  const isIt = (one: (typeof items)[number]) =>
-    (one.title ?? "") === title.trim() && Date.parse(one.instant) > since - SKEW_MS;
-  return items.find(isIt)?.eventId ?? "";
+/**
+ * Sends an attempt again, and returns its draft's id; an empty text where a new one is needed.
+ *
+ * @param isStored The attempt can be days old: what was made of its draft since must stay.
+ */
+export async function resumeDraft(attempt: DraftAttempt, isStored: boolean): Promise<string> {
+  try {
+    const event = await eventOf(await makeDraft(attempt));
+    if (isStored && !(await isUntouched(event, attempt.form))) return "";
+    return event.status === "DRAFT" ? event.eventId : "";
+  } catch (error) {
+    if (error instanceof Failure && !error.isTransient) return "";
+    throw error;
+  }
 }
 
-/** Does what `findDraft` does, but not for a draft with other fields or with tickets by now. */
-export async function findUntouchedDraft({ form, at }: DraftAttempt): Promise<string> {
-  const id = await findDraft(form.title, at);
-  if (!id || (await readTickets(id)).length) return "";
-  const stored = formOf(await eventOf(id), [], form.when.timeZone);
+async function isUntouched(event: Event, form: Form): Promise<boolean> {
+  if ((await readTickets(event.eventId)).length) return false;
+  const stored = formOf(event, [], form.when.timeZone);
   // A stored place has its fields in another order, and none of the empty ones.
   const typed = (one: Form) => eventBody({ ...one, place: { ...one.place, found: null } }, "DRAFT");
-  return isSame(typed(stored), typed(form)) ? id : "";
+  return isSame(typed(stored), typed(form));
 }
 
 /** Saves a form over an event as it is stored; its time stays to the second unless it was changed. */
