@@ -151,6 +151,10 @@ class Subscriptions:
 
 
 class Interests(Replica[Interest]):
+    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
+        known = {one.subject_id for _, one in self.items() if one.user_id == user_id}
+        return known.intersection(subject_ids).difference(await self.subjects(user_id))
+
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         active = [one for _, one in self.items() if one.active and one.user_id in user_ids]
         return Counter((one.user_id, one.creator_id) for one in active if one.creator_id)

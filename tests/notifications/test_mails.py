@@ -160,9 +160,9 @@ class Post:
         )
         self.replicas = one, replace(one)
 
-    async def tell(self, kind: ListedKind, *about: str, user_id: str = "anna") -> None:
-        metadata = {"eventId": about[-1], "eventName": "Notte", "date": NIGHT.date}
-        news = notification(kind, user_id, metadata, about, self.clock())
+    async def tell(self, kind: ListedKind, *about: str, user_id: str = "anna", **more: str) -> None:
+        metadata = {"eventId": about[-1], "eventName": "Notte", "date": NIGHT.date, **more}
+        news = notification(kind, user_id, metadata, about, self.clock(), "".join(more))
         await self.database.transaction(lambda: self.stored.append([news]))
 
     async def send(self, **later: float) -> list[Mail]:
@@ -269,6 +269,44 @@ async def test_what_is_taken_back_in_time_is_not_mailed(post: Post, kind: Listed
         interest = Interest(user_id=user_id, subject_id=subject, active=active)
         await interests.put(f"{user_id}:{subject}", interest, 1)
         assert len(await post.send(minutes=30)) == active
+
+
+async def test_what_happened_while_mails_were_off_is_not_mailed_later(post: Post) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset()))
+    await post.tell("event-cancelled", "e")
+    await post.stored.prefer("anna", Preferences())
+    await post.tell("reminder", "e")
+    (mail,) = await post.send(minutes=6)
+    assert "annullato" not in mail.text
+
+
+@pytest.mark.parametrize(
+    ("kind", "is_liked", "mails"),
+    [
+        ("reminder", False, 0),
+        ("reminder", True, 1),
+        ("order-confirmed", True, 0),
+        ("event-cancelled", False, 1),
+    ],
+)
+async def test_after_a_refund_only_what_still_concerns_the_buyer_is_mailed(
+    post: Post, *, kind: ListedKind, is_liked: bool, mails: int
+) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset({kind})))
+    await post.tell(kind, "e", orderId="o")
+    for key, active in (("anna:e:o", False), ("anna:e", is_liked)):
+        interest = Interest(user_id="anna", subject_id="e", active=active)
+        await stores(post.database)["interests"].put(key, interest, 1)
+    assert len(await post.send(minutes=6)) == mails
+
+
+async def test_of_a_dispute_that_is_decided_only_the_outcome_is_mailed(post: Post) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset({"payment-disputed"})))
+    await post.tell("payment-disputed", "e")
+    await post.tell("payment-disputed", "e", outcome="won")
+    (mail,) = await post.send(minutes=6)
+    won = Item("i", "payment-disputed", {"eventName": "Notte", "outcome": "won"}, NIGHT)
+    assert mail.subject == wording.line(won, "it")
 
 
 async def test_what_is_withdrawn_is_neither_listed_nor_mailed(post: Post) -> None:

@@ -414,7 +414,7 @@ async def test_failed_and_disputed_payments_are_told_to_whom_they_concern(contex
 
 
 async def test_an_organization_hears_of_the_refunds_that_it_did_not_make(context: Context) -> None:
-    ids = {"user_id": "anna", "event_id": "e"}
+    ids: Any = {"user_id": "anna", "event_id": "e"}
     await context.told(OrderRefunded(**ids, order_id="own", keeps_tickets=True))
     await context.told(OrderRefunded(**ids, order_id="o", keeps_tickets=False, creator_id="club"))
     listed = await context.notifications.newer(CLUB, None, 9)
@@ -452,7 +452,7 @@ async def test_a_night_concerns_a_buyer_until_the_last_order_is_refunded(context
 
 
 async def test_who_counted_on_a_night_is_told_though_it_is_deleted(context: Context) -> None:
-    ids = {"order_id": "o", "user_id": "bruno", "event_id": "e", "event_name": "Notte"}
+    ids: Any = {"order_id": "o", "user_id": "bruno", "event_id": "e", "event_name": "Notte"}
     await context.told(like())
     await context.told(OrderConfirmed(**ids, creator_id="club"))
     await context.told(EventCancelled(event_id="e"))
@@ -543,7 +543,7 @@ async def test_who_likes_a_clubs_nights_is_asked_once_whether_to_follow(context:
 async def test_buyer_and_organization_are_told_of_an_order_and_the_buyer_of_its_refund(
     context: Context,
 ) -> None:
-    order = {"order_id": "o", "user_id": "anna", "event_id": "e"}
+    order: Any = {"order_id": "o", "user_id": "anna", "event_id": "e"}
     for _ in range(2):
         await context.told(OrderConfirmed(**order, creator_id="club"), 1)
     await context.told(OrderRefunded(**order, keeps_tickets=False), 2)

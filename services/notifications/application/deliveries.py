@@ -23,6 +23,10 @@ POLL_SECONDS = 2.0
 WORKERS = {"mail": 4, "push": 16}
 MAX_ITEMS = 500
 MAX_TRIES = 40
+# News only while the reader likes the night or has tickets. A cancellation ends the tickets itself.
+FOR_THE_INTERESTED = frozenset({"reminder", "event-changed"})
+# Of several about the same, the last one says it all.
+SUPERSEDING = frozenset({"event-changed", "payment-disputed"})
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
 NEWS = Counter(
@@ -99,6 +103,11 @@ class Deliveries(Ports, ABC):
         )
         # What came after the claim is due by itself, and would go twice.
         found = [one for one in unread if one.number <= recipient.number]
+        nights = {
+            one.id: one.metadata["eventId"] for one in found if one.type in FOR_THE_INTERESTED
+        }
+        lapsed = await self.interests.lapsed(recipient.user_id, set(nights.values()))
+        found = [one for one in found if nights.get(one.id) not in lapsed]
         ids = sorted({one.metadata["eventId"] for one in found if "eventId" in one.metadata})
         events = await self.events.get_many(ids)
         interests = await self.interests.get_many([*filter(None, map(_interest, found))])
@@ -109,14 +118,15 @@ class Deliveries(Ports, ABC):
         for one in found:
             event = events.get(one.metadata.get("eventId", ""))
             if _interest(one) not in ended and apart.isdisjoint(one.about) and _is_news(one, event):
-                # Of several changes of an event, the last one says it all.
-                about = (one.type, *one.about) if one.type == "event-changed" else (one.id,)
+                about = (one.type, *one.about) if one.type in SUPERSEDING else (one.id,)
                 news.setdefault(about, Item(one.id, one.type, one.metadata, event))
         return list(news.values())
 
 
 def _interest(one: Notification) -> str | None:
     """Return the id of the interest that a notification tells of, which may have ended since."""
+    if one.type == "order-confirmed":
+        return f"{one.user_id}:{one.metadata.get('eventId')}:{one.metadata.get('orderId')}"
     if one.type == "like":
         return f"{one.metadata.get('userId')}:{one.metadata.get('eventId')}"
     return f"{one.metadata.get('followerId')}:{one.user_id}" if one.type == "follow" else None

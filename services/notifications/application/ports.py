@@ -138,6 +138,10 @@ class Interests(Replica[Interest], Protocol):
         """Return whom somebody follows and what they like."""
         ...
 
+    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
+        """Return in which of these somebody had an interest, and has none left."""
+        ...
+
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         """Return how many events these users like, by user and the events' creator."""
         ...

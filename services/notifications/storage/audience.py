@@ -50,6 +50,18 @@ class MongoInterests(MongoReplica[Interest]):
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})
         return [row["subjectId"] async for row in rows.limit(MAX_SUBJECTS)]
 
+    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
+        """Return in which of these somebody had an interest, and has none left."""
+        if not subject_ids:
+            return ()
+        # Both values are named, so that the index leads to this user's rows.
+        query = {"subjectId": {"$in": list(subject_ids)}, "active": {"$in": [False, True]}}
+        stages: list[Document] = [
+            {"$match": {**query, "userId": user_id}},
+            {"$group": {"_id": "$subjectId", "active": {"$max": "$active"}}},
+        ]
+        return {row["_id"] async for row in await self._rows.aggregate(stages) if not row["active"]}
+
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         """Return how many events these users like, by user and the events' creator."""
         liked = {"userId": {"$in": list(user_ids)}, "creatorId": {"$ne": None}, "active": True}

@@ -120,6 +120,12 @@ def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
     return {"$min": due} if due else {}
 
 
+def caught_up(reader: Document) -> Document:
+    """Return what keeps older news off idle channels, which new wishes would otherwise send."""
+    idle = [one for one in ("mail", "push") if {"at", "retryAt"}.isdisjoint(reader.get(one, {}))]
+    return {"$max": {f"{one}.told": reader.get("number", 0) for one in idle}} if idle else {}
+
+
 def counted(reader: Document, news: Notification, now: datetime) -> Document:
     """Return how a reader's document changes by news: one more, due by each channel they have."""
     chosen, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")

@@ -237,8 +237,10 @@ class MongoNotifications:
         before = await self._readers.find_one_and_update(
             {"_id": user_id}, change, upsert=True, session=mongo.session()
         )
-        if before and (woken := channels.woken(before, preferences, self._clock())):
-            await self._readers.update_one({"_id": user_id}, woken, session=mongo.session())
+        if before and (
+            due := channels.woken(before, preferences, self._clock()) | channels.caught_up(before)
+        ):
+            await self._readers.update_one({"_id": user_id}, due, session=mongo.session())
 
     async def stop_mails(self, user_id: str) -> None:
         """Note that a user wants nothing by e-mail any more."""
