@@ -1,8 +1,10 @@
 """Whether the sessions of those who change something still live."""
 
 import asyncio
+import ssl
 import time
 from collections.abc import AsyncIterator, Iterator
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -298,3 +300,13 @@ def test_whoever_was_signed_out_is_told_no_secret_that_outlives_the_token(
 ) -> None:
     realm.ended.add("token")
     assert client.get(path, headers={"Authorization": "Bearer token"}).status_code == 401
+
+
+async def test_a_broken_tls_record_is_not_remembered(
+    sessions: SessionCheck, realm: Realm, clock: Time
+) -> None:
+    with patch.object(realm, "handle_async_request", side_effect=ssl.SSLError):
+        await sessions.check(CALLER, "token")
+    clock.now += session_check.AWAY_SECONDS
+    await sessions.check(CALLER, "token")
+    assert realm.asked == 1

@@ -111,7 +111,7 @@ class SessionCheck:
             async with asyncio.timeout(QUEUE_SECONDS), self._turns:
                 if self._away_until <= self._clock():
                     return await self._ask(token)
-        except (httpx.HTTPError, TimeoutError) as error:
+        except (httpx.HTTPError, OSError) as error:  # timeouts too, and what TLS raises amid a read
             log.warning("Keycloak does not say whether a session lives", error=repr(error))
             self._away_until = self._clock() + AWAY_SECONDS
         return _Answer(is_alive=None, until=self._away_until)

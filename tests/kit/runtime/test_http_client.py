@@ -1,0 +1,64 @@
+"""The connection pool against a server on loopback."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, suppress
+
+import httpx
+import pytest
+
+from client import eventually
+from services.kit.runtime.http_client import MAX_CONNECTIONS, MAX_IDLE, new_client
+
+
+class Server:
+    """Answers each request with its path, and counts connections."""
+
+    url, accepted, open = "", 0, 0
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.accepted += 1
+        self.open += 1
+        with suppress(OSError, asyncio.IncompleteReadError):
+            while True:
+                path = (await reader.readuntil(b"\r\n\r\n")).split()[1]
+                writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(path), path))
+        self.open -= 1
+        writer.close()
+
+    async def has_only_idle(self) -> bool:
+        return self.open <= MAX_IDLE
+
+
+@pytest.fixture
+async def server() -> AsyncIterator[Server]:
+    one = Server()
+    listening = await asyncio.start_server(one.serve, "127.0.0.1", 0, backlog=1_000)
+    one.url = f"http://127.0.0.1:{listening.sockets[0].getsockname()[1]}"
+    yield one
+    listening.close()
+
+
+async def test_calls_in_turn_share_a_connection(server: Server) -> None:
+    async with new_client("test") as client:
+        for path in ("/a", "/b", "/c"):
+            assert (await client.get(server.url + path)).text == path
+    assert server.accepted == 1
+
+
+async def test_calls_that_are_cancelled_at_any_step_cost_no_connection(server: Server) -> None:
+    async def cancel_after(steps: int) -> None:
+        call = asyncio.create_task(client.get(f"{server.url}/cancelled"))
+        for _ in range(steps):
+            await asyncio.sleep(0)
+        call.cancel()
+        await asyncio.wait([call])
+
+    async with new_client("test") as client, AsyncExitStack() as held:
+        await asyncio.gather(*(cancel_after(number % 50) for number in range(3 * MAX_CONNECTIONS)))
+        urls = [f"{server.url}/{number}" for number in range(MAX_CONNECTIONS)]
+        responses = [await held.enter_async_context(client.stream("GET", url)) for url in urls]
+        with pytest.raises(httpx.PoolTimeout):
+            await client.get(server.url, timeout=0.05)
+        assert [server.url + (await one.aread()).decode() for one in responses] == urls
+        await eventually(server.has_only_idle, seconds=10)
