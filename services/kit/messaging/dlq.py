@@ -50,10 +50,17 @@ async def depth_of(connection: AbstractConnection, partition: str) -> tuple[str,
     A queue without a place for them has none. That costs the channel, so each look has its own.
     """
     queue = _PARTITION.sub("", partition)
-    async with asyncio.timeout(CALL_SECONDS), connection.channel() as channel:
-        with suppress(NotFoundError):
-            return queue, (await _dead(channel, queue)).declaration_result.message_count or 0
-    return queue, 0
+    if connection.transport is None:
+        raise ConnectionError("the connection to the broker is closed")
+    async with asyncio.timeout(CALL_SECONDS):
+        # aiormq's own: of each channel of aio-pika's, 4 KB stay for as long as its connection does.
+        channel = await connection.transport.connection.channel(publisher_confirms=False)
+        try:
+            state = await channel.queue_declare(queue + SUFFIX, passive=True)
+        except ChannelNotFoundEntity:
+            return queue, 0
+        await channel.close()
+    return queue, state.message_count or 0
 
 
 async def show(broker: Broker, queue: str, *, limit: int) -> list[DeadLetter]:

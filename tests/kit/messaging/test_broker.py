@@ -1,6 +1,7 @@
 """Consumers against a real broker and a real database."""
 
 import asyncio
+import gc
 import os
 import signal
 import sys
@@ -141,6 +142,21 @@ async def test_a_queue_without_a_place_for_dead_letters_has_none(broker: Broker)
     async with await broker.connect() as connection:
         assert await dlq.depth_of(connection, "other") == ("other", 0)
         assert await dlq.depth_of(connection, f"{QUEUE}.3") == (QUEUE, 0)
+
+
+@pytest.mark.parametrize("queue", [QUEUE, "other"])
+async def test_counting_dead_letters_leaves_nothing_in_memory(broker: Broker, queue: str) -> None:
+    """Each consumer does it 17,000 times a day."""
+
+    def futures() -> int:
+        gc.collect()
+        return sum(type(one) is asyncio.Future for one in gc.get_objects())
+
+    async with await broker.connect() as connection:
+        before = futures()
+        for _ in range(100):
+            await dlq.depth_of(connection, queue)
+        assert futures() - before < 50
 
 
 async def test_dead_letters_and_the_time_that_messages_took_are_told(broker: Broker) -> None:
