@@ -10,12 +10,11 @@ from contextlib import contextmanager
 from typing import NamedTuple, cast
 
 from aio_pika.abc import AbstractChannel, AbstractConnection
-from aio_pika.exceptions import AMQPError
 from aiormq.channel import Channel
 from pamqp.commands import Basic
 
 from services.contracts.topology import EXCHANGE
-from services.kit.runtime.cancellation import is_being_cancelled
+from services.kit.runtime.cancellation import cancel_and_wait, is_being_cancelled
 
 OPEN_SECONDS = 5.0
 CLOSE_SECONDS = 2.0
@@ -118,11 +117,12 @@ class ConfirmedPublisher:
 
 async def close(connection: AbstractConnection) -> None:
     """Close a connection, politely if the other side answers in time."""
+    closing = asyncio.create_task(connection.close())
     try:
-        async with asyncio.timeout(CLOSE_SECONDS):
-            await connection.close()
-    except (AMQPError, OSError, RuntimeError):  # it is gone already, or will be by its heartbeat
-        return
+        await asyncio.wait([closing], timeout=CLOSE_SECONDS)
+    finally:
+        # Cancelled once, aio-pika waits on until the broker has read what is buffered.
+        await cancel_and_wait(closing)
 
 
 @contextmanager

@@ -84,6 +84,19 @@ async def test_an_unconfirmed_message_costs_the_connection_and_the_next_one_gets
     assert line.opened == 2
 
 
+async def test_a_connection_is_given_up_although_its_buffer_cannot_be_sent(
+    line: Line, broker: Broker
+) -> None:
+    await send(broker)
+    line.hang()
+    publishing = broker.publish("user.deleted", bytes(20_000_000), message_id="m", key="k")
+    async with asyncio.timeout(15):
+        with pytest.raises((TimeoutError, ConnectionError)):
+            await publishing
+        await send(broker)
+    assert line.opened == 2
+
+
 async def test_a_ping_goes_to_the_broker_and_back(line: Line, broker: Broker) -> None:
     await broker.ping()
     line.hang()
