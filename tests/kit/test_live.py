@@ -11,6 +11,7 @@ from typing import Any, cast
 
 import aiohttp
 import pytest
+import websockets
 from joserfc import jws
 from joserfc.jwk import OctKey
 from pymongo.errors import AutoReconnect
@@ -877,6 +878,18 @@ async def test_a_stranger_who_floods_gets_few_answers_and_has_to_go() -> None:
                 await line.send_str("40/elsewhere,")
         async with asyncio.timeout(live.STRANGER_SECONDS / 2):
             assert len([one async for one in line]) < 2 * MAX_CONNECTS
+
+
+@pytest.mark.parametrize("opcode", [0x89, 0x8A, 0x00], ids=["ping", "pong", "continuation"])
+async def test_a_flood_of_frames_that_are_no_messages_ends_its_connection(opcode: int) -> None:
+    async with replicas(Journal(), "", 1) as (replica,):
+        url = f"ws://127.0.0.1:{replica.port}/socket.io/?EIO=4&transport=websocket"
+        async with websockets.connect(url, proxy=None) as client:
+            await client.recv()
+            empty = b"\x80mask"
+            client.transport.write(b"\x01" + empty + (bytes([opcode]) + empty) * 1_000)
+            await asyncio.wait_for(client.wait_closed(), 3)
+            assert client.close_code == websockets.CloseCode.ABNORMAL_CLOSURE
 
 
 async def test_nonsense_is_the_fault_of_the_client(monkeypatch: pytest.MonkeyPatch) -> None:

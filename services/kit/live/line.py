@@ -32,6 +32,24 @@ MAX_FRAMES_PER_SECOND = 200
 OPENING_MESSAGES = 3
 
 
+class FrameRate:
+    """Counts a client's frames by the second."""
+
+    def __init__(self) -> None:
+        self._second = self._frames = 0
+
+    @property
+    def is_flood(self) -> bool:
+        """Whether the second of the last frame had too many."""
+        return self._frames > MAX_FRAMES_PER_SECOND
+
+    def count(self) -> None:
+        """Count one more."""
+        second = int(asyncio.get_running_loop().time())
+        self._frames = self._frames + 1 if second == self._second else 1
+        self._second = second
+
+
 class Line:
     """One WebSocket.
 
@@ -44,7 +62,8 @@ class Line:
         self._receive = receive
         self._send = send
         self._is_stalled = False
-        self._second = self._frames = self._unanswered_pings = 0
+        self._frames = FrameRate()
+        self._unanswered_pings = 0
         self._opening = OPENING_MESSAGES
         self.has_left = False
 
@@ -65,7 +84,7 @@ class Line:
             message = await (self._receive_in_time() if self._opening else self._receive())
         except TimeoutError:
             return gone
-        if self._is_stalled or self._frames > MAX_FRAMES_PER_SECOND:
+        if self._is_stalled or self._frames.is_flood:
             return gone
         if message["type"] != "websocket.receive":
             self.has_left = message.get("code") in LEAVING
@@ -74,18 +93,13 @@ class Line:
         if message.get("text") == PONG and self._unanswered_pings:
             self._unanswered_pings -= 1
         else:
-            self._count_frame()
+            self._frames.count()
         return message
 
     async def _receive_in_time(self) -> Message:
         self._opening -= 1
         async with asyncio.timeout(MAX_REQUEST_SECONDS):
             return await self._receive()
-
-    def _count_frame(self) -> None:
-        second = int(asyncio.get_running_loop().time())
-        self._frames = self._frames + 1 if second == self._second else 1
-        self._second = second
 
 
 def guarded(app: App, *, most_bytes: int) -> App:

@@ -5,10 +5,13 @@ import gc
 import socket
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from functools import cached_property
 
 import uvicorn
+from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
+from websockets.frames import Frame
 
-from services.kit.live.line import App
+from services.kit.live.line import App, FrameRate
 
 # Longer than the gateway keeps an idle connection, so that it never writes to one that just closed.
 IDLE_SECONDS = 120
@@ -50,7 +53,7 @@ class SocketServer:
                 app,
                 host=address,
                 port=port,
-                ws="websockets-sansio",
+                ws=_Protocol,
                 ws_max_size=message_bytes,
                 # Every browser offers it. It doubles a socket's memory, and pushes are short.
                 ws_per_message_deflate=False,
@@ -91,6 +94,32 @@ async def collect_garbage() -> None:
             gc.collect()
     finally:
         gc.set_threshold(young, middle, old)
+
+
+class _Protocol(WebSocketsSansIOProtocol):
+    """Limits the frames that `Line` never sees: uvicorn buffers pongs and fragments without end."""
+
+    @cached_property
+    def _rate(self) -> FrameRate:
+        return FrameRate()
+
+    def handle_ping(self) -> None:
+        if self._admit():
+            super().handle_ping()
+
+    def handle_pong(self, event: Frame) -> None:
+        if self._admit():
+            super().handle_pong(event)
+
+    def handle_cont(self, event: Frame) -> None:
+        if self._admit():
+            super().handle_cont(event)
+
+    def _admit(self) -> bool:
+        self._rate.count()
+        if self._rate.is_flood:
+            self.transport.abort()  # `close` would wait for the client to read
+        return not self.transport.is_closing()
 
 
 class _Server(uvicorn.Server):
