@@ -6,11 +6,11 @@ read their metadata.
 
 import asyncio
 from collections.abc import Callable
-from datetime import UTC, datetime, timedelta
 from typing import Any, Protocol
 
 import aiohttp
 import kopf
+from kubernetes.aio.client.rest import RESTClientObject
 
 from eventonight_operator.kube.access import Access
 from eventonight_operator.kube.client import KINDS, WATCH_SECONDS, Kube
@@ -19,9 +19,9 @@ from eventonight_operator.spec import GROUP, PLURAL, VERSION
 from eventonight_operator.systems.workloads import CHILDREN
 from eventonight_operator.systems.workloads.manifests import MANAGED_BY
 
-LOGIN_MINUTES = 10
 CALL_SECONDS = 10.0
 LOOK_SECONDS = 5.0
+CANCEL_SECONDS = 1.0
 WATCHER = "watcher for "
 OURS = f"app.kubernetes.io/managed-by={MANAGED_BY}"
 # A finalizer that kopf never sets, as nothing here asks it to hold resources back.
@@ -70,17 +70,30 @@ async def watch(
     ready()
     listening = asyncio.create_task(_detect_lost_watches())
     running = asyncio.create_task(kopf.run_tasks(tasks, ignored={*before, listening}))
+    parts = {listening, running, secrets}
     try:
-        parts = {listening, running, secrets}
         await asyncio.wait(parts, return_when=asyncio.FIRST_COMPLETED)
         for one in (listening, secrets):
             if one.done():
                 await one
         await running
     finally:
-        for one in (listening, running, secrets):
+        await _cancel(parts)
+
+
+async def _cancel(parts: set[asyncio.Task[None]]) -> None:
+    """Cancel tasks and wait for them; a watcher of kopf's can swallow its first cancellation."""
+    for one in parts:
+        one.cancel()
+    ended = asyncio.gather(*parts, return_exceptions=True)
+    while not ended.done():
+        await asyncio.wait([ended], timeout=CANCEL_SECONDS)
+        for one in _watchers():
             one.cancel()
-        await asyncio.gather(listening, running, secrets, return_exceptions=True)
+
+
+def _watchers() -> list[asyncio.Task[Any]]:
+    return [task for task in asyncio.all_tasks() if task.get_name().startswith(WATCHER)]
 
 
 async def _watch_secrets(access: Access, listener: Listener) -> None:
@@ -93,8 +106,7 @@ async def _detect_lost_watches() -> None:
     """Raise when fewer watches are open than there were: kopf itself goes on without them."""
     most = 0
     while True:
-        names = [task.get_name() for task in asyncio.all_tasks()]
-        count = sum(name.startswith(WATCHER) for name in names)
+        count = len(_watchers())
         if count < most:
             raise WatchLostError(f"{most - count} of {most} watches ended")
         most = count
@@ -106,9 +118,9 @@ def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
     found = kopf.OperatorRegistry()
 
     @kopf.on.login(registry=found)
-    async def login(**_: Any) -> kopf.ConnectionInfo | kopf.AiohttpSession:
-        way, name = await _connection_info(access), access.configuration.tls_server_name
-        return _with_server_name(way, name) if name else way
+    async def login(**_: Any) -> kopf.AiohttpSession:
+        server = access.configuration.host
+        return kopf.AiohttpSession(server=server, aiohttp_session=session_of(access))
 
     @kopf.on.event(GROUP, VERSION, PLURAL, registry=found)
     async def resource(*, event: kopf.RawEvent, **_: Any) -> None:
@@ -119,42 +131,27 @@ def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
     return found
 
 
-async def _connection_info(access: Access) -> kopf.ConnectionInfo:
+def session_of(access: Access) -> aiohttp.ClientSession:
+    """Return a session that makes each call with the newest credentials, and so never expires.
+
+    kopf closes an expired one while its other watchers reconnect, which ends them for good.
+    """
     configuration = access.configuration
-    credentials = await configuration.get_api_key_with_prefix("BearerToken") or " "
-    scheme, token = credentials.split(" ", 1)
-    return kopf.ConnectionInfo(
-        server=configuration.host,
-        ca_path=configuration.ssl_ca_cert,
-        insecure=not configuration.verify_ssl,
-        scheme=scheme or None,
-        token=token or None,
-        certificate_path=configuration.cert_file,
-        private_key_path=configuration.key_file,
-        proxy_url=configuration.proxy,
-        trust_env=True,
-        expiration=datetime.now(UTC) + timedelta(minutes=LOGIN_MINUTES),
-    )
-
-
-def _with_server_name(way: kopf.ConnectionInfo, name: str) -> kopf.AiohttpSession:
-    """Return a session with a kubeconfig's ``tls-server-name``, which kopf's own does not know."""
 
     async def call(
         request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType
     ) -> aiohttp.ClientResponse:
-        request.server_hostname = name
+        if credentials := await configuration.get_api_key_with_prefix("BearerToken"):
+            request.headers["Authorization"] = credentials
+        request.server_hostname = configuration.tls_server_name
         return await send(request)
 
-    session = aiohttp.ClientSession(
-        connector=aiohttp.TCPConnector(ssl=way.as_ssl_context()),
-        headers=way.as_http_headers(),
-        proxy=way.proxy_url,
-        trust_env=way.trust_env,
-        middlewares=[call],
-    )
-    return kopf.AiohttpSession(
-        server=way.server, aiohttp_session=session, expiration=way.expiration
+    certified = (configuration.client_session_kwargs or {}).get("middlewares", ())
+    return aiohttp.ClientSession(
+        connector=aiohttp.TCPConnector(ssl=RESTClientObject(configuration).ssl_context),
+        proxy=configuration.proxy,
+        trust_env=True,
+        middlewares=[*certified, call],
     )
 
 

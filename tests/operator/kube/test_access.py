@@ -5,6 +5,7 @@ import base64
 import json
 import os
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -163,9 +164,12 @@ async def test_login_program_that_gives_a_new_certificate_has_it_used(
 
     issue("ada")
     login = program(tmp_path, {}, LOGIN.replace("sys.argv[1]", f"open('{status}').read()"))
-    async with Kube(await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})) as kube:
+    way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})
+    async with Kube(way) as kube, watches.session_of(way) as session:
         for user in ("ada", "bea"):
             issue(user)
+            refusal = await (await session.get(f"{api.url}/api/v1/pods")).json()
+            assert f'User "{user}" cannot' in refusal["message"]
             with pytest.raises(KubeError, match=f'User "{user}" cannot'):
                 await kube.get("Lease", "x")
 
@@ -175,8 +179,31 @@ async def test_watches_expect_the_server_name_of_the_kubeconfig(
 ) -> None:
     path = kubeconfig(api, tmp_path, {"token": TOKEN}, api.url.replace("127.0.0.1", "localhost"))
     way = await find({"KUBECONFIG": path})
-    login = watches._with_server_name(await watches._connection_info(way), "127.0.0.1")
-    async with login.aiohttp_session as session:
-        assert (await session.get(f"{login.server}/api")).status == 200
+    way.configuration.tls_server_name = "127.0.0.1"
+    url = f"{way.configuration.host}/api"
+    async with watches.session_of(way) as session:
+        assert (await session.get(url)).status == 200
         with pytest.raises(aiohttp.ClientConnectorCertificateError):
-            await session.get(f"{login.server}/api", middlewares=())
+            await session.get(url, middlewares=())
+
+
+async def test_watches_take_a_new_token_without_a_new_session(
+    api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
+    (tmp_path / "token").write_text("stranger")
+    way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, {"tokenFile": "token"})})
+    async with watches.session_of(way) as session:
+        assert (await session.get(f"{api.url}/api")).status == 401
+        (tmp_path / "token").write_text(TOKEN)
+        assert (await session.get(f"{api.url}/api")).status == 200
+
+
+async def test_a_watcher_that_swallows_its_cancellation_holds_up_no_handover() -> None:
+    async def watcher() -> None:
+        with suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+        await asyncio.Event().wait()
+
+    task = asyncio.create_task(watcher(), name=f"{watches.WATCHER}services")
+    await asyncio.wait_for(watches._cancel({task}), 10)
