@@ -41,14 +41,7 @@ class PodMetrics:
 
     def __init__(self, kube: Kube) -> None:
         self._kube = kube
-        limits = httpx.Limits(max_connections=AT_ONCE)
-        self._http = httpx.AsyncClient(
-            timeout=TIMEOUT_SECONDS, limits=limits, verify=authorities.public(), trust_env=False
-        )
-
-    async def close(self) -> None:
-        """Close the connections to pods."""
-        await self._http.aclose()
+        self._turns = asyncio.Semaphore(AT_ONCE)
 
     async def of(
         self, resource: EvenToNight, service: ServiceSpec, name: str
@@ -70,7 +63,7 @@ class PodMetrics:
         address, called = pod["status"]["podIP"], pod["metadata"]["name"]
         url = f"http://{f'[{address}]' if ':' in address else address}:{port}{METRICS_PATH}"
         try:
-            async with asyncio.timeout(TIMEOUT_SECONDS * 2):
+            async with asyncio.timeout(TIMEOUT_SECONDS * 2), self._turns:
                 text = await self._page(url)
         except TimeoutError as error:
             raise _silent(called, f"{url}: no end in time") from error
@@ -83,7 +76,11 @@ class PodMetrics:
 
     async def _page(self, url: str) -> str:
         page = bytearray()
-        async with self._http.stream("GET", url) as response:
+        # A client for each call: httpcore's pool loses the connection of one that is cancelled.
+        client = httpx.AsyncClient(
+            timeout=TIMEOUT_SECONDS, verify=authorities.public(), trust_env=False
+        )
+        async with client, client.stream("GET", url) as response:
             response.raise_for_status()
             async for part in response.aiter_bytes():
                 page += part

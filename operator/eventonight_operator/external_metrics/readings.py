@@ -79,7 +79,6 @@ class Readings:
         for _, reading in self._kept.values():
             reading.cancel()
         await asyncio.gather(*(one for _, one in self._kept.values()), return_exceptions=True)
-        await self._pods.close()
 
     async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
         """Return the values of a metric that have these labels.
