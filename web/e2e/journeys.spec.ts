@@ -34,8 +34,10 @@ function loseAnswers(page: Page, address: string, times = 1) {
 
 test("an organization publishes its first event", async () => {
   await organization.getByRole("link", { name: "Begin a draft" }).click();
+  await loseAnswers(organization, "**/api/events/");
   await organization.getByLabel("Title").fill(TITLE);
-  await expect(organization.getByText("Saved", { exact: true })).toBeVisible();
+  await expect(organization.getByRole("main").getByText("Not saved, trying again")).toBeVisible();
+  await expect(organization.getByRole("main").getByText("Saved", { exact: true })).toBeVisible();
   await organization.getByLabel("Poster", { exact: true }).setInputFiles({
     name: "poster.png",
     mimeType: "image/png",
@@ -51,7 +53,7 @@ test("an organization publishes its first event", async () => {
   await organization.getByRole("button", { name: "Add a ticket" }).click();
   await organization.getByLabel("Price in").fill("15.50");
   await organization.getByLabel("How many").fill("2");
-  await expect(organization.getByText("Saved", { exact: true })).toBeVisible();
+  await expect(organization.getByRole("main").getByText("Saved", { exact: true })).toBeVisible();
   await organization.getByRole("button", { name: "Publish" }).click();
   await expect(organization.getByRole("heading", { name: TITLE, level: 1 })).toBeVisible();
   eventPath = new URL(organization.url()).pathname;

@@ -22,7 +22,6 @@ from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
-from services.kit.storage.documents import to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.web.paging import Page, Window, cut
@@ -101,7 +100,7 @@ class MongoEvents:
         """Store a new event."""
         row = documents.new_document(event, popularity)
         if request is not None:
-            row["request"] = to_document(request)
+            row["request"] = {"key": request.key, "fingerprint": request.fingerprint}
         await self.index_maintenance.index([row])
         await mongo.insert(self._rows, [row])
 

@@ -62,7 +62,8 @@ export function useSaving({ event, types }: Start) {
 
   let timer = 0;
   let wait = RETRY_MS;
-  const tried = shallowRef(backup?.tried);
+  // An earlier version stored no key: each repetition of its attempt would make a draft.
+  const tried = shallowRef(backup?.tried?.key ? backup.tried : undefined);
   // What was last sent without a good answer.
   let triedEvent: Form | undefined;
   let triedTickets: Form | undefined;
