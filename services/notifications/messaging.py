@@ -207,6 +207,8 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
     both = sorted({message.user_id, message.creator_id or message.user_id})
     outcome, tell = message.outcome or "", use_cases.notifications.tell
     metadata = _order(message) | ({"outcome": outcome} if outcome else {})
+    if message.dispute_id:
+        metadata["disputeId"] = message.dispute_id
     key = outcome + (message.dispute_id or "")
     await tell("payment-disputed", both, metadata, message.order_id, key=key)
 

@@ -302,11 +302,13 @@ async def test_after_a_refund_only_what_still_concerns_the_buyer_is_mailed(
 
 async def test_of_a_dispute_that_is_decided_only_the_outcome_is_mailed(post: Post) -> None:
     await post.stored.prefer("anna", Preferences(mailed=frozenset({"payment-disputed"})))
+    await post.tell("payment-disputed", "e", disputeId="another")
     await post.tell("payment-disputed", "e")
     await post.tell("payment-disputed", "e", outcome="won")
     (mail,) = await post.send(minutes=6)
     won = Item("i", "payment-disputed", {"eventName": "Notte", "outcome": "won"}, NIGHT)
-    assert mail.subject == wording.line(won, "it")
+    assert wording.line(won, "it") in mail.text
+    assert mail.subject == "Ci sono 2 novità per te"
 
 
 async def test_what_is_withdrawn_is_neither_listed_nor_mailed(post: Post) -> None:

@@ -25,8 +25,6 @@ MAX_ITEMS = 500
 MAX_TRIES = 40
 # News only while the reader likes the night or has tickets. A cancellation ends the tickets itself.
 FOR_THE_INTERESTED = frozenset({"reminder", "event-changed"})
-# Of several about the same, the last one says it all.
-SUPERSEDING = frozenset({"event-changed", "payment-disputed"})
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
 NEWS = Counter(
@@ -118,9 +116,15 @@ class Deliveries(Ports, ABC):
         for one in found:
             event = events.get(one.metadata.get("eventId", ""))
             if _interest(one) not in ended and apart.isdisjoint(one.about) and _is_news(one, event):
-                about = (one.type, *one.about) if one.type in SUPERSEDING else (one.id,)
-                news.setdefault(about, Item(one.id, one.type, one.metadata, event))
+                news.setdefault(_topic(one), Item(one.id, one.type, one.metadata, event))
         return list(news.values())
+
+
+def _topic(one: Notification) -> tuple[str, ...]:
+    """Return what is the same for notifications of which the last one says it all."""
+    if one.type == "payment-disputed":
+        return (one.type, *one.about, one.metadata.get("disputeId", ""))
+    return (one.type, *one.about) if one.type == "event-changed" else (one.id,)
 
 
 def _interest(one: Notification) -> str | None:
