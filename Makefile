@@ -36,8 +36,8 @@ logs: venv ## show what parts say: make logs [part=users] [follow=1]
 diff: venv ## show what differs from manifests/local.yaml; writes nothing, fails if anything does
 	@$(BIN)/python -m local diff
 
-dlq: venv ## look after messages that failed: make dlq [do=list|show|replay] [queue=...]
-	@$(BIN)/python -m local dlq $(or $(do),list) $(queue)
+dlq: venv ## look after messages that failed: make dlq [do=list|show|replay] [queue=...] [limit=N]
+	@$(BIN)/python -m local dlq $(or $(do),list) $(queue) $(if $(limit),--limit $(limit))
 
 statement: venv ## print what was sold for an event, and whether it adds up: make statement event=ID
 	@$(BIN)/python -m local statement $(event)
@@ -171,8 +171,8 @@ bench: venv web ## compare what the product costs with the least it could; fails
 	@.cache/mutmut/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement $<
 	@touch $@
 
-mutants: .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 15 minutes on 2 cores)
-	@nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python
+mutants: venv .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 40 minutes on 2 cores; name="chat ticketing": only those)
+	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
 plumbing: ## count the lines per context that only connect it, and that a new one would repeat
 	@$(PYTHON) scripts/plumbing

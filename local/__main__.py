@@ -100,7 +100,9 @@ def _add_reports(add: Add) -> None:
     logs.add_argument("--follow", action="store_true")
     logs.set_defaults(handler=commands.logs)
     letters = add("dlq", help="list, show or replay dead letters")
-    letters.add_argument("words", nargs="+", metavar="list|show|replay [queue]")
+    letters.add_argument(
+        "words", nargs=argparse.REMAINDER, help="list|show|replay [queue] [--limit N]"
+    )
     letters.set_defaults(handler=commands.dead_letters)
     accounts = add("statement", help="print an event's places and money")
     accounts.add_argument("event")
