@@ -103,7 +103,7 @@ class Faults(AsyncExitStack):
         nodes = self._cluster.kubectl("get", "nodes", "--output", "name").split()
         self.callback(self._cluster.kubectl, "uncordon", *nodes)
         self._cluster.kubectl("cordon", *nodes)
-        self._cluster.kubectl("delete", "pod", "mongodb-0", "--grace-period=0", "--force")
+        self._cluster.kill("mongodb-0")
 
     def crash(self, service: str) -> None:
         """End a service's process, and wait for the next one."""

@@ -100,6 +100,10 @@ class Installation:
         found = self.cluster.items("events", "--field-selector", f"reason={reason}")
         return [one["message"] for one in found]
 
+    def forget_notes(self, reason: str) -> None:
+        """Delete the events with a reason, so that those of earlier tests prove nothing."""
+        self.cluster.kubectl("delete", "events", "--field-selector", f"reason={reason}")
+
     def measure(self, name: str, **labels: str) -> float:
         """Return the sum of a measure over the operator's pods."""
         total = 0.0

@@ -147,6 +147,7 @@ def test_what_others_change_outside_is_repaired_in_time(
     etn: Installation, thresholds: Thresholds
 ) -> None:
     corrections = etn.measure(CORRECTIONS)
+    etn.forget_notes("DriftCorrected")
     with etn.broker() as broker, etn.realms() as realms:
         base = f"admin/realms/{etn.get()['spec']['identity']['realm']['name']}"
         people = {one["id"] for one in realms.get(f"{base}/users?max=100").json()}

@@ -122,6 +122,7 @@ def test_what_goes_is_back_at_once_and_others_stay(
     assert {"name": name, "ready": 2, "wanted": 2} in etn.get()["status"]["services"]
     assert cluster.uids("events", "media") == others
     assert plugin(cluster, "diff") == (0, "Nothing differs.\n")
+    etn.forget_notes("DriftCorrected")
     for kind in ("deployment", "service", "poddisruptionbudget"):
         thresholds.hold(f"a deleted {kind} is back", back(etn, kind, name), 10)
     etn.holds("Ready")

@@ -263,14 +263,16 @@ def test_an_upgrade_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
 
 
 @pytest.mark.usefixtures("installed")
-def test_a_reinstallation_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
-    run(api, "uninstall", "etn")
+@pytest.mark.parametrize("command", ["install", "upgrade"])
+def test_no_node_with_a_volume_is_taken_from_the_broker(api: ApiServer, command: str) -> None:
+    if command == "install":
+        run(api, "uninstall", "etn")
     path = f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims"
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
     api.http.post(
         path, json={"metadata": {"name": "data-rabbitmq-1"}, "spec": spec}
     ).raise_for_status()
-    refused = helm_of(api, "install", "etn", str(CHART), *helm.options("dev"))
+    refused = helm_of(api, command, "etn", str(CHART), *helm.options("dev"))
     api.http.delete(f"{path}/data-rabbitmq-1").raise_for_status()
     # No controller runs here that would let it go.
     headers = {"Content-Type": "application/merge-patch+json"}

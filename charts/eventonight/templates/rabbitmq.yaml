@@ -7,7 +7,7 @@
 {{- fail (printf "rabbitmq.nodes: expected at least the %d that there are; docs/scale.md says how to take nodes out first" $nodes) }}
 {{- end }}
 {{- $claim := printf "data-rabbitmq-%d" (int $v.nodes) }}
-{{- if and (not $nodes) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
+{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim }}
 {{- fail (printf "rabbitmq.nodes: expected as many as there were, since the volume %s is there; delete it if its node was taken out" $claim) }}
 {{- end }}
 {{- $domain := printf "rabbitmq-nodes.%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
@@ -75,6 +75,7 @@ kind: ConfigMap
 metadata:
   {{- include "etn.meta" $part | nindent 2 }}
 data:
+  ordinals: {{ until (int $v.nodes) | join " " | quote }}
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_prometheus,rabbitmq_peer_discovery_k8s,rabbitmq_consistent_hash_exchange].
   rabbitmq.conf: |
@@ -107,7 +108,8 @@ spec:
     metadata:
       {{- include "etn.podmeta" $part | nindent 6 }}
       annotations:
-        checksum/config: {{ toJson $v | sha256sum }}
+        # More nodes restart none: the first may still hold the only member of every queue.
+        checksum/config: {{ omit $v "nodes" | toJson | sha256sum }}
     spec:
       {{- include "etn.pod" (concat $part (list 999 "member")) | replace "automountServiceAccountToken: false" "automountServiceAccountToken: true" | nindent 6 }}
       serviceAccountName: rabbitmq
@@ -124,10 +126,9 @@ spec:
           cp /etc/rabbitmq-eventonight/rabbitmq.conf "$HOME/rabbitmq.conf"
           printf 'default_user = %s\ndefault_pass = %s\n' "$ADMIN_USERNAME" "$ADMIN_PASSWORD" >>"$HOME/rabbitmq.conf"
           unset ADMIN_USERNAME ADMIN_PASSWORD
-          {{- if gt (int $v.nodes) 1 }}
           # A node that lost its volume would found a second broker: the others refuse one that they
           # still take for a member, and from 4.1 on the first pod asks nobody.
-          [ -d "$RABBITMQ_MNESIA_BASE/$RABBITMQ_NODENAME" ] || for number in {{ until (int $v.nodes) | join " " }}; do
+          [ -d "$RABBITMQ_MNESIA_BASE/$RABBITMQ_NODENAME" ] || for number in $(cat /etc/rabbitmq-eventonight/ordinals); do
             peer=rabbit@rabbitmq-$number.{{ $domain }}
             [ "$peer" != "$RABBITMQ_NODENAME" ] || continue
             members=$(timeout 30 rabbitmqctl --node "$peer" cluster_status 2>/dev/null) || continue
@@ -142,7 +143,6 @@ spec:
           done
           # From the volume: a start that ends before it has joined leaves the node's folder there.
           [ ! -e /var/lib/rabbitmq/seed.conf ] || cat /var/lib/rabbitmq/seed.conf >>"$HOME/rabbitmq.conf"
-          {{- end }}
           exec rabbitmq-server
         env:
         - name: POD_NAME
