@@ -171,7 +171,7 @@ bench: venv web ## compare what the product costs with the least it could; fails
 	@.cache/mutmut/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement $<
 	@touch $@
 
-mutants: venv .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 40 minutes on 2 cores; name="chat ticketing": only those)
+mutants: venv .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 30 minutes a context; name="chat ticketing": only those)
 	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
 plumbing: ## count the lines per context that only connect it, and that a new one would repeat

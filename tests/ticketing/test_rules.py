@@ -9,6 +9,7 @@ from error_assertions import refusal
 from services.contracts.errors import ConflictError
 from services.ticketing.domain import money, orders, ticket_types
 from services.ticketing.domain.events import Event
+from services.ticketing.domain.orders import Payment
 from services.ticketing.domain.ticket_types import MAX_PHASES, Phase, TicketType
 from ticketing.test_orders import NOW, PAID, order_of, told
 
@@ -77,3 +78,13 @@ def test_a_night_begins_at_its_date_unless_it_is_cancelled() -> None:
     assert [night.has_begun(at) for at in (NOW - SECOND, NOW)] == [False, True]
     assert [night.has_ended(at) for at in (LATER - SECOND, LATER)] == [False, True]
     assert not replace(night, status="CANCELLED").has_begun(LATER)
+
+
+def test_a_refund_at_the_provider_takes_back_no_used_ticket() -> None:
+    order = told(order_of(1_000, 2_000), PAID).moved({"ACTIVE"}, "USED", [FIRST])
+    assert told(order, Payment(refunded=1_000)).tickets == order.tickets
+
+
+def test_a_payment_keeps_its_ids_through_news_without_them() -> None:
+    payment = told(order_of(3_000), replace(PAID, page="cs"), Payment(refunded=1)).payment
+    assert (payment.id, payment.page) == ("pi", "cs")
