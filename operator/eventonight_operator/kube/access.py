@@ -10,7 +10,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from aiohttp import ClientHandlerType, ClientMiddlewareType, ClientRequest, ClientResponse
+from aiohttp import (
+    ClientHandlerType,
+    ClientMiddlewareType,
+    ClientRequest,
+    ClientResponse,
+    ClientSession,
+    TCPConnector,
+)
 from kubernetes.aio.client import Configuration
 from kubernetes.aio.client.rest import RESTClientObject
 from kubernetes.aio.config import ConfigException, load_incluster_config, load_kube_config
@@ -84,6 +91,28 @@ async def of_kubeconfig(paths: str) -> Access:
     if configuration.cert_file:
         configuration.client_session_kwargs = {"middlewares": [_certified(configuration, renewal)]}
     return Access(configuration, loader.current_context["context"].get("namespace") or "default")
+
+
+def session_of(access: Access) -> ClientSession:
+    """Return a session that makes each call with the newest credentials, and so never expires.
+
+    kopf closes an expired one while its other watchers reconnect, which ends them for good.
+    """
+    configuration = access.configuration
+
+    async def call(request: ClientRequest, send: ClientHandlerType) -> ClientResponse:
+        if credentials := await configuration.get_api_key_with_prefix("BearerToken"):
+            request.headers["Authorization"] = credentials
+        request.server_hostname = configuration.tls_server_name
+        return await send(request)
+
+    certified = (configuration.client_session_kwargs or {}).get("middlewares", ())
+    return ClientSession(
+        connector=TCPConnector(ssl=RESTClientObject(configuration).ssl_context),
+        proxy=configuration.proxy,
+        trust_env=True,
+        middlewares=[*certified, call],
+    )
 
 
 class _Renewal:

@@ -8,11 +8,9 @@ import asyncio
 from collections.abc import Callable
 from typing import Any, Protocol
 
-import aiohttp
 import kopf
-from kubernetes.aio.client.rest import RESTClientObject
 
-from eventonight_operator.kube.access import Access
+from eventonight_operator.kube.access import Access, session_of
 from eventonight_operator.kube.client import KINDS, WATCH_SECONDS, Kube
 from eventonight_operator.kube.metadata import Change, changes
 from eventonight_operator.spec import GROUP, PLURAL, VERSION
@@ -129,30 +127,6 @@ def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
     for kind in CHILDREN:
         _watch_children(found, kind, listener)
     return found
-
-
-def session_of(access: Access) -> aiohttp.ClientSession:
-    """Return a session that makes each call with the newest credentials, and so never expires.
-
-    kopf closes an expired one while its other watchers reconnect, which ends them for good.
-    """
-    configuration = access.configuration
-
-    async def call(
-        request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType
-    ) -> aiohttp.ClientResponse:
-        if credentials := await configuration.get_api_key_with_prefix("BearerToken"):
-            request.headers["Authorization"] = credentials
-        request.server_hostname = configuration.tls_server_name
-        return await send(request)
-
-    certified = (configuration.client_session_kwargs or {}).get("middlewares", ())
-    return aiohttp.ClientSession(
-        connector=aiohttp.TCPConnector(ssl=RESTClientObject(configuration).ssl_context),
-        proxy=configuration.proxy,
-        trust_env=True,
-        middlewares=[*certified, call],
-    )
 
 
 def _watch_children(found: kopf.OperatorRegistry, kind: str, listener: Listener) -> None:

@@ -165,7 +165,7 @@ async def test_login_program_that_gives_a_new_certificate_has_it_used(
     issue("ada")
     login = program(tmp_path, {}, LOGIN.replace("sys.argv[1]", f"open('{status}').read()"))
     way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})
-    async with Kube(way) as kube, watches.session_of(way) as session:
+    async with Kube(way) as kube, access.session_of(way) as session:
         for user in ("ada", "bea"):
             issue(user)
             refusal = await (await session.get(f"{api.url}/api/v1/pods")).json()
@@ -181,7 +181,7 @@ async def test_watches_expect_the_server_name_of_the_kubeconfig(
     way = await find({"KUBECONFIG": path})
     way.configuration.tls_server_name = "127.0.0.1"
     url = f"{way.configuration.host}/api"
-    async with watches.session_of(way) as session:
+    async with access.session_of(way) as session:
         assert (await session.get(url)).status == 200
         with pytest.raises(aiohttp.ClientConnectorCertificateError):
             await session.get(url, middlewares=())
@@ -193,7 +193,7 @@ async def test_watches_take_a_new_token_without_a_new_session(
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
     (tmp_path / "token").write_text("stranger")
     way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, {"tokenFile": "token"})})
-    async with watches.session_of(way) as session:
+    async with access.session_of(way) as session:
         assert (await session.get(f"{api.url}/api")).status == 401
         (tmp_path / "token").write_text(TOKEN)
         assert (await session.get(f"{api.url}/api")).status == 200
