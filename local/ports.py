@@ -56,7 +56,7 @@ LOWEST_BLOCK, HIGHEST_BLOCK, BLOCK = 12_000, 22_000, 40
 # These keep every port below those of outgoing connections.
 OFFSETS = range(200, 5_000, 10)
 Ports = Mapping[str, int]
-_locks: list[IO[str]] = []
+_locks: dict[int, IO[str]] = {}
 
 
 class PortsTakenError(Exception):
@@ -159,6 +159,12 @@ def free_offset() -> int:
     raise RuntimeError("no offset of ports is free")
 
 
+def release_offset(offset: int) -> None:
+    """Give back what `free_offset` locked: hardly more than a dozen offsets fit at once."""
+    for block in _blocks_of(port + offset for port in DEFAULTS.values()):
+        _locks.pop(block).close()
+
+
 def _blocks_of(ports: Iterable[int]) -> set[int]:
     """Return the first port of each block that may have one of these, also as a gRPC port."""
     own = (port - WEED_GRPC_OFFSET if port >= HIGHEST_BLOCK else port for port in ports)
@@ -184,7 +190,7 @@ def _lock(*blocks: int) -> bool:
         for file in files:
             file.close()
         return False
-    _locks.extend(files)
+    _locks.update(zip(blocks, files, strict=True))
     return True
 
 

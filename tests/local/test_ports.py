@@ -101,3 +101,8 @@ def test_the_taken_port_of_a_database_with_data_is_not_one_to_move() -> None:
         assert ports.OFFSET not in str(refusal.value)
         with pytest.raises(ports.PortsTakenError, match="ETN_PORT_REDIS=<port>"):
             ports.check_free({"redis": port}, stored=True)
+
+
+def test_offsets_that_are_given_back_never_run_out() -> None:
+    for _ in range(50):
+        ports.release_offset(ports.free_offset())

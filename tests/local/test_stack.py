@@ -39,7 +39,8 @@ class Command:
     def __init__(self) -> None:
         self.state = Path(tempfile.mkdtemp(prefix="eventonight-cli-"))
         self.elsewhere = {**os.environ, "ETN_STATE": str(self.state)}
-        self.environment = {**self.elsewhere, ports.OFFSET: str(ports.free_offset())}
+        self._offset = ports.free_offset()
+        self.environment = {**self.elsewhere, ports.OFFSET: str(self._offset)}
         self.ports = ports.load(self.environment)
         self.setup = configuration.load(ports=self.ports, state=self.state)
 
@@ -79,6 +80,7 @@ class Command:
                 os.kill(pid, signal.SIGKILL)
         shutil.rmtree(self.state, ignore_errors=True)
         shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
+        ports.release_offset(self._offset)
 
 
 def waited(check: Any, seconds: float = 60) -> None:
