@@ -11,7 +11,7 @@ from services.kit.tracing.tracer import Tracer
 class TracedClient(httpx.AsyncClient):
     """Records its calls and hands the trace on to whom it calls."""
 
-    def __init__(self, tracer: Tracer, *, verify: ssl.SSLContext | bool) -> None:
+    def __init__(self, tracer: Tracer, *, verify: ssl.SSLContext) -> None:
         super().__init__(verify=verify)
         self._tracer = tracer
 

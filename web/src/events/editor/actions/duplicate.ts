@@ -60,7 +60,7 @@ async function makeCopy(originalId: string, form: Form): Promise<string> {
   const name = `copy:${originalId}`;
   const tried = own<DraftAttempt>(name);
   const isRepeated = tried && isSame(eventBody(tried.form, "DRAFT"), eventBody(form, "DRAFT"));
-  let id = isRepeated && (await resumeDraft(tried, true));
+  let id = isRepeated && (await resumeDraft(tried, true))?.eventId;
   if (!id) {
     const attempt = { form, key: crypto.randomUUID() };
     keepOwn(name, attempt);

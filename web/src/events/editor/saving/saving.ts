@@ -144,8 +144,10 @@ export function useSaving({ event, types }: Start) {
   }
 
   async function make(sent: Form): Promise<void> {
-    let made = tried.value && (await store.resumeDraft(tried.value, tried.value === backup?.tried));
-    if (made) await store.changeEvent(await eventOf(made), sent, "DRAFT");
+    const lost =
+      tried.value && (await store.resumeDraft(tried.value, tried.value === backup?.tried));
+    let made = lost?.eventId ?? "";
+    if (lost) await store.changeEvent(lost, sent, "DRAFT");
     else {
       tried.value = { form: sent, key: crypto.randomUUID() };
       made = await store.makeDraft(tried.value);

@@ -22,17 +22,17 @@ export async function makeDraft({ form, key }: DraftAttempt): Promise<string> {
 }
 
 /**
- * Sends an attempt again, and returns its draft's id; an empty text where a new one is needed.
+ * Sends an attempt again, and returns its draft; `null` where a new one is needed.
  *
  * @param isStored The attempt can be days old: what was made of its draft since must stay.
  */
-export async function resumeDraft(attempt: DraftAttempt, isStored: boolean): Promise<string> {
+export async function resumeDraft(attempt: DraftAttempt, isStored: boolean): Promise<Event | null> {
   try {
     const event = await eventOf(await makeDraft(attempt));
-    if (isStored && !(await isUntouched(event, attempt.form))) return "";
-    return event.status === "DRAFT" ? event.eventId : "";
+    if (isStored && !(await isUntouched(event, attempt.form))) return null;
+    return event.status === "DRAFT" ? event : null;
   } catch (error) {
-    if (error instanceof Failure && !error.isTransient) return "";
+    if (error instanceof Failure && !error.isTransient) return null;
     throw error;
   }
 }
