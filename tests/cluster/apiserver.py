@@ -159,7 +159,8 @@ class ApiServer:
 
     def writes(self) -> Iterator[dict[str, Any]]:
         """Yield each write in the audit log so far, the server's own and dry runs left out."""
-        for line in (self.folder / "audit.log").read_text().splitlines():
+        *lines, _unfinished = (self.folder / "audit.log").read_text().split("\n")
+        for line in lines:
             entry = json.loads(line)
             own = entry["user"]["username"].startswith("system:apiserver")
             if not own and "dryRun=All" not in entry["requestURI"]:

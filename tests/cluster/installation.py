@@ -233,9 +233,18 @@ class Installation:
         }
         await broker.post(f"exchanges/{self.mark}/eventonight/publish", json=body)
 
-    async def reasons(self) -> list[str]:
-        """Return the reasons of all events so far."""
-        return [one["reason"] for one in await self.items("events")]
+    async def records(self, reason: str, seconds: float = 40.0) -> None:
+        """Wait until an event has a reason, and its write is in the audit log.
+
+        An event follows the change or the status that it tells of, and the log follows the event.
+        """
+
+        async def is_recorded() -> bool:
+            events = await self.items("events")
+            names = {one["metadata"]["name"] for one in events if one["reason"] == reason}
+            return bool(names) and names <= {one["objectRef"].get("name") for one in self.writes(0)}
+
+        await eventually(is_recorded, seconds=seconds)
 
     def operator(self, pod: str = "operator-0", token: str = TOKEN, **environment: str) -> Operator:
         """Start an operator for this namespace."""

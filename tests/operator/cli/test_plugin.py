@@ -11,7 +11,6 @@ from typing import Any
 
 import pytest
 
-from client import eventually
 from cluster.installation import NAME, Installation
 from eventonight_operator.cli import plugin as plugin_of
 from eventonight_operator.cli import render, support_bundle
@@ -85,6 +84,7 @@ async def test_an_installation_is_looked_at_and_given_orders(
     done = await call("pause")
     assert done.returncode == 0, done.stderr
     await installation.holds("Paused", "True")
+    await installation.records("ReconcilePaused")
     before = len(list(installation.api.writes()))
     async with await installation.servers.rabbitmq() as broker:
         path = f"queues/{installation.mark}/media_queue"
@@ -98,11 +98,7 @@ async def test_an_installation_is_looked_at_and_given_orders(
     assert (await call("rotate", "messaging")).returncode == 0
     assert "messaging still waits" in (await call("rotate", "identity")).stderr
     assert (await call("resume")).returncode == 0
-
-    async def rotated() -> bool:
-        return "CredentialsRotated" in await installation.reasons()
-
-    await eventually(rotated, seconds=30)
+    await installation.records("CredentialsRotated")
     done = await call("dlq", "list")
     assert done.stdout.split()[:2] == ["users_queue", "0"]
     assert (await call("dlq", "replay")).returncode == 2

@@ -131,7 +131,7 @@ async def test_what_goes_in_the_cluster_is_back_at_once(installation: Installati
         return found is not None and found["spec"]["replicas"] == 2
 
     await eventually(undone, seconds=10)
-    assert "DriftCorrected" in await installation.reasons()
+    await installation.records("DriftCorrected")
 
 
 async def test_scaling_touches_only_what_is_scaled(installation: Installation) -> None:
@@ -230,7 +230,7 @@ async def test_drift_outside_is_repaired_and_told(installation: Installation) ->
     # What is repaired is told of once the attempt at that system is over.
     await eventually(told)
     await installation.holds("Ready", "True")
-    assert "DriftCorrected" in await installation.reasons()
+    await installation.records("DriftCorrected")
 
 
 async def test_a_full_queue_takes_a_new_limit_and_keeps_its_messages(
@@ -329,7 +329,7 @@ async def test_an_outage_holds_up_nobody_else_and_is_not_hammered_at(
     await installation.holds("Ready", "True", seconds=90)
     await door.close()
     assert operator.process.poll() is None
-    assert "KeycloakUnreachable" in await installation.reasons()
+    await installation.records("KeycloakUnreachable")
 
 
 async def test_conditions_keep_their_times_over_a_restart(installation: Installation) -> None:

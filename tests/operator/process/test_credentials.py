@@ -205,10 +205,10 @@ async def test_rotation_changes_one_group_and_takes_the_annotation_off(
         return not await broker_accepts(installation, old["users-rabbitmq"])
 
     await eventually(refused, seconds=60)
-    assert "CredentialsRotated" in await installation.reasons()
+    await installation.records("CredentialsRotated")
     await installation.annotate(rotate="everything")
     await eventually(taken_off, seconds=30)
-    assert "InvalidReference" in await installation.reasons()
+    await installation.records("InvalidReference")
 
 
 WRONG = [

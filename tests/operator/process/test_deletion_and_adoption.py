@@ -49,14 +49,10 @@ async def test_what_is_kept_is_taken_up_again(installation: Installation) -> Non
     await gone(installation, 10)
     assert installation.mark in await vhosts(installation)
     assert await realm_status(installation) == 200
-
-    async def told() -> bool:
-        return "Retained" in await installation.reasons()
-
-    await eventually(told, seconds=40)
+    await installation.records("Retained")
     await installation.create()
     await installation.holds("Ready", "True")
-    assert "Adopted" in await installation.reasons()
+    await installation.records("Adopted")
 
 
 async def test_what_is_to_go_goes_whole(installation: Installation) -> None:
@@ -86,15 +82,11 @@ async def test_a_realm_that_stays_for_an_adopted_role_is_told_of(
         ).raise_for_status()
     roles = [*installation.document["spec"]["identity"]["roles"], role["name"]]
     await installation.edit({"identity": {"roles": roles}})
-
-    async def adopted() -> bool:
-        return "Adopted" in await installation.reasons()
-
-    await eventually(adopted, seconds=40)
+    await installation.records("Adopted")
     await installation.delete("eventonights", NAME)
     await gone(installation, 60)
     assert await realm_status(installation) == 200
-    assert "Retained" in await installation.reasons()
+    await installation.records("Retained")
 
 
 async def test_each_part_may_have_its_own_policy(installation: Installation) -> None:
@@ -123,7 +115,7 @@ async def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
         await asyncio.sleep(5)
         found = (await broker.get(f"queues/{vhost}/users_queue")).json()
         assert found["messages"] == 1
-    assert "QueueNotEmpty" in await installation.reasons()
+    await installation.records("QueueNotEmpty")
     await installation.edit({"unsafe": {"allowNonEmptyQueueDeletion": True}})
     await gone(installation, 60)
     assert vhost not in await vhosts(installation)
@@ -194,7 +186,7 @@ async def test_a_realm_that_differs_is_not_touched_unless_that_is_wished(
     async with installation.keycloak() as realms:
         found = (await realms.get(f"/admin/realms/{installation.mark}")).json()
         assert found["accessTokenLifespan"] == 3600
-    assert "Adopted" in await installation.reasons()
+    await installation.records("Adopted")
 
 
 async def test_a_deployment_of_somebody_else_is_left_alone(installation: Installation) -> None:
