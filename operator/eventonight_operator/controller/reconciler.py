@@ -113,7 +113,7 @@ class Reconciler:
             await self._delete(now, store, document)
             return SOON_SECONDS
         if now.paused:
-            await self._runs.stop()
+            await self._runs.pause()
             await self._reports.paused(now, store)
             return MAX_REST_SECONDS
         await self._sync_finalizer(now, document)

@@ -101,6 +101,12 @@ class SystemRuns:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
 
+    async def pause(self) -> None:
+        """Stop, and have every system looked at afterwards: old results prove nothing."""
+        await self.stop()
+        self.last_results.clear()
+        self.schedule.reset()
+
     def _is_due(self, name: str) -> bool:
         return name not in self._work and self.schedule.due(name)
 

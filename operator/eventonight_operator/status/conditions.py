@@ -78,6 +78,10 @@ def conditions_for(
     trouble = next((one for one in each if _is_trouble(one)), None)
     why = (trouble.reason, trouble.message) if trouble else None
     reconciled = _reconciled(generation, each, results, before)
+    if paused:
+        # It stays so after the pause until every system was looked at, and Ready waits for it.
+        words = "not looked at since the pause began"
+        reconciled = ConditionDraft("Reconciled", "Unknown", "Progressing", words, generation)
     return [
         _ready(generation, [*each, reconciled], paused=paused),
         reconciled,

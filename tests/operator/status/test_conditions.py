@@ -65,6 +65,14 @@ def test_a_restart_does_not_make_an_installation_unknown() -> None:
     assert conditions.merged(first, conditions.conditions_for(1, {}, first), "now") == first
 
 
+def test_after_a_pause_nothing_is_ready_before_every_system_was_looked_at() -> None:
+    first = conditions.merged([], conditions.conditions_for(1, all_fine()), "then")
+    paused = conditions.merged(first, conditions.conditions_for(1, {}, first, paused=True), "now")
+    others = {name: one for name, one in all_fine().items() if name != "rabbitmq"}
+    assert said(others, old=paused)["Ready"] == ("False", "Progressing")
+    assert said(all_fine(), old=paused)["Ready"] == ("True", "AllReady")
+
+
 def test_events_are_told_of_transitions_only() -> None:
     fine = conditions.merged([], conditions.conditions_for(1, all_fine()), "then")
     assert [one[1] for one in conditions.transitions([], fine)] == ["AllReady"]

@@ -13,14 +13,14 @@ from eventonight_operator.systems.rabbitmq import planning, topology
 
 
 def rabbit(
-    members: int, nodes: int, version: str, size: int, steady: float = 999.0
+    members: int, nodes: int, version: str, size: int, steady: float = 999.0, away: int = 0
 ) -> list[Action]:
     document = msgspec.to_builtins(spec.decode(DOCUMENT).spec.messaging)
     document["queues"] = [{"name": "q", "owner": "users", "groupSize": size}]
     document["bindings"] = []
     wanted = msgspec.convert(document, spec.Messaging)
     names = [f"n{n}" for n in range(nodes)]
-    queue = {"members": names[:members], "online": names[:members]}
+    queue = {"members": names[:members], "online": names[away:members]}
     broker = {"running": names, "version": version, "steady": steady}
     seen: dict[tuple[str, str], Any] = {planning.BROKER: broker}
     if members:
@@ -40,6 +40,11 @@ def test_a_group_grows_with_the_broker_where_the_broker_lets_it() -> None:
     assert "rabbitmq-queues grow" in str(step)
     assert rabbit(3, 3, "4.1.0", 3) == []
     assert rabbit(3, 3, "4.1.0", 5) == []
+
+
+def test_a_group_without_a_majority_is_not_asked_to_grow() -> None:
+    assert "group" in {one.kind for one in rabbit(3, 5, "4.1.0", 5, away=1)}
+    assert "group" not in {one.kind for one in rabbit(3, 5, "4.1.0", 5, away=2)}
 
 
 def test_a_queue_waits_for_nodes_where_it_could_not_grow_later() -> None:

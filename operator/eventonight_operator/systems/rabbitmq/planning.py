@@ -62,8 +62,8 @@ def plan(
         *_moving(observed),
         *_foreign_bindings(desired, observed, surplus),
     ]
-    # Limits go first: they may forbid what is to be made.
-    return [*_undeclared(observed), *kept, *_growth(sizes, observed), *surplus, *told]
+    # Limits go first: they may forbid what is to be made. Growth fails while a group elects.
+    return [*_undeclared(observed), *kept, *surplus, *_growth(sizes, observed), *told]
 
 
 def _grant_last(
@@ -301,10 +301,12 @@ def _growth(sizes: dict[str, int], observed: Objects) -> Iterator[Action]:
     running = list(broker.get("running", ()))
     by_hand: list[str] = []
     node = ""
+    # A majority has to agree to a new member: asking would fail, and hold up the other groups.
+    _, lost = ready_queues(sizes, observed)
     for name, size in sizes.items():
         members = list(observed.get(("queue", name), {}).get("members", ()))
         free = [node for node in running if node not in members]
-        if not members or not free or len(members) >= size:
+        if not members or not free or len(members) >= size or name in lost:
             continue
         change = f"members: {len(members)} -> {len(members) + 1}"
         if _grows(broker):
