@@ -64,11 +64,9 @@ def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
             broker.post(f"exchanges/{second.mark}/amq.default/publish", json=message)
         second.delete()
         second.holds("DeletionBlocked", "True", "QueueNotEmpty", seconds=90)
-        count = waited(
-            lambda: broker.get(f"queues/{second.mark}/{name}").json().get("messages"), seconds=30
-        )
-        assert count == 3
-    assert second.notes("QueueNotEmpty")
+        path = f"queues/{second.mark}/{name}"
+        waited(lambda: broker.get(path).json().get("messages") == 3, seconds=30)
+    waited(lambda: second.notes("QueueNotEmpty"), seconds=30)
     second.change("unsafe/allowNonEmptyQueueDeletion", value=True, kind="add")
     started = time.monotonic()
     second.gone(120)

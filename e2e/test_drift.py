@@ -1,6 +1,5 @@
 """What others change behind the operator's back, at the broker and in the realm."""
 
-import json
 import statistics
 import time
 from dataclasses import dataclass
@@ -264,4 +263,5 @@ def test_while_paused_nothing_is_repaired(
         thresholds.hold("repaired after a pause", time.monotonic() - started, 60)
     # The status follows once the whole broker was looked at, some time after the queue is back.
     waited(lambda: etn.get()["status"]["drift"]["corrections"] >= corrections + 2, seconds=60)
-    waited(lambda: "queue/" in json.dumps(etn.get()["status"]["drift"]["objects"]), seconds=60)
+    queue = f"queue/{spec['queues'][0]['name']}"
+    waited(lambda: queue in etn.get()["status"]["drift"]["objects"], seconds=60)

@@ -175,6 +175,7 @@ def test_nodes_come_lose_a_volume_and_go_and_no_message_is_lost(etn: Installatio
     broker.wait_for_members(3)
 
     etn.annotate("eventonight.io/paused=true")
+    etn.holds("Paused")
     broker.take_out(2)
     broker.take_out(1)
     etn.annotate("eventonight.io/paused-")

@@ -52,7 +52,7 @@ class Checker:
 
     async def findings(self) -> list[str]:
         """Wait until nothing is under way any more and return every contradiction."""
-        unsettled = await self.settle()
+        unsettled = await self.settle() or await self._unreported()
         stored = await self._stored()
         heard = await self._observer.read()
         return [
@@ -80,6 +80,22 @@ class Checker:
         except AssertionError:
             return [f"not settled within {seconds} s: {await self._under_way()}"]
         return []
+
+    async def _unreported(self) -> list[str]:
+        """Wait for the reports on who left: no queue counts a message that a consumer holds."""
+        others = [self._stack.database(one)["outbox"] for one in DATABASES if one != "users"]
+        gone = self._ledger.gone
+        sent = {"routingKey": "user.erased", "pending": {"$ne": True}}
+
+        async def is_reported() -> bool:
+            keys = [await outbox.distinct("key", sent) for outbox in others]
+            return all(map(gone.issubset, keys)) and not self._erased(await self._observer.read())
+
+        try:
+            await eventually(is_reported, seconds=SETTLED_SECONDS, every=0.2)
+        except AssertionError:
+            return ["not every service reported on who left"]
+        return await self.settle()
 
     async def _under_way(self) -> dict[str, int]:
         found: dict[str, int] = {}

@@ -132,7 +132,11 @@ async def test_the_api_server_tells_how_many_messages_wait(served: Installation)
     )
     assert [one["value"] for one in json.loads(raw)["items"]] == ["3"]
     assert external_metric_names.SOCKETS in await output(*kubectl, "api-resources")
-    assert "external metrics" not in await said(served)
+
+    async def is_notice_gone() -> bool:
+        return "external metrics" not in await said(served)
+
+    await eventually(is_notice_gone)
     scaler = await served.get("horizontalpodautoscalers", "notifications")
     assert scaler is not None
     assert (

@@ -29,6 +29,7 @@ async def two(installation: Installation) -> None:
     await eventually(leads, seconds=30)
     installation.operator("operator-1")
     await installation.holds("Ready", "True")
+    await installation.records("AllReady")
 
 
 async def changes_hands(installation: Installation) -> float:

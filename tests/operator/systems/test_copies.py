@@ -170,7 +170,11 @@ async def test_a_copy_in_the_namespace_takes_nothing_and_loses_nothing(
     await gone(installation, COPY)
     await everything_is_there(installation)
     await installation.holds("Ready", "True")
-    assert {one["name"] for one in (await marks(installation)).values()} == {owner}
+
+    async def is_marked_again() -> bool:
+        return [one["name"] for one in (await marks(installation)).values()] == [owner] * 3
+
+    await eventually(is_marked_again)
 
 
 async def test_a_copy_in_another_namespace_takes_nothing(installation: Installation) -> None:
