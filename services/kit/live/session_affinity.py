@@ -19,9 +19,10 @@ from joserfc.jwk import OctKey
 
 from services.contracts.errors import InvalidError, UnavailableError
 from services.kit.live.line import MAX_REQUEST_SECONDS, App, Message, Receive, Send
+from services.kit.runtime.http_client import ConnectionPool
 
 ALGORITHM = "HS256"
-LIMITS = httpx.Limits(max_connections=2_000, max_keepalive_connections=20)
+MAX_CONNECTIONS = 2_000
 TIMEOUT = httpx.Timeout(2.0, read=MAX_REQUEST_SECONDS)
 # Of one connection, or of the body as it was encoded on that.
 NOT_PASSED_ON = frozenset(
@@ -43,10 +44,8 @@ class SessionAffinity:
         self._key: Callable[[], OctKey] = lambda: OctKey.import_key(f"polling sessions:{key()}")
         self._random_id = random_id
         # Replicas speak plain HTTP: the public authorities would only take memory.
-        nobody = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._client = httpx.AsyncClient(
-            verify=nobody, trust_env=False, limits=LIMITS, timeout=TIMEOUT
-        )
+        pool = ConnectionPool(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), MAX_CONNECTIONS)
+        self._client = httpx.AsyncClient(transport=pool, trust_env=False, timeout=TIMEOUT)
 
     def generate_id(self) -> str:
         """Return a new id; during the handshake of a polling client, one that leads back here."""

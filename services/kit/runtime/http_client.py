@@ -7,7 +7,8 @@ also takes processor time by the square of its length.
 
 import asyncio
 import ssl
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import cast
 
@@ -38,25 +39,27 @@ def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
         from services.kit.tracing.client import TracedClient  # noqa: PLC0415 - only when on
 
         client = TracedClient(tracer, verify=verify)
-    client._transport = _ConnectionPool(verify)  # noqa: SLF001 - as an argument it turns HTTPS_PROXY off
+    client._transport = ConnectionPool(verify)  # noqa: SLF001 - as an argument it turns HTTPS_PROXY off
     return client
 
 
-class _ConnectionPool(httpx.AsyncBaseTransport):
+class ConnectionPool(httpx.AsyncBaseTransport):
     """Lends each call a connection, and uses that again only if the call came to its end."""
 
-    def __init__(self, verify: ssl.SSLContext) -> None:
+    def __init__(self, verify: ssl.SSLContext, max_connections: int = MAX_CONNECTIONS) -> None:
         self._verify = verify
-        self._slots = asyncio.Semaphore(MAX_CONNECTIONS)
+        self._slots = asyncio.Semaphore(max_connections)
         self._idle: dict[_Connection, _Origin] = {}
         self._closing: set[asyncio.Task[None]] = set()
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        """Send a request; its connection is lent until the response is closed."""
         origin = request.url.scheme, request.url.netloc
         connection = await self._acquire(origin, request.extensions.get("timeout", {}).get("pool"))
         release = partial(self._release, connection, origin)
         try:
-            response = await connection.handle_async_request(request)
+            with _tls_error_as_read_error():
+                response = await connection.handle_async_request(request)
         except BaseException:
             release(is_reusable=False)
             raise
@@ -68,7 +71,7 @@ class _ConnectionPool(httpx.AsyncBaseTransport):
             async with asyncio.timeout(seconds):
                 await self._slots.acquire()
         except TimeoutError as error:
-            raise httpx.PoolTimeout(f"{MAX_CONNECTIONS} calls are under way") from error
+            raise httpx.PoolTimeout("every connection is in use") from error
         for connection, its_origin in reversed(self._idle.items()):
             if its_origin == origin:
                 del self._idle[connection]
@@ -92,6 +95,7 @@ class _ConnectionPool(httpx.AsyncBaseTransport):
         task.add_done_callback(self._closing.discard)
 
     async def aclose(self) -> None:
+        """Close the connections that are idle."""
         for connection in list(self._idle):
             self._close(connection)
         await asyncio.gather(*self._closing)
@@ -105,8 +109,9 @@ class _Body(httpx.AsyncByteStream):
         self._is_read = False
 
     async def __aiter__(self) -> AsyncIterator[bytes]:
-        async for chunk in self._stream:
-            yield chunk
+        with _tls_error_as_read_error():
+            async for chunk in self._stream:
+                yield chunk
         self._is_read = True
 
     async def aclose(self) -> None:
@@ -116,3 +121,12 @@ class _Body(httpx.AsyncByteStream):
             is_reusable = self._is_read
         finally:
             self._release(is_reusable=is_reusable)
+
+
+@contextmanager
+def _tls_error_as_read_error() -> Iterator[None]:
+    """Raise what callers of httpx expect; httpcore does that only during the handshake."""
+    try:
+        yield
+    except ssl.SSLError as error:
+        raise httpx.ReadError(str(error)) from error

@@ -1,14 +1,18 @@
 """The connection pool against a server on loopback."""
 
 import asyncio
+import os
+import ssl
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, suppress
+from pathlib import Path
 
 import httpx
 import pytest
 
 from client import eventually
 from services.kit.runtime.http_client import MAX_CONNECTIONS, MAX_IDLE, new_client
+from stand_ins.authority import Authority
 
 
 class Server:
@@ -62,3 +66,19 @@ async def test_calls_that_are_cancelled_at_any_step_cost_no_connection(server: S
             await client.get(server.url, timeout=0.05)
         assert [server.url + (await one.aread()).decode() for one in responses] == urls
         await eventually(server.has_only_idle, seconds=10)
+
+
+@pytest.mark.parametrize("sent", [b"", b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"])
+async def test_a_broken_tls_record_is_a_read_error(tmp_path: Path, sent: bytes) -> None:
+    async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(sent)
+        os.write(writer.get_extra_info("socket").fileno(), b"not encrypted")
+        writer.transport.abort()
+
+    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(authority.certificate())
+    listening = await asyncio.start_server(serve, "127.0.0.1", 0, ssl=context)
+    async with listening, new_client("test", str(authority.file)) as client:
+        with pytest.raises(httpx.ReadError, match="SSL"):
+            await client.get(f"https://127.0.0.1:{listening.sockets[0].getsockname()[1]}")
