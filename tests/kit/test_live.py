@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from functools import partial
 from typing import Any, cast
+from unittest.mock import AsyncMock
 
 import aiohttp
 import pytest
@@ -717,6 +718,42 @@ async def test_a_line_on_which_nobody_says_who_they_are_is_closed(
         async with asyncio.timeout(2 + 5):
             assert (await stranger.receive()).type is aiohttp.WSMsgType.CLOSE
         assert known.connections == 1
+
+
+async def test_limits_hold_while_the_database_is_away(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(live, "SWEEP_SECONDS", 0.1)
+    monkeypatch.setattr(live, "STRANGER_SECONDS", 0.5)
+    monkeypatch.setattr(Journal, "ended_sessions", AsyncMock(side_effect=AutoReconnect))
+    async with Replica(Journal(), None).running() as only, line(only) as stranger:
+        assert (await stranger.receive(timeout=5)).type is aiohttp.WSMsgType.CLOSE
+
+
+@pytest.mark.parametrize(
+    ("auth", "words"), [({"\ud800": 1}, "surrogates"), ({"token": "anna"}, "rejected")]
+)
+async def test_an_admission_that_breaks_leaves_nothing(
+    auth: object, words: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Journal, "newest", AsyncMock(side_effect=RuntimeError))
+    async with Replica(Journal(), None).running() as only, line(only) as client:
+        await client.send_str(f"40{json.dumps(auth)}")
+        assert words in await client.receive_str(timeout=5)
+        assert not only.sockets._server.manager.pending_connect
+        assert not only.sockets._connections
+
+
+async def test_many_goodbyes_during_an_admission_leave_nothing(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    async def say_goodbye(*_: object) -> bool:
+        await poll(only, session, "41\x1e41\x1e41")
+        return False
+
+    monkeypatch.setattr(Journal, "has_left", say_goodbye)
+    async with Replica(Journal(), None).running() as only:
+        session = json.loads((await poll(only))[1][1:])["sid"]
+        await poll(only, session, '40{"token": "anna"}')
+        assert not only.sockets._server.manager.pending_disconnect
 
 
 async def test_whoever_asks_too_often_or_is_deleted_has_to_go(cache: str) -> None:

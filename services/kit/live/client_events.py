@@ -39,6 +39,8 @@ def parse_arguments(data: object) -> Arguments:
     """
     try:
         return msgspec.convert(data, Arguments, strict=False)
+    except UnicodeError as error:
+        raise InvalidError("expected texts without lone surrogates") from error
     except msgspec.ValidationError as error:
         for name, expected in EXPECTED.items():
             if f"$.{name}" in str(error):

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs
 import socketio
 from engineio.packet import NOOP, Packet
 from engineio.payload import Payload
-from socketio import packet
+from socketio import exceptions, packet
 
 from services.kit.live.bookmarks import Acknowledgements
 from services.kit.live.line import KEY, Line, Message, Receive, Send
@@ -51,6 +51,12 @@ class IndexedRooms(socketio.AsyncManager):  # type: ignore[misc]
         """Return the named rooms that a socket is in."""
         return [room for room in self._rooms_of.get(sid, ()) if room is not None]
 
+    def pre_disconnect(self, sid: str, namespace: str) -> object:
+        """Note once that a socket goes; while it connects, the library notes each goodbye."""
+        if self.is_pre_disconnected(sid, namespace):
+            return self.eio_sid_from_sid(sid, namespace)
+        return super().pre_disconnect(sid, namespace)
+
     def basic_disconnect(self, sid: str, namespace: str, **_: object) -> None:
         """Forget a socket."""
         for room in self._rooms_of.pop(sid, ()):
@@ -65,6 +71,18 @@ class IndexedRooms(socketio.AsyncManager):  # type: ignore[misc]
 
 class Engine(socketio.AsyncServer):  # type: ignore[misc]
     """The connections of one replica, by their Engine.IO ids, whatever their transport."""
+
+    def __init__(self, ping_seconds: int, pong_seconds: int, max_bytes: int) -> None:
+        super().__init__(
+            client_manager=IndexedRooms(),
+            async_mode="asgi",
+            logger=LOG,
+            engineio_logger=LOG,
+            cors_allowed_origins="*",
+            ping_interval=ping_seconds,
+            ping_timeout=pong_seconds,
+            max_http_buffer_size=max_bytes,
+        )
 
     def line(self, engine_id: str) -> Line | None:
         """Return the WebSocket that a connection began as or was upgraded to."""
@@ -117,6 +135,19 @@ class Engine(socketio.AsyncServer):  # type: ignore[misc]
             engine = self.eio.sockets[eio_sid]
             engine.poll = _in_short_payloads(engine.poll)
         await super()._handle_eio_connect(eio_sid, environ)
+
+    async def _trigger_event(self, event: str, namespace: str, *args: object) -> object:
+        """Refuse a client whose admission breaks: the library would keep its socket for ever."""
+        try:
+            return await super()._trigger_event(event, namespace, *args)
+        except Exception as error:
+            if event != "connect" or isinstance(error, exceptions.ConnectionRefusedError):
+                raise
+            LOG.exception("a socket was not admitted")
+        await super()._trigger_event(
+            "disconnect", namespace, args[0], self.reason.SERVER_DISCONNECT
+        )
+        return False
 
     async def _handle_eio_message(self, eio_sid: str, data: object) -> None:
         """Drop packets that no client of ours sends.

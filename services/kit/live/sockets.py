@@ -39,7 +39,7 @@ from services.kit.live.broadcasts import (
     Signalled,
 )
 from services.kit.live.client_events import REQUESTS, Arguments, parse_arguments
-from services.kit.live.engine import LOG, Engine, IndexedRooms
+from services.kit.live.engine import Engine
 from services.kit.live.line import WRITE_SECONDS, App, guarded, is_polling_handshake, refuse
 from services.kit.live.presence import Presence
 from services.kit.live.presence_updates import PresenceUpdates
@@ -130,7 +130,7 @@ class Sockets:
         self._kept: dict[str, Bookmark] = {}
         self._sweeps = 0
         self._is_draining = False
-        self._server = _new_server()
+        self._server = Engine(PING_SECONDS, PONG_SECONDS, MAX_BYTES)
         self._affinity = SessionAffinity(key, self._server.eio.generate_id)
         self._server.eio.generate_id = self._affinity.generate_id
         self._updates = PresenceUpdates(self._server, self._readers.sockets)
@@ -192,6 +192,7 @@ class Sockets:
         """What has to run in the background, by name."""
         return {
             "sockets": self._sweep,
+            "socket limits": self._enforce_limits,
             "session audit": self._audit.run,
             "broadcasts": self._broadcasts.send,
             "subscription": self._broadcasts.listen,
@@ -399,17 +400,26 @@ class Sockets:
         self._broadcasts.tell(news)
         return {}
 
-    async def _sweep(self) -> None:
-        """End what has to end, and look for what did not come by itself, until cancelled."""
+    async def _enforce_limits(self) -> None:
+        """End what is beyond a limit, until cancelled; it asks no database, which may be away."""
         while True:
-            ended, now = await self._journal.ended_sessions(), time.time()
+            now = time.time()
             for socket, connection in self._connections.items():
                 connection.requests = 0
                 connection.correspondents.clear()
-                is_over = connection.ends_at <= now or connection.identity.session in ended
-                if is_over or self._server.backlog(connection.engine_id).qsize() > MAX_BACKLOG:
+                backlog = self._server.backlog(connection.engine_id).qsize()
+                if connection.ends_at <= now or backlog > MAX_BACKLOG:
                     self._send_away(socket)
             self._end_strangers(now)
+            await asyncio.sleep(SWEEP_SECONDS)
+
+    async def _sweep(self) -> None:
+        """Look for ended sessions and for what did not come by itself, until cancelled."""
+        while True:
+            ended = await self._journal.ended_sessions()
+            for socket, connection in self._connections.items():
+                if connection.identity.session in ended:
+                    self._send_away(socket)
             await self._readers.catch_up()
             await self._keep_bookmarks()
             await asyncio.sleep(SWEEP_SECONDS)
@@ -484,16 +494,3 @@ class Sockets:
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()) is not None:
             log.warning("a socket was not served", error=repr(error))
-
-
-def _new_server() -> Engine:
-    return Engine(
-        client_manager=IndexedRooms(),
-        async_mode="asgi",
-        logger=LOG,
-        engineio_logger=LOG,
-        cors_allowed_origins="*",
-        ping_interval=PING_SECONDS,
-        ping_timeout=PONG_SECONDS,
-        max_http_buffer_size=MAX_BYTES,
-    )
