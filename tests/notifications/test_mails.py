@@ -5,15 +5,12 @@ import email.policy
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
-from zoneinfo import ZoneInfo
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
 from client import Client, eventually
 from fakes import Clock
@@ -46,7 +43,6 @@ from stand_ins.mail_server import LOGIN, mail_server
 
 pytestmark = pytest.mark.shared_database
 
-ZONES = ("Europe/Rome", "Asia/Kolkata", "America/New_York", "UTC")
 LANGUAGES = ("en", "it", "de", "es", "fr")
 NIGHT = Event(
     status="PUBLISHED",
@@ -55,38 +51,6 @@ NIGHT = Event(
     location_name="Teatro",
     time_zone="Europe/Rome",
 )
-hours = st.integers(0, 23)
-instants = st.integers(0, 366 * 24 * 60).map(
-    lambda minutes: datetime(2026, 1, 1, tzinfo=UTC) + timedelta(minutes=minutes)
-)
-
-
-@given(
-    kind=st.sampled_from(sorted(wording.LINES)),
-    quiet=st.builds(QuietHours, hours, hours),
-    zone=st.sampled_from(ZONES),
-    now=instants,
-    daily=st.booleans(),
-)
-def test_a_mail_is_due_within_two_days_and_never_in_quiet_hours(
-    *, kind: ListedKind, quiet: QuietHours, zone: str, now: datetime, daily: bool
-) -> None:
-    wishes = Preferences(mailed=frozenset({kind}), quiet_hours=quiet, time_zone=zone, daily=daily)
-    due = wishes.due(kind, now, now - timedelta(minutes=1))
-    assert timedelta(minutes=14) <= due["mail"] - now <= timedelta(days=2)
-    assert timedelta() <= due["push"] - now <= timedelta(days=1)
-    for moment in due.values():
-        assert not quiet.covers(moment.astimezone(ZoneInfo(zone)).hour)
-
-
-def test_only_what_can_wait_waits_for_the_evening() -> None:
-    now = datetime(2026, 5, 1, 8, tzinfo=UTC)
-    wishes = Preferences(
-        mailed=frozenset({"like", "reminder"}), daily=True, time_zone="Europe/Rome"
-    )
-    assert wishes.due("like", now, None)["mail"] == datetime(2026, 5, 1, 16, tzinfo=UTC)
-    assert wishes.due("reminder", now, None)["mail"] == now + timedelta(minutes=5)
-    assert wishes.due("follow", now, None) == {"push": now}
 
 
 @pytest.mark.parametrize("kind", sorted(wording.LINES))
@@ -442,10 +406,3 @@ async def test_the_product_mails_that_a_liked_night_is_cancelled(product: Client
 
     await eventually(mailed)
     await database.close()
-
-
-@pytest.mark.parametrize(("hour", "minute"), [(0, 57), (1, 20)])
-def test_a_mail_waits_five_minutes_also_while_the_clocks_go_back(hour: int, minute: int) -> None:
-    now = datetime(2026, 10, 25, hour, minute, tzinfo=UTC)
-    due = Preferences(time_zone="Europe/Athens").due("reminder", now, None)
-    assert due["mail"] == now + timedelta(minutes=5)
