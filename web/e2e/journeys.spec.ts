@@ -1,5 +1,6 @@
 /** What people come for, from nothing: an organization publishes, a member goes. */
 import { expect, test, type Page } from "@playwright/test";
+import { settled } from "./kit/pages";
 import { newcomer, PASSWORD } from "./kit/people";
 
 const mark = Date.now().toString(36);
@@ -96,11 +97,14 @@ test("a member declines once, comes back, pays, and has a code", async () => {
   await another.goto(eventPath);
   // It is sold out, by the member's own hold.
   await expect(another.getByRole("link", { name: "Continue to payment" })).toBeVisible();
-  await another.close();
+  await another.getByRole("link", { name: "Tickets", exact: true }).first().click();
+  await settled(another);
   await member.getByRole("button", { name: /^Pay \d/ }).click();
   await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
     timeout: 30_000,
   });
+  await expect(another.getByRole("button", { name: "Show" }).first()).toBeVisible();
+  await another.close();
   await member.getByRole("button", { name: "Show" }).first().click();
   await expect(member.getByRole("img", { name: "Code for the door" })).toBeVisible();
 });

@@ -94,9 +94,10 @@ function addressOf({ type, conversationId, eventId }) {
   return eventId ? `/events/${eventId}` : "/notifications";
 }
 
-/** Shows a page in the window that is there, else in a new one. */
+/** Shows a page in a window that is there, else in a new one; a door's scanner is left at work. */
 async function open(address) {
-  const [page] = await self.clients.matchAll({ type: "window" });
+  const pages = await self.clients.matchAll({ type: "window" });
+  const page = pages.find(({ url }) => !url.includes("/verify/"));
   try {
     await page.navigate(address);
     await page.focus();

@@ -1,6 +1,6 @@
 /** Messages on their way: shown at once, one after the other, and again where that failed. */
 import { useMutation, useQueryCache } from "@pinia/colada";
-import { computed, onScopeDispose, reactive, shallowRef } from "vue";
+import { computed, onScopeDispose, shallowRef } from "vue";
 import { body, chat } from "@/api/client";
 import { Failure } from "@/api/failure";
 import { queued } from "@/api/queue";
@@ -15,15 +15,12 @@ export const WORDLESS = "📷";
 const REFUSALS = [400, 404, 409, 413];
 const PAUSES_MS = [1_000, 2_000, 4_000, 8_000];
 
-/** What was typed and not sent, by whom it is for. */
-export const drafts = reactive(new Map<string, string>());
 const outgoing = shallowRef<Outgoing[]>([]);
 /** Conversations that began on this page, by partner. */
 const begun = new Map<string, string>();
 
 onSignOut(() => {
   outgoing.value = [];
-  drafts.clear();
   begun.clear();
 });
 

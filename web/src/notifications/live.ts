@@ -17,7 +17,8 @@ export interface Push {
 
 /** Tells whether a push changes what somebody's tickets say. */
 export function changesTickets({ data }: Push): boolean {
-  return ["event-changed", "event-cancelled", "order-refunded"].includes(data.type ?? "");
+  const types = ["event-changed", "event-cancelled", "order-confirmed", "order-refunded"];
+  return types.includes(data.type ?? "");
 }
 
 interface Position {
@@ -98,10 +99,15 @@ async function connect(id: string): Promise<void> {
     reconnectionDelay: RETRY_MS,
     reconnectionDelayMax: MAX_RETRY_MS,
     auth: (tell) => {
-      // A line that is closed is tried again, one on which nothing is said is not.
+      const line = opened.io.engine;
       accessToken().then(
-        (token) => tell({ token, cursor: cursor || Number.MAX_SAFE_INTEGER, presence: [] }),
-        () => opened.io.engine.close(),
+        (token) => {
+          // The next line asks for itself; a second greeting on it would end the socket for good.
+          if (line !== opened.io.engine) return;
+          tell({ token, cursor: cursor || Number.MAX_SAFE_INTEGER, presence: [] });
+        },
+        // A line that is closed is tried again, one on which nothing is said is not.
+        () => line.close(),
       );
     },
   });

@@ -32,8 +32,9 @@ async function keep(): Promise<void> {
 }
 
 async function renew({ data }: Push): Promise<void> {
-  const { renewTickets } = await import("@/ticketing/tickets/kept");
-  await renewTickets(String(data.metadata?.eventId));
+  const { keepTickets, renewTickets } = await import("@/ticketing/tickets/kept");
+  if (data.type === "order-confirmed") await keepTickets();
+  else await renewTickets(String(data.metadata?.eventId));
 }
 
 /** Says that there is a new version, and takes it with the next page: nothing typed is lost. */

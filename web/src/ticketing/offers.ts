@@ -1,15 +1,48 @@
 /** What a ticket type offers now, in words. */
+import { shallowRef, triggerRef, watchEffect } from "vue";
 import { t } from "@/kit/language";
 import { money } from "@/kit/money";
 import { instant, moment } from "@/kit/time";
-import type { TicketType } from "@/ticketing/queries";
+import { useTicketTypes, type TicketType } from "@/ticketing/queries";
 
 const FEW = 10;
 /** Of one order. */
 export const MAX_TICKETS = 100;
+// Timers stand still while a device sleeps, and one of 25 days fires at once.
+const MAX_WAIT_MS = 10_000;
+// For clocks that differ, and at random so that all who wait do not ask together.
+const REFETCH_MS = 1_000 + Math.random() * 2_000;
+/** What reads it is computed anew when it is triggered. */
+const clock = shallowRef(() => Date.now());
+
+/** What is sold for an event, kept true while its sale opens and ends and its prices rise. */
+export function useOffers(eventId: () => string) {
+  const types = useTicketTypes(eventId);
+
+  watchEffect((onCleanup) => {
+    const now = clock.value();
+    const next = Math.min(...(types.data.value ?? []).flatMap(changes).filter((at) => at > now));
+    if (next === Infinity) return;
+    const timer = setTimeout(tick, Math.min(next - now, MAX_WAIT_MS), next);
+    onCleanup(() => clearTimeout(timer));
+  });
+
+  function tick(next: number): void {
+    triggerRef(clock);
+    if (Date.now() >= next) setTimeout(() => types.refetch(), REFETCH_MS);
+  }
+
+  return types;
+}
+
+/** Returns when an offer changes by itself, in milliseconds since 1970. */
+function changes({ saleStart, saleEnd, phases }: TicketType): number[] {
+  const moments = [saleStart, saleEnd, ...phases.map(({ until }) => until)];
+  return moments.flatMap((at) => (at ? instant(at).getTime() : []));
+}
 
 /** Returns why nobody can buy a type now, an empty text if they can. */
-export function whyClosed(type: TicketType, now = Date.now()): string {
+export function whyClosed(type: TicketType, now = clock.value()): string {
   if (type.saleStart && now < instant(type.saleStart).getTime()) {
     return t("ticketing.notYet", { moment: moment(type.saleStart) });
   }
@@ -24,7 +57,7 @@ export function most(type: TicketType): number {
 }
 
 /** Returns what there is to know before buying: what is left, until when, and what it costs then. */
-export function facts(type: TicketType, now = Date.now()): string[] {
+export function facts(type: TicketType, now = clock.value()): string[] {
   const closed = whyClosed(type, now);
   if (closed) return [closed];
   const ahead = type.phases.filter((phase) => now < instant(phase.until).getTime());

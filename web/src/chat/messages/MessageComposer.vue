@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The field to write to somebody, with a picture and the event that it is about. */
-import { computed, onMounted, ref, useTemplateRef, watch } from "vue";
+import { onMounted, ref, useTemplateRef, watch } from "vue";
 import AboutEvent from "@/chat/messages/AboutEvent.vue";
 import { hasKeyboard } from "@/chat/device";
-import { drafts, WORDLESS } from "@/chat/outgoing";
+import { useDraft } from "@/chat/messages/draft";
+import { WORDLESS } from "@/chat/outgoing";
 import type { Party } from "@/chat/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
@@ -19,10 +20,7 @@ const field = useTemplateRef("field");
 const about = ref(eventId);
 const picture = ref<File>();
 const error = ref("");
-const words = computed({
-  get: () => drafts.get(partner.id) ?? "",
-  set: (text) => drafts.set(partner.id, text),
-});
+const words = useDraft(() => partner.id);
 
 watch(
   () => eventId,

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** Finding events and people; everything that is chosen is in the address. */
-import { computed, defineAsyncComponent, ref, useTemplateRef, watch } from "vue";
+import { computed, ref, useTemplateRef, watch } from "vue";
 import { useRouter } from "vue-router";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import FilterPanel from "@/events/explore/FilterPanel.vue";
 import { filterName } from "@/events/explore/filterNames";
+import { MapView } from "@/events/map/lazy";
 import { spotsOf } from "@/events/map/spots";
 import NothingFound from "@/events/explore/NothingFound.vue";
 import { useSearch, type Facets } from "@/events/queries";
@@ -20,7 +21,6 @@ import { useMedia } from "@/kit/media";
 import { announce } from "@/kit/messages";
 import PeopleResults from "@/users/PeopleResults.vue";
 
-const MapView = defineAsyncComponent(() => import("@/events/map/MapView.vue"));
 const ZOOM = 11;
 
 const router = useRouter();

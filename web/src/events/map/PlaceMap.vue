@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Where one event is, once somebody comes to it. */
-import { computed, defineAsyncComponent, useTemplateRef } from "vue";
+import { computed, useTemplateRef } from "vue";
 import type { Event } from "@/events/queries";
+import { MapView } from "@/events/map/lazy";
 import { venuesOf } from "@/events/map/spots";
 import { tiles } from "@/events/map/source";
 import { useNear } from "@/kit/near";
 
-const MapView = defineAsyncComponent(() => import("@/events/map/MapView.vue"));
 // Coasts tell the region at most, tiles the street.
 const ZOOM = tiles ? 15 : 7;
 

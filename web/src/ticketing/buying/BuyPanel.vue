@@ -6,14 +6,13 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
 import { held } from "@/ticketing/buying/purchase";
-import { whyClosed } from "@/ticketing/offers";
-import { useTicketTypes } from "@/ticketing/queries";
+import { useOffers, whyClosed } from "@/ticketing/offers";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
-const types = useTicketTypes(() => event.eventId);
+const types = useOffers(() => event.eventId);
 const isMine = computed(() => [event.creatorId, ...event.collaboratorIds].includes(userId.value));
 const open = computed(() => types.data.value?.filter((type) => !whyClosed(type)) ?? []);
 // The last tickets may be those that wait for this very reader's payment.

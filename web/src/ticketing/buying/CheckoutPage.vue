@@ -9,12 +9,12 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { day, hours } from "@/kit/time";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
-import { useTicketTypes } from "@/ticketing/queries";
+import { useOffers } from "@/ticketing/offers";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
 
 const id = String(useRoute().params.id);
 const event = useEvent(() => id);
-const types = useTicketTypes(() => id);
+const types = useOffers(() => id);
 const back = computed(() => ({ name: "event", params: { id } }));
 </script>
 

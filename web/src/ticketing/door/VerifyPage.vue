@@ -12,6 +12,7 @@ import { read, useAdmission, verdict, type Code } from "@/ticketing/door/admissi
 import CodeScanner from "@/ticketing/door/CodeScanner.vue";
 import { keepDoor, usualDoor } from "@/ticketing/door/doorEvent";
 import DoorVerdict from "@/ticketing/door/DoorVerdict.vue";
+import { useWakeLock } from "@/ticketing/wakeLock";
 import { userId } from "@/users/session";
 
 const route = useRoute();
@@ -64,6 +65,7 @@ function changeDoor(): void {
   void admit(code.value);
 }
 
+useWakeLock(() => true);
 watch(eventId, (id) => id && keepDoor(id), { immediate: true });
 onMounted(() => code.value && admit(code.value));
 </script>

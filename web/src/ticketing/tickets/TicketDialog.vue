@@ -10,6 +10,7 @@ import { typeName } from "@/ticketing/offers";
 import type { Ticket } from "@/ticketing/queries";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import WalletPass from "@/ticketing/tickets/WalletPass.vue";
+import { useWakeLock } from "@/ticketing/wakeLock";
 
 const { event, tickets } = defineProps<{ event: Event | undefined; tickets: Ticket[] }>();
 const ticket = defineModel<Ticket>();
@@ -23,12 +24,10 @@ const isOpen = computed({
 const good = computed(() => tickets.filter((one) => one.code));
 const number = computed(() => good.value.findIndex((one) => one.id === ticket.value?.id) + 1);
 
-let awake: WakeLockSentinel | undefined;
-watch(isOpen, async (open) => {
+useWakeLock(() => isOpen.value);
+watch(isOpen, () => {
   // What was opened once opens without a network, too.
-  if (ticket.value) void keepTicket(ticket.value.id).catch(() => undefined);
-  if (open) awake = await navigator.wakeLock?.request("screen").catch(() => undefined);
-  else await awake?.release();
+  if (ticket.value?.code) void keepTicket(ticket.value.code).catch(() => undefined);
 });
 
 function next(): void {

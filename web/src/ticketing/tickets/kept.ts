@@ -37,9 +37,9 @@ export async function renewTickets(eventId: string): Promise<void> {
   if (JSON.stringify(own<Kept>(NAME)).includes(eventId)) await keepTickets();
 }
 
-/** Keeps the tickets anew if one of them is not among those that are kept: others sold it just now. */
-export async function keepTicket(id: string): Promise<void> {
-  if (!JSON.stringify(own<Kept>(NAME)).includes(id)) await keepTickets();
+/** Keeps the tickets anew if the code of one is not among those that are kept: it was paid just now. */
+export async function keepTicket(code: string): Promise<void> {
+  if (!JSON.stringify(own<Kept>(NAME)).includes(code)) await keepTickets();
 }
 
 async function answersOf(id: string): Promise<Kept["answers"]> {

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** A place's coordinates, for directions and for who searches near them. */
-import { computed, defineAsyncComponent, ref, useTemplateRef, watch } from "vue";
+import { computed, ref, useTemplateRef, watch } from "vue";
 import { isAddressFound, placeProblem, pointOf, type Place } from "@/events/editor/where/place";
+import { PointMap } from "@/events/map/lazy";
 import type { Spot } from "@/events/map/spots";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
@@ -16,7 +17,6 @@ const { spots, middle = undefined } = defineProps<{
 }>();
 const place = defineModel<Place>({ required: true });
 
-const PointMap = defineAsyncComponent(() => import("@/events/map/PointMap.vue"));
 const WAIT_MS = 10_000;
 const isOpen = ref(false);
 const point = computed({

@@ -1,0 +1,15 @@
+<script setup lang="ts">
+/** Stands in for a map whose scripts did not come; after a deployment only a new page knows them. */
+import { t } from "@/kit/language";
+
+// They are the map's.
+defineOptions({ inheritAttrs: false });
+</script>
+
+<template>
+  <div>
+    <p class="notice" role="status">
+      {{ t("map.unavailable") }} <a href="">{{ t("retry") }}</a>
+    </p>
+  </div>
+</template>
