@@ -9,6 +9,8 @@ leaves open is therefore recovered a second time, one grace period later.
 """
 
 import asyncio
+import time
+from collections import defaultdict
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import AbstractAsyncContextManager
 from datetime import timedelta
@@ -28,6 +30,8 @@ GRACE = timedelta(seconds=60)
 SWEEP_SECONDS = 15.0
 LEASE_TERM = timedelta(seconds=30)
 BATCH = 100
+# Of one sweep: recoveries that wait for a server that hangs must not starve the other kinds.
+SECONDS_PER_KIND = 15.0
 
 INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("openedAt", name="opened")], **leases.INDEXES}
 
@@ -89,10 +93,15 @@ class Intents:
         return found is not None
 
     async def stale(self, grace: timedelta) -> list[Document]:
-        """Return intents older than a grace period, oldest first, at most ``BATCH``."""
+        """Return intents older than a grace period, oldest first, at most ``BATCH`` of a kind."""
         grace_ms = int(grace.total_seconds() * 1000)
         old = {"$expr": {"$lt": ["$openedAt", {"$subtract": ["$$NOW", grace_ms]}]}}
-        return await self._rows.find(old).sort("openedAt").limit(BATCH).to_list()
+        found = [
+            row
+            for kind in await self._rows.distinct("kind", old)
+            async for row in self._rows.find({**old, "kind": kind}).sort("openedAt").limit(BATCH)
+        ]
+        return sorted(found, key=lambda row: row["openedAt"])
 
     async def lock(self, row: Document) -> bool:
         """Lock a stale intent against being opened anew; ``False`` if somebody just has."""
@@ -147,11 +156,16 @@ class Sweeper:
     async def sweep(self) -> int:
         """Recover stale intents, unless another process does, and return how many were."""
         count = 0
+        spent: defaultdict[str, float] = defaultdict(float)
         if await self._lease.claim():
             for row in await self._intents.stale(self._grace):
+                if spent[row["kind"]] > SECONDS_PER_KIND:
+                    continue
                 if not await self._lease.claim():
                     break
+                started = time.monotonic()
                 count += await self._recover(row)
+                spent[row["kind"]] += time.monotonic() - started
         return count
 
     async def _recover(self, row: Document) -> bool:

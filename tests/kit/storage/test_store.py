@@ -535,6 +535,22 @@ async def test_nobody_opens_what_is_being_settled_and_an_opened_one_keeps_its_fa
     assert not await notes.close("k", "x")
 
 
+async def test_slow_recoveries_of_one_kind_starve_no_other(
+    store: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.kit.storage.intents.BATCH", 2)
+    monkeypatch.setattr("services.kit.storage.intents.SECONDS_PER_KIND", 0.0)
+    met = []
+
+    async def recover(_: str, facts: Mapping[str, Any]) -> None:
+        met.append(facts["kind"])
+
+    for number, kind in enumerate(["picture"] * 3 + ["erasure"]):
+        await Intents(store).open(kind, str(number))
+    await Sweeper(store, {"picture": recover, "erasure": recover}, grace=-GRACE).sweep()
+    assert sorted(met) == ["erasure", "picture"]
+
+
 async def test_an_intent_is_old_by_the_clock_of_the_database_alone(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
