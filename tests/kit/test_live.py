@@ -627,6 +627,25 @@ async def test_a_socket_ends_whose_logout_no_replica_was_told_of(
         assert len(other.events("registered")) == 1
 
 
+async def test_a_logout_while_the_database_is_away_is_stored_later() -> None:
+    class Away(Journal):
+        failures = 2
+
+        async def end_session(self, session: str) -> None:
+            self.failures -= 1
+            if self.failures >= 0:
+                raise AutoReconnect
+            await super().end_session(session)
+
+    async def refused() -> bool:
+        return bool(ended.refusal)
+
+    async with Replica(Away(), None).running() as only, phone(only.url, token="anna") as ended:
+        with pytest.raises(AutoReconnect):
+            await only.sockets.end_session("of anna")
+        await eventually(refused)
+
+
 async def test_whoever_signed_out_hears_nothing_any_more(
     cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

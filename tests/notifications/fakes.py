@@ -94,9 +94,6 @@ class Notifications:
         del user_id, session
         return False
 
-    async def end_session(self, session: str) -> None:
-        """Sockets end elsewhere."""
-
     async def remove_rest(self) -> None:
         """All went at once."""
 
@@ -232,6 +229,9 @@ class Sockets:
 
     def of(self, user_id: str) -> list[Push]:
         return [self.heard[key] for key in sorted(self.heard) if key[0] == user_id]
+
+    async def end_session(self, session: str) -> None:
+        """Sockets end elsewhere."""
 
     def expel(self, user_id: str) -> None:
         self.expelled.add(user_id)

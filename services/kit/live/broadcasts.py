@@ -127,7 +127,7 @@ class Broadcasts:
             signals = [await self._waiting.get()]
             while len(signals) < BATCH and not self._waiting.empty():
                 signals.append(self._waiting.get_nowait())
-            # Neither waits for the other: Redis may hang, and so may the store.
+            # Side by side: Redis may hang, and so may the store. The next batch waits for both.
             await asyncio.gather(self._publish(signals), self._hear_all(signals))
 
     async def listen(self) -> None:

@@ -8,13 +8,16 @@ vouched ends with its token.
 import asyncio
 import time
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity import session_check
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity
+from services.kit.storage import mongo
 
 PAUSE_SECONDS = 1.0
+MAX_UNSTORED = 100_000
 
 
 class SessionAudit:
@@ -36,6 +39,7 @@ class SessionAudit:
         self._end_session = end_session
         self._hang_up = hang_up
         self._waiting: dict[str, tuple[Identity, str]] = {}
+        self._unstored: set[str] = set()
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
         """Have a socket checked, when its token is a minute old or about to expire."""
@@ -45,9 +49,19 @@ class SessionAudit:
         """Forget a socket that is closed."""
         self._waiting.pop(socket, None)
 
+    async def end_session(self, session: str) -> None:
+        """Store that a session has ended; where that raises, `run` goes on trying."""
+        if len(self._unstored) < MAX_UNSTORED:
+            self._unstored.add(session)
+        await self._end_session(session)
+        self._unstored.discard(session)
+
     async def run(self) -> None:
         """Check the sockets that are due, until cancelled."""
         while True:
+            with suppress(*mongo.FAILURES):
+                for session in list(self._unstored):
+                    await self.end_session(session)
             due = [socket for socket, (who, _) in self._waiting.items() if _is_due(who)]
             for socket in due:
                 if waiting := self._waiting.get(socket):
@@ -56,7 +70,6 @@ class SessionAudit:
 
     async def _audit(self, socket: str, identity: Identity, token: str) -> None:
         if await self._check(identity, token):
-            # Only now: a store that failed is written to again.
             self.discard(socket)
         elif identity.expires_at <= time.time():
             self.discard(socket)
@@ -69,7 +82,8 @@ class SessionAudit:
         except UnauthenticatedError:
             if session_check.is_expiring(identity, time.time()):
                 return False
-            await self._end_session(identity.session)
+            with suppress(*mongo.FAILURES):
+                await self.end_session(identity.session)
             return True
 
 

@@ -214,6 +214,10 @@ class Sockets:
         """End a user's sockets, once the transaction around the caller has committed."""
         mongo.after_commit(lambda: self._broadcasts.tell(Expelled(user_id)))
 
+    async def end_session(self, session: str) -> None:
+        """End a session's sockets on every replica; see `SessionAudit.end_session`."""
+        await self._audit.end_session(session)
+
     async def is_online(self, user_id: str) -> bool:
         """Tell whether somebody is connected to any replica."""
         return await self._presence.is_online(user_id)

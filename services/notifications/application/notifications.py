@@ -127,7 +127,7 @@ class NotificationUseCases(Ports):
 
     async def end_session(self, session: str) -> None:
         """Tell nothing more to whoever signed in with a session that has ended."""
-        await self.notifications.end_session(session)
+        await self.live.end_session(session)
 
     async def is_online(self, caller: Identity, user_id: str) -> bool:
         """Tell any user whether another one is connected; whoever blocks them never is."""

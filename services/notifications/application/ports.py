@@ -77,10 +77,6 @@ class Notifications(Protocol):
         """Tell whether an account was deleted, or a session ended: a token may outlive both."""
         ...
 
-    async def end_session(self, session: str) -> None:
-        """Note that a session ended; its sockets and devices hear nothing any more."""
-        ...
-
     async def preferences(self, user_id: str) -> Preferences:
         """Return what a user wants to be told, and how."""
         ...
@@ -320,6 +316,10 @@ class Live(Protocol):
 
     def push(self, pushes: Mapping[str, Push]) -> None:
         """Tell users something, once the transaction around the caller has committed."""
+        ...
+
+    async def end_session(self, session: str) -> None:
+        """Note that a session ended; its sockets and devices hear nothing any more."""
         ...
 
     def expel(self, user_id: str) -> None:
