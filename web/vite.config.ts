@@ -15,7 +15,7 @@ const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
 const OUT = join(import.meta.dirname, "../services/web/files");
 const LANGUAGES = join(import.meta.dirname, "src/languages");
 // What two pages need is smaller than the headers of a file of its own; but for what draws maps.
-const SHARED = /\/src\/(?!events\/map\/(?!spots|source))/;
+const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|MapUnavailable))/;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
 /** Writes what can be compressed twice more, so that nobody does it for each request. */

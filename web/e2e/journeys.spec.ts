@@ -99,12 +99,17 @@ test("a member declines once, comes back, pays, and has a code", async () => {
   await expect(another.getByRole("link", { name: "Continue to payment" })).toBeVisible();
   await another.getByRole("link", { name: "Tickets", exact: true }).first().click();
   await settled(another);
+  await organization.goto(`${eventPath}/sales`);
+  await settled(organization);
+  const guest = organization.locator("main").getByText(`member-${mark}`).first();
+  await expect(guest).toBeHidden();
   await member.getByRole("button", { name: /^Pay \d/ }).click();
   await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
     timeout: 30_000,
   });
   await expect(another.getByRole("button", { name: "Show" }).first()).toBeVisible();
   await another.close();
+  await expect(guest).toBeVisible({ timeout: 30_000 });
   await member.getByRole("button", { name: "Show" }).first().click();
   await expect(member.getByRole("img", { name: "Code for the door" })).toBeVisible();
 });

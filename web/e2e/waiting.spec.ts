@@ -17,10 +17,26 @@ test("a sale opens for who waits on its page, also while no answer comes", async
   await expect(page.getByText(/^On sale from/).first()).toBeVisible();
   await expect(button).toBeHidden();
   await page.route("**/ticket-types", (route) => route.fulfill({ status: 503 }));
-  const askedAgain = page.waitForResponse("**/ticket-types");
   await page.clock.fastForward(HOUR_MS);
-  await askedAgain;
   await expect(button).toBeVisible();
+});
+
+test("a price that rises is asked for until the service's clock has come to it", async ({
+  page,
+}) => {
+  await page.clock.install();
+  const phases = [{ price: 11, until: new Date(Date.now() + HOUR_MS).toISOString() }];
+  const prices = [11, 11];
+  await page.route("**/ticket-types", async (route) => {
+    const [type] = await (await route.fetch()).json();
+    const price = prices.shift() ?? 77;
+    await route.fulfill({ json: [{ ...type, phases, price, lastPrice: 77, saleEnd: null }] });
+  });
+  await visit(page, "visitor", "EVENT");
+  await expect(page.locator(".offers")).toContainText("11");
+  await page.clock.fastForward(HOUR_MS);
+  await expect(page.locator(".offers")).not.toContainText("11");
+  await expect(page.locator(".offers")).toContainText("77");
 });
 
 test("a socket greets once where its line was lost during a renewal", async ({ page }) => {

@@ -17,7 +17,13 @@ export interface Push {
 
 /** Tells whether a push changes what somebody's tickets say. */
 export function changesTickets({ data }: Push): boolean {
-  const types = ["event-changed", "event-cancelled", "order-confirmed", "order-refunded"];
+  const types = [
+    "event-changed",
+    "event-cancelled",
+    "order-confirmed",
+    "order-refunded",
+    "payment-failed",
+  ];
   return types.includes(data.type ?? "");
 }
 

@@ -1,5 +1,5 @@
 /** What a ticket type offers now, in words. */
-import { shallowRef, triggerRef, watchEffect } from "vue";
+import { shallowRef, triggerRef, watch, watchEffect } from "vue";
 import { t } from "@/kit/language";
 import { money } from "@/kit/money";
 import { instant, moment } from "@/kit/time";
@@ -10,8 +10,9 @@ const FEW = 10;
 export const MAX_TICKETS = 100;
 // Timers stand still while a device sleeps, and one of 25 days fires at once.
 const MAX_WAIT_MS = 10_000;
-// For clocks that differ, and at random so that all who wait do not ask together.
-const REFETCH_MS = 1_000 + Math.random() * 2_000;
+// Doubled each time; at random, so that all who wait do not ask together.
+const REFETCH_MS = 1_000 + Math.random() * 1_000;
+const MAX_REFETCHES = 8;
 /** What reads it is computed anew when it is triggered. */
 const clock = shallowRef(() => Date.now());
 
@@ -23,16 +24,27 @@ export function useOffers(eventId: () => string) {
     const now = clock.value();
     const next = Math.min(...(types.data.value ?? []).flatMap(changes).filter((at) => at > now));
     if (next === Infinity) return;
-    const timer = setTimeout(tick, Math.min(next - now, MAX_WAIT_MS), next);
+    const timer = setTimeout(() => triggerRef(clock), Math.min(next - now, MAX_WAIT_MS));
     onCleanup(() => clearTimeout(timer));
   });
 
-  function tick(next: number): void {
-    triggerRef(clock);
-    if (Date.now() >= next) setTimeout(() => types.refetch(), REFETCH_MS);
-  }
+  // The service says what it costs, and its clock may be behind that of this device.
+  watch(
+    () => types.data.value?.some((type) => type.price !== priceAt(type, clock.value())),
+    (isOutdated, _before, onCleanup) => {
+      for (let tries = 0; isOutdated && tries < MAX_REFETCHES; tries++) {
+        const timer = setTimeout(() => types.refetch(), REFETCH_MS * 2 ** tries);
+        onCleanup(() => clearTimeout(timer));
+      }
+    },
+    { immediate: true },
+  );
 
   return types;
+}
+
+function priceAt({ phases, lastPrice }: TicketType, now: number): number {
+  return phases.find(({ until }) => now < instant(until).getTime())?.price ?? lastPrice;
 }
 
 /** Returns when an offer changes by itself, in milliseconds since 1970. */

@@ -8,7 +8,7 @@ import { t } from "@/kit/language";
 import GuestList from "@/ticketing/sales/GuestList.vue";
 import RefundDue from "@/ticketing/sales/RefundDue.vue";
 import RefundOfAll from "@/ticketing/sales/RefundOfAll.vue";
-import { useSales } from "@/ticketing/sales/sales";
+import { useSales, useSalesUpdates } from "@/ticketing/sales/sales";
 import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
 import SalesByType from "@/ticketing/sales/SalesByType.vue";
 import { userId } from "@/users/session";
@@ -16,6 +16,7 @@ import { userId } from "@/users/session";
 const id = String(useRoute().params.id);
 const event = useEvent(() => id);
 const sales = useSales(id);
+useSalesUpdates(id);
 </script>
 
 <template>

@@ -5,12 +5,15 @@ import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
+import { usePushes } from "@/notifications/live";
 
 export type Sales = components["schemas"]["SalesView"];
 export type Guest = components["schemas"]["AttendeeView"];
 
 const PAGE = 100;
 const REFRESH_MS = 3_000;
+const UPDATE_MS = 10_000;
+const SALES = ["tickets-sold", "tickets-refunded"];
 
 export function useSales(eventId: string) {
   const params = { path: { event_id: eventId } };
@@ -18,6 +21,24 @@ export function useSales(eventId: string) {
     key: ["ticketing", "sales", eventId],
     query: () => body(ticketing.GET("/events/{event_id}/sales", { params })),
   });
+}
+
+/** Reads the figures again after a sale or a refund; in a rush, once in ten seconds. */
+export function useSalesUpdates(eventId: string): void {
+  const cache = useQueryCache();
+  let hasChanged = false;
+  usePushes(
+    ({ data }) =>
+      (hasChanged ||= data.metadata?.eventId === eventId && SALES.includes(data.type ?? "")),
+  );
+  const timer = setInterval(() => {
+    const filter = { key: ["ticketing"] };
+    // A read that is under way would be cancelled, and a slow one would never end.
+    if (!hasChanged || cache.getEntries(filter).some(({ pending }) => pending)) return;
+    hasChanged = false;
+    cache.invalidateQueries(filter).catch(() => undefined);
+  }, UPDATE_MS);
+  onScopeDispose(() => clearInterval(timer));
 }
 
 /** The guests who have a text in their name, once there is one; without `name`, all. */

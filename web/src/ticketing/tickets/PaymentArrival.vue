@@ -5,6 +5,7 @@ import { onMounted, onScopeDispose, ref } from "vue";
 import { useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import { announce, tell } from "@/kit/messages";
+import { changesTickets, usePushes } from "@/notifications/live";
 import { keepTickets } from "@/ticketing/tickets/kept";
 import { forget, recall } from "@/ticketing/buying/purchase";
 import { order, ticketsOf } from "@/ticketing/queries";
@@ -18,6 +19,7 @@ const state = ref<"waiting" | "late" | "failed" | "returned">("waiting");
 let isLeft = false;
 onScopeDispose(() => (isLeft = true));
 onMounted(wait);
+usePushes((push) => state.value === "late" && changesTickets(push) && wait());
 
 async function wait(): Promise<void> {
   state.value = "waiting";
