@@ -51,6 +51,8 @@ async function answer(page: Page, role: Role): Promise<string[]> {
     const { status, body } = answers[key] ?? { status: 404, body: "{}" };
     return route.fulfill({ status, body, contentType: "application/json" });
   });
+  // It is sent two seconds after a list is shown, so only a slow machine would record it.
+  await page.route("**/v2/notifications/read", (route) => route.fulfill({ status: 204 }));
   return unknown;
 }
 
