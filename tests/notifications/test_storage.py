@@ -309,7 +309,7 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     stored: MongoNotifications = one["notifications"]
     assert await stored.unread_after("anna", 0, ["like"], 9) == []
     assert not await stored.have_written("anna", "bruno")
-    await reading.end_session("x")
+    await stored.end_session("x")
     assert await stored.ended_sessions() == {"x"}
     device = Subscription(endpoint="https://x.example", p256dh="", auth="", language="it")
     await one["subscriptions"].put("anna", "x", device)
