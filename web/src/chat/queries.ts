@@ -1,6 +1,6 @@
 /** Reading conversations and their messages. */
 import { useInfiniteQuery, useQuery, useQueryCache } from "@pinia/colada";
-import { useDocumentVisible } from "@/chat/device";
+import { useDocumentVisible } from "@/kit/media";
 import { body, chat } from "@/api/client";
 import { Failure } from "@/api/failure";
 import type { components } from "@/api/types/chat";

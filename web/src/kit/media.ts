@@ -10,3 +10,12 @@ export function useMedia(query: string): Readonly<Ref<boolean>> {
   onScopeDispose(() => list.removeEventListener("change", follow));
   return readonly(holds);
 }
+
+/** Whether somebody can see this page just now. */
+export function useDocumentVisible(): Ref<boolean> {
+  const isVisible = ref(!document.hidden);
+  const note = () => (isVisible.value = !document.hidden);
+  document.addEventListener("visibilitychange", note);
+  onScopeDispose(() => document.removeEventListener("visibilitychange", note));
+  return isVisible;
+}

@@ -20,7 +20,7 @@ import MessageLine from "@/chat/messages/MessageLine.vue";
 import type { useOutgoing } from "@/chat/outgoing";
 import type { Message, Party } from "@/chat/queries";
 import { byDay, firstUnread, merged } from "@/chat/thread";
-import { useDocumentVisible } from "@/chat/device";
+import { useDocumentVisible } from "@/kit/media";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import MoreButton from "@/kit/components/MoreButton.vue";
 import { t } from "@/kit/language";
