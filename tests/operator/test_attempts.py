@@ -49,23 +49,23 @@ class Idle:
         return SystemHealth()
 
 
-async def test_credentials_that_change_amid_an_attempt_are_no_drift_either() -> None:
-    # As read before and after each of four runs: they change within the second.
-    marks = iter(["old", "old", "old", "new", "new", "new", "new", "new"])
-
-    async def mark() -> str:
-        return next(marks)
-
+def installation(*marks: str) -> Any:
+    """Return an installation whose credentials are read as these, one after the other."""
     policies = SimpleNamespace(adoption_policy="Always")
-    resource = SimpleNamespace(spec=SimpleNamespace(reconciliation=policies))
-    now: Any = SimpleNamespace(
-        resource=resource,
+    return SimpleNamespace(
+        resource=SimpleNamespace(spec=SimpleNamespace(reconciliation=policies)),
         credentials=SimpleNamespace(forget=nothing),
-        credentials_mark=mark,
+        credentials_mark=AsyncMock(side_effect=marks),
         ownership=Ownership("default/test"),
         others=lambda _: [],
         servers=frozenset(),
+        is_superseded=False,
     )
+
+
+async def test_credentials_that_change_amid_an_attempt_are_no_drift_either() -> None:
+    # As read before and after each of four runs: they change within the second.
+    now = installation("old", "old", "old", "new", "new", "new", "new", "new")
     system: Any = Idle()
     store = StatusStore(AsyncMock(), "test", {})
     runs = SystemRuns(lambda: 0.0, AsyncMock())
@@ -109,6 +109,19 @@ class Stubborn(Idle):
         return [self.step]
 
     async def apply(self, _: Action) -> None: ...
+
+
+async def test_no_step_follows_a_look_during_which_a_later_generation_was_read() -> None:
+    now = installation("same", "same")
+
+    class Overtaken(Stubborn):
+        async def observe(self) -> Objects:
+            now.is_superseded = True
+            return {}
+
+    runs, store = SystemRuns(lambda: 0.0, AsyncMock()), StatusStore(AsyncMock(), "test", {})
+    outcome, _ = await runs._run_once(cast("Any", Overtaken()), now, store, reporting=False)
+    assert (outcome.done, outcome.left) == ((), (Stubborn.step,))
 
 
 async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each_time() -> None:

@@ -10,6 +10,7 @@ import os
 import shutil
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +20,7 @@ from eventonight_operator.engine.annotations import PAUSED, ROTATE
 MAX_DEAD_LETTERS = 1_000
 
 SECONDS = 20
+ROTATION_POLLS, POLL_SECONDS = 20, 0.5
 # What is asked of the operator, it asks of every system.
 EXEC_SECONDS = 60
 EXEC = ("exec", "--pod-running-timeout=5s")
@@ -195,7 +197,19 @@ def annotate(cluster: Cluster, given: argparse.Namespace) -> int:
         cluster.operator()
     except PluginError as error:
         sys.stderr.write(f"{error}; nothing happens until one does\n")
+        return 0
+    if given.command == "rotate" and not _rotation_begins(cluster, name):
+        sys.stderr.write("the order waits, as for a pause or an earlier rotation to end\n")
     return 0
+
+
+def _rotation_begins(cluster: Cluster, name: str) -> bool:
+    """Wait until the operator takes the order: before that, Ready speaks of the old accounts."""
+    for _ in range(ROTATION_POLLS):
+        if ROTATE not in cluster.resource(name)["metadata"].get("annotations", {}):
+            return True
+        time.sleep(POLL_SECONDS)
+    return False
 
 
 def dead_letters(cluster: Cluster, given: argparse.Namespace) -> int:

@@ -12,6 +12,7 @@ from eventonight_operator.engine.inventory import Inventory, of_system
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
 from eventonight_operator.reconcile import Outcome
+from eventonight_operator.runtime.timestamps import age
 from eventonight_operator.status.status_store import StatusStore
 
 # Backends that do not answer for so long are given up; with one last try that is under 150 s.
@@ -64,10 +65,20 @@ async def advance(
     outcomes = await asyncio.gather(
         *(_remove(installation, installation.outside[name], inventory) for name in names)
     )
+    # After hours of waiting for somebody's decision, one look that fails gives nothing up.
+    patient = patient or (_was_blocked_lately(inventory) and not hurry)
     progress = await _classify(list(outcomes), inventory, patient=patient, hurry=hurry)
     parts = _parts(installation, [services, *outcomes])
     retained = tuple(action.subject for one in outcomes if one.settled for action in one.left)
     return msgspec.structs.replace(progress, parts=parts, retained=retained)
+
+
+def _was_blocked_lately(store: StatusStore) -> bool:
+    return any(
+        one.status == "True" or age(one.last_transition_time) < GIVE_UP_SECONDS
+        for one in store.status.conditions
+        if one.type == "DeletionBlocked"
+    )
 
 
 async def _remove(installation: Installation, system: System, store: StatusStore) -> Outcome:

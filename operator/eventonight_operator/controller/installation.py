@@ -35,6 +35,8 @@ class Installation:
 
     def __init__(self, resource: EvenToNight, kube: Kube) -> None:
         self.resource = resource
+        # Set once a later generation was read, which may want back what this one removes.
+        self.is_superseded = False
         self.secrets = KubeSecrets(kube, selector(resource.metadata.name))
         spec = resource.spec
         self.references = frozenset(references(spec))

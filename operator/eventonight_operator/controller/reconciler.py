@@ -82,7 +82,7 @@ class Reconciler:
         await self._runs.stop()
         document = await self._kube.get(KIND, self.name)
         if document is not None and _is_held(document):
-            now, store = self._read(document)
+            now, store = await self._read(document)
             progress = await deletion.advance(now, store, 0.0, hurry=True)
             await self._release(store, progress)
 
@@ -104,7 +104,7 @@ class Reconciler:
 
     async def _look_at(self, document: Document) -> float:
         try:
-            now, store = self._read(document)
+            now, store = await self._read(document)
         except ResourceError as error:
             await self._unreadable(document, str(error))
             return MAX_REST_SECONDS
@@ -113,7 +113,7 @@ class Reconciler:
             await self._delete(now, store, document)
             return SOON_SECONDS
         if now.paused:
-            await self._runs.pause()
+            await self._runs.invalidate()
             await self._reports.paused(now, store)
             return MAX_REST_SECONDS
         await self._sync_finalizer(now, document)
@@ -122,15 +122,17 @@ class Reconciler:
         await self._reports.working(now, store, self._runs)
         return self._runs.next_in(now)
 
-    def _read(self, document: Document) -> tuple[Installation, StatusStore]:
+    async def _read(self, document: Document) -> tuple[Installation, StatusStore]:
         """Return the resource's systems, built anew when it says something else than before."""
         resource = decode(document)
         now, store = self._now, self._store
         if now is None or store is None or now.resource.metadata.uid != resource.metadata.uid:
-            self._runs.forget()
+            await self._runs.forget()
             store = StatusStore(self._kube, self.name, document)
             now = None
-        if now is None or now.generation != resource.metadata.generation:
+        if now is not None:
+            now.is_superseded = now.generation != resource.metadata.generation
+        if now is None or now.is_superseded:
             now = Installation(resource, self._kube)
             self._runs.schedule.reset()
         now.resource = resource
@@ -176,6 +178,9 @@ class Reconciler:
             await self._record_event("Warning", "InvalidReference", f"{ROTATE}: {error}")
         else:
             if rotation.new:
+                # Before the annotation goes: who waits for Ready then waits for the new accounts.
+                await self._runs.invalidate()
+                await self._reports.rotated(now, store)
                 await self._record_event(
                     "Normal", "CredentialsRotated", f"new: {', '.join(rotation.new)}"
                 )
@@ -183,7 +188,6 @@ class Reconciler:
                 words = f"{ROTATE}: left as they are: {'; '.join(rotation.left)}"
                 await self._record_event("Warning", "ObjectRefused", words)
         await self._kube.merge(KIND, self.name, {"metadata": {"annotations": {ROTATE: None}}})
-        self._runs.schedule.reset()
 
     async def _delete(self, now: Installation, store: StatusStore, document: Document) -> None:
         if not _is_held(document):

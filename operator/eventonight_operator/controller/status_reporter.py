@@ -47,6 +47,12 @@ class StatusReporter:
         drafts = conditions.conditions_for(now.generation, {}, store.status.conditions, paused=True)
         await self._write(now, store, drafts)
 
+    async def rotated(self, now: Installation, store: StatusStore) -> None:
+        """Report an installation whose new credentials no system has yet."""
+        old = store.status.conditions
+        drafts = conditions.conditions_for(now.generation, {}, old, rotated=True)
+        await self._write(now, store, drafts)
+
     async def deleting(self, now: Installation, store: StatusStore, progress: Progress) -> None:
         """Report an installation that is being deleted."""
         drafts = conditions.of_deletion(now.generation, progress.parts, progress.blocked)
@@ -72,10 +78,12 @@ class StatusReporter:
         merged = conditions.merged(old.conditions, drafts, timestamp())
         results = runs.last_results if runs else {}
         name = now.resource.metadata.name
+        last = results.get("workloads")
+        has_counted = last and last.generation == now.generation and last.outcome.health
         wanted = Status(
             observed_generation=now.generation,
             operator_version=self._version,
-            replicas=now.workloads.pods() if "workloads" in results else old.replicas,
+            replicas=now.workloads.pods() if has_counted else old.replicas,
             selector=",".join(f"{key}={value}" for key, value in selector(name).items()),
             conditions=merged,
             summary=status_fields.summary(

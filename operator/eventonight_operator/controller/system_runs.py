@@ -73,9 +73,9 @@ class SystemRuns:
         """Return the seconds until something is due."""
         return self.schedule.next_in([name for name in now.systems if name not in self._work])
 
-    def forget(self) -> None:
-        """Forget how systems fared: the resource is another one."""
-        self.last_results.clear()
+    async def forget(self) -> None:
+        """Stop, and forget how systems fared: the resource is another one."""
+        await self.invalidate()
         self.reported.clear()
         self._marks.clear()
 
@@ -101,7 +101,7 @@ class SystemRuns:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
 
-    async def pause(self) -> None:
+    async def invalidate(self) -> None:
         """Stop, and have every system looked at afterwards: old results prove nothing."""
         await self.stop()
         self.last_results.clear()
@@ -141,11 +141,13 @@ class SystemRuns:
     ) -> tuple[Outcome, bool]:
         mark = await _mark(system, now)
         fresh = self._marks.get(system.name, mark) != mark
-        outcome = await attempt(
-            system,
-            terms_of(now, system, store),
-            skip=lambda one: reporting and status_fields.is_repair(one, secret_changed=fresh),
-        )
+
+        def skip(step: Action) -> bool:
+            is_reported = reporting and status_fields.is_repair(step, secret_changed=fresh)
+            # Not cancelled instead: what it has found so far, like lost data, is still told.
+            return is_reported or now.is_superseded
+
+        outcome = await attempt(system, terms_of(now, system, store), skip=skip)
         if not outcome.fault:
             self._marks[system.name] = mark
         # Credentials that changed meanwhile may have been passed on already.

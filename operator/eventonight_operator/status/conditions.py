@@ -57,6 +57,7 @@ def conditions_for(
     old: Iterable[Condition] = (),
     *,
     paused: bool = False,
+    rotated: bool = False,
     drift: Sequence[str] = (),
     data_loss: str = "",
 ) -> list[ConditionDraft]:
@@ -67,6 +68,7 @@ def conditions_for(
         results: how each system fared last; of those not tried yet, the old conditions stay.
         old: the conditions so far.
         paused: whether nothing is done.
+        rotated: whether credentials were just made anew.
         drift: what differs and is only reported.
         data_loss: what was found gone with all that was in it, and when.
     """
@@ -75,12 +77,11 @@ def conditions_for(
         _of_system(name, results.get(name), before, generation, losses.of_system(name, data_loss))
         for name in OF_SYSTEM
     ]
-    trouble = next((one for one in each if _is_trouble(one)), None)
-    why = (trouble.reason, trouble.message) if trouble else None
+    why = next(((one.reason, one.message) for one in each if _is_trouble(one)), None)
     reconciled = _reconciled(generation, each, results, before)
-    if paused:
-        # It stays so after the pause until every system was looked at, and Ready waits for it.
-        words = "not looked at since the pause began"
+    if paused or rotated:
+        # It stays so until every system was looked at, and Ready waits for it.
+        words = f"not looked at since the {'pause' if paused else 'rotation'} began"
         reconciled = ConditionDraft("Reconciled", "Unknown", "Progressing", words, generation)
     return [
         _ready(generation, [*each, reconciled], paused=paused),

@@ -95,7 +95,8 @@ async def test_an_installation_is_looked_at_and_given_orders(
         assert (await broker.get(path)).status_code == 404
     assert installation.writes(before) == []
     assert (await call("status")).returncode == 1
-    assert (await call("rotate", "messaging")).returncode == 0
+    done = await call("rotate", "messaging")
+    assert (done.returncode, "the order waits" in done.stderr) == (0, True)
     assert "messaging still waits" in (await call("rotate", "identity")).stderr
     assert (await call("resume")).returncode == 0
     await installation.records("CredentialsRotated")

@@ -193,18 +193,15 @@ async def test_rotation_changes_one_group_and_takes_the_annotation_off(
         annotations = (await installation.resource())["metadata"].get("annotations") or {}
         return "eventonight.io/rotate" not in annotations
 
-    await eventually(taken_off, seconds=30)
+    await eventually(taken_off, seconds=30, every=0.02)
+    await installation.holds("Ready", "True")
     new = {name: await values(installation, name) for name in names}
     assert new["users-rabbitmq"] != old["users-rabbitmq"]
     assert new["media-rabbitmq"] != old["media-rabbitmq"]
     assert new["users-mongodb"] == old["users-mongodb"]
     assert new["users-client"] == old["users-client"]
-    await eventually(lambda: broker_accepts(installation, new["users-rabbitmq"]), seconds=60)
-
-    async def refused() -> bool:
-        return not await broker_accepts(installation, old["users-rabbitmq"])
-
-    await eventually(refused, seconds=60)
+    assert not await broker_accepts(installation, old["users-rabbitmq"])
+    assert await broker_accepts(installation, new["users-rabbitmq"])
     await installation.records("CredentialsRotated")
     await installation.annotate(rotate="everything")
     await eventually(taken_off, seconds=30)

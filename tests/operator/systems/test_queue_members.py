@@ -13,7 +13,14 @@ from eventonight_operator.systems.rabbitmq import planning, topology
 
 
 def rabbit(
-    members: int, nodes: int, version: str, size: int, steady: float = 999.0, away: int = 0
+    members: int,
+    nodes: int,
+    version: str,
+    size: int,
+    *,
+    steady: float = 999.0,
+    away: int = 0,
+    name: str = "q",
 ) -> list[Action]:
     document = msgspec.to_builtins(spec.decode(DOCUMENT).spec.messaging)
     document["queues"] = [{"name": "q", "owner": "users", "groupSize": size}]
@@ -28,7 +35,7 @@ def rabbit(
     return [
         one
         for one in planning.plan(wanted, spec.Unsafe(), {("queue", "q"): {}}, seen, [])
-        if one.name == "q"
+        if one.name == name
     ]
 
 
@@ -86,6 +93,21 @@ def test_what_is_silent_for_a_moment_is_waited_for_and_told_nothing() -> None:
 def test_what_answers_or_is_counted_is_not_made_anew(fields: dict[str, Any]) -> None:
     queue, plan = with_first_queue(**{"online": ["n"], **fields})
     assert "queue" not in {one.kind for one in about(queue, plan)}
+
+
+@pytest.mark.parametrize(("running", "counts"), [("abc", True), ("a", False)])
+def test_silence_counts_only_while_every_member_runs(running: str, *, counts: bool) -> None:
+    """Or a queue that elects after an outage would be made anew, and its messages lost."""
+    key = ("queue", "q")
+    seen: dict[Key, Any] = {key: {"members": list("abc"), "unbound": 99.0}}
+    seen[planning.BROKER] = {"running": list(running)}
+    assert planning.is_doubtful(seen, key) is counts
+
+
+def test_nodes_that_groups_want_and_the_broker_lacks_are_told_of() -> None:
+    (step,) = rabbit(1, 1, "4.1.0", 3, name="nodes")
+    assert (step.verb, "1 running, queues want 3" in str(step)) == ("notice", True)
+    assert rabbit(3, 3, "4.1.0", 3, name="nodes") == []
 
 
 def test_a_queue_without_most_of_its_members_is_lost() -> None:

@@ -20,6 +20,7 @@ from eventonight_operator.engine.pods import Pods
 from eventonight_operator.engine.secretstore import accounts
 from eventonight_operator.kube.client import MANAGER, Kube, KubeError
 from eventonight_operator.kube.secrets import ACCOUNT, KubeSecrets
+from eventonight_operator.runtime.timestamps import timestamp
 from eventonight_operator.spec.mongodb import StatefulSetRef
 from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.status.status_store import StatusStore
@@ -345,6 +346,20 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     assert set(progress.orphans) == mongo.declared_entries()
     assert set(cluster.secrets) == set(ACCOUNTS)
     assert await store.entries() == mongo.declared_entries()
+
+
+async def test_a_deletion_that_was_blocked_for_long_has_patience_anew() -> None:
+    mongo, long_ago = without_members(), "2020-01-01T00:00:00Z"
+    place = cast("Installation", Leaving(mongo, credentials(Cluster())))
+    ended = []
+    for status, since in (("True", long_ago), ("False", timestamp()), ("False", long_ago)):
+        blocked = {"type": "DeletionBlocked", "reason": "QueueNotEmpty", "message": ""}
+        blocked |= {"status": status, "lastTransitionTime": since}
+        kube = AsyncMock(merge=AsyncMock(return_value={}))
+        store = StatusStore(kube, "local", {"status": {"conditions": [blocked]}})
+        await store.replace("mongodb", mongo.declared_entries(), frozenset())
+        ended.append((await deletion.advance(place, store, 3_600)).done)
+    assert ended == [False, False, True]
 
 
 @pytest.mark.parametrize("adopted", [("role", "member"), ("client", "users-service")])

@@ -95,6 +95,8 @@ class RabbitMQ:
         Raises:
             SystemFaultError: the broker does not answer or refuses the administrator.
         """
+        # After a look that failed, silence counts anew: the broker may have restarted.
+        silent, self._silent = self._silent, {}
         await self._name_accounts()
         async with await self._client() as client:
             found: dict[Key, Fields] = {planning.BROKER: await self._broker(client)}
@@ -114,7 +116,7 @@ class RabbitMQ:
             for kind, listed in objects.items():
                 found |= {(kind, _name_of(kind, one)): one for one in listed}
             self._note_unbound(found)
-            await self._record_unresponsive(client, found)
+            await self._record_unresponsive(client, found, silent)
         return found
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
@@ -233,6 +235,7 @@ class RabbitMQ:
         path = paths.of_object(action, self._wanted.vhost)
         if action.verb == "update" and action.kind in {"queue", "exchange"}:
             await call(client, "DELETE", path)
+            self._silent.pop((action.kind, action.name), None)
         body = self._body(action)
         if action.verb == "update" and action.kind == "vhost":
             body = {**_kept(await read(client, path)), **body}
@@ -360,15 +363,15 @@ class RabbitMQ:
             found["queue", name] = {**found["queue", name], "unbound": now - since}
 
     async def _record_unresponsive(
-        self, client: httpx.AsyncClient, found: dict[Key, Fields]
+        self, client: httpx.AsyncClient, found: dict[Key, Fields], before: Mapping[Key, float]
     ) -> None:
         """Note since when declared queues have been silent of which nothing else shows a life."""
         queues = [("queue", name) for name in topology.group_sizes(self._wanted)]
-        doubtful = [key for key in queues if planning.is_doubtful(found.get(key, {}))]
+        doubtful = [key for key in queues if planning.is_doubtful(found, key)]
         told = await asyncio.gather(*(self._works(client, key, found[key]) for key in doubtful))
         now = self._clock()
         silent = [key for key, works in zip(doubtful, told, strict=True) if not works]
-        self._silent = {key: self._silent.get(key, now) for key in silent}
+        self._silent = {key: before.get(key, now) for key in silent}
         for key, since in self._silent.items():
             found[key] = {**found[key], "silent": now - since}
 

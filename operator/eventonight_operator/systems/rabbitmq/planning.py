@@ -59,6 +59,7 @@ def plan(
     told = [
         *accounts.notices(observed, wanted.vhost, surplus),
         *policies.notices(desired, observed),
+        *_missing_nodes(sizes, unsafe, observed),
         *_moving(observed),
         *_foreign_bindings(desired, observed, surplus),
     ]
@@ -118,6 +119,14 @@ def _undeclared(observed: Objects) -> Iterator[Action]:
             yield Action(NAME, "delete", *key, (), fields, revokes=True)
 
 
+def _missing_nodes(sizes: dict[str, int], unsafe: Unsafe, observed: Objects) -> Iterator[Action]:
+    """Yield a line if fewer nodes run than a group wants members: down, or a broker apart."""
+    running, size = len(observed.get(BROKER, {}).get("running", ())), max(sizes.values(), default=0)
+    if 0 < running < size and not unsafe.allow_single_member:
+        words = f"{running} running, queues want {size}: see rabbitmqctl cluster_status on each"
+        yield Action(NAME, "notice", "broker", "nodes", (words,))
+
+
 def _moving(observed: Objects) -> Iterator[Action]:
     """Yield a line about each shovel and federation: they carry messages in or away."""
     for kind, name in observed:
@@ -147,15 +156,15 @@ def _is_half_created(observed: Objects, key: Key) -> bool:
 
     Nothing is lost with it: bindings come after the queue, so one without was never delivered to.
     """
+    return "silent" in observed.get(key, {})
+
+
+def is_doubtful(observed: Objects, key: Key) -> bool:
+    """Tell whether nothing shows that a queue works, though its nodes run: no binding, no count."""
     fields = observed.get(key, {})
     members = set(fields.get("members") or ())
-    running = set(observed.get(BROKER, {}).get("running", ()))
-    return bool(members) and "silent" in fields and members <= running
-
-
-def is_doubtful(fields: Fields) -> bool:
-    """Tell whether nothing shows yet that a queue works: no bindings, no counters."""
-    return "unbound" in fields and fields.get("messages") is None
+    has_nodes = bool(members) and members <= set(observed[BROKER]["running"])
+    return has_nodes and "unbound" in fields and fields.get("messages") is None
 
 
 def _needs(action: Action, queues: Collection[Key]) -> bool:
