@@ -26,10 +26,11 @@ from services.kit.identity.verifier import Identity
 from services.kit.live import presence, presence_updates
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
-from services.kit.live.broadcasts import open_cache
+from services.kit.live.broadcasts import CHANNEL, Broadcasts, Expelled, Signal, open_cache
 from services.kit.live.engine import MAX_CONNECTS
 from services.kit.live.pushes import PAGE, Push, Readers
 from services.kit.live.sockets import MAX_SOCKETS, Sockets
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.service import supervise
 
 MAX_END_SECONDS = 5.0
@@ -227,6 +228,30 @@ async def test_without_redis_everything_arrives_within_seconds() -> None:
             first.sockets.push({"anna": journal.append("anna")})
         await one.has_heard("like", PAGE + 20, seconds=5)
         assert numbers(one) == list(range(1, PAGE + 21))
+
+
+async def test_a_replica_hears_itself_while_redis_hangs() -> None:
+    heard: asyncio.Queue[Signal] = asyncio.Queue()
+    hanging = AsyncMock(publish=lambda *_: asyncio.Event().wait())
+    broadcasts = Broadcasts(hanging, heard.put, AsyncMock())
+    jobs = [job for name, job in broadcasts.jobs.items() if name != "subscription"]
+    tasks = [asyncio.ensure_future(job()) for job in jobs]
+    for user in ("anna", "bruno"):
+        broadcasts.tell(Expelled(user))
+        assert await asyncio.wait_for(heard.get(), 5) == Expelled(user)
+    await cancel_and_wait(*tasks)
+
+
+async def test_a_signal_of_a_newer_version_takes_no_other_with_it(cache: str) -> None:
+    typing = {"type": "Signalled", "user_id": "anna", "event": "typing", "data": {}}
+    letter = {"sender": "newer", "signals": [{"type": "Unheard"}, typing]}
+    async with (
+        replicas(Journal(), cache, 1) as (replica,),
+        phone(replica.url, token="anna") as one,
+        Redis.from_url(cache) as newer,
+    ):
+        await newer.publish(CHANNEL, json.dumps(letter))
+        await one.has_heard("typing", 1, seconds=5)
 
 
 async def test_who_comes_back_with_a_cursor_gets_the_rest_page_by_page(cache: str) -> None:

@@ -390,3 +390,14 @@ async def test_a_follower_who_was_just_blocked_is_not_told_where_a_friend_goes(
     await telling.blocks.set_block("anna", "bruno", 1, active=True)
     await database.transaction(telling.tell_some)
     assert await database["notifications"].distinct("userId") == ["carla"]
+
+
+async def test_a_kind_of_a_newer_version_hides_no_other(database: Mongo) -> None:
+    store, now = MongoNotifications(database), datetime.now(UTC)
+    await database["readers"].insert_one({"_id": "zoe", "preferences": {"muted": ["like", "new"]}})
+    assert (await store.preferences("zoe")).muted == {"like"}
+    news = [notification("follow", "zoe", {}, [one], now) for one in "ab"]
+    await database.transaction(partial(store.append, news))
+    await database["notifications"].update_one({"_id": news[0].id}, {"$set": {"type": "new"}})
+    assert [one.number for one in await store.before("zoe", None, 10)] == [2]
+    assert [one.number for one in await store.after("zoe", 0, 10)] == [2]

@@ -64,11 +64,13 @@ Signal = Pushed | Announced | Signalled | Expelled
 
 class _Letter(msgspec.Struct, frozen=True):
     sender: str
-    signals: Sequence[Signal]
+    # Each is decoded alone: a replica of a newer version may tell of other kinds, too.
+    signals: Sequence[msgspec.Raw]
 
 
 _encoder = msgspec.json.Encoder()
-_decoder = msgspec.json.Decoder(_Letter)
+_letters = msgspec.json.Decoder(_Letter)
+_signals = msgspec.json.Decoder(Signal)
 
 
 def open_cache(url: str, ca_file: str = "") -> Redis | None:
@@ -104,13 +106,25 @@ class Broadcasts:
         self._hear = hear
         self._catch_up = catch_up
         self._sender = uuid.uuid4().hex
-        self._waiting: asyncio.Queue[Signal] = asyncio.Queue(MAX_WAITING)
+        # Apart: Redis may hang, and so may the store that is asked when a signal is heard.
+        self._local: asyncio.Queue[Signal] = asyncio.Queue(MAX_WAITING)
+        self._outgoing: asyncio.Queue[Signal] = asyncio.Queue(MAX_WAITING)
         self._is_deaf = cache is not None
+
+    @property
+    def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
+        """What has to run in the background, by name."""
+        return {
+            "loopback": self._hear_own,
+            "broadcasts": self._send,
+            "subscription": self._subscribe,
+        }
 
     def tell(self, signal: Signal) -> None:
         """Tell all replicas, without waiting for any; what is too much is left to the store."""
-        with suppress(asyncio.QueueFull):
-            self._waiting.put_nowait(signal)
+        for queue in (self._outgoing, self._local):
+            with suppress(asyncio.QueueFull):
+                queue.put_nowait(signal)
 
     async def check(self) -> None:
         """Check that this replica hears the others.
@@ -121,16 +135,18 @@ class Broadcasts:
         if self._is_deaf:
             raise UnavailableError("deaf: hears of other replicas by the store alone")
 
-    async def send(self) -> None:
-        """Send what is told until cancelled."""
+    async def _hear_own(self) -> None:
         while True:
-            signals = [await self._waiting.get()]
-            while len(signals) < BATCH and not self._waiting.empty():
-                signals.append(self._waiting.get_nowait())
-            # Side by side: Redis may hang, and so may the store. The next batch waits for both.
-            await asyncio.gather(self._publish(signals), self._hear_all(signals))
+            await self._hear(await self._local.get())
 
-    async def listen(self) -> None:
+    async def _send(self) -> None:
+        while True:
+            signals = [await self._outgoing.get()]
+            while len(signals) < BATCH and not self._outgoing.empty():
+                signals.append(self._outgoing.get_nowait())
+            await self._publish(signals)
+
+    async def _subscribe(self) -> None:
         """Hear other replicas until the connection is lost."""
         if self._cache is None:
             await asyncio.Event().wait()
@@ -159,19 +175,25 @@ class Broadcasts:
                 self._is_deaf = False
                 await self._catch_up()
             elif message["type"] == "message":
-                letter = _decoder.decode(message["data"])
+                letter = _letters.decode(message["data"])
                 if letter.sender != self._sender:
                     await self._hear_all(letter.signals)
             is_probed = message is None
 
-    async def _hear_all(self, signals: Sequence[Signal]) -> None:
-        for signal in signals:
-            await self._hear(signal)
+    async def _hear_all(self, signals: Sequence[msgspec.Raw]) -> None:
+        for encoded in signals:
+            try:
+                signal = _signals.decode(encoded)
+            except msgspec.ValidationError as error:
+                log.info("a signal of another version is left out", error=str(error))
+            else:
+                await self._hear(signal)
 
     async def _publish(self, signals: Sequence[Signal]) -> None:
         if self._cache is None:
             return
+        letter = _Letter(self._sender, [msgspec.Raw(_encoder.encode(one)) for one in signals])
         try:
-            await self._cache.publish(CHANNEL, _encoder.encode(_Letter(self._sender, signals)))
+            await self._cache.publish(CHANNEL, _encoder.encode(letter))
         except RedisError as error:
             log.info("the other replicas will hear by the store", error=str(error))

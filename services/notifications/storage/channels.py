@@ -13,9 +13,10 @@ from pymongo import IndexModel, ReturnDocument
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.application.ports import Recipient
-from services.notifications.domain import MAIL_PAUSE, Channel, Notification, Preferences
+from services.notifications.domain import MAIL_PAUSE, PUSHED, Channel, Notification, Preferences
 
 READERS = "readers"
+KIND_SETS = ("muted", "mailed", "pushed")
 # Longer than all timeouts of one delivery.
 LEASE = timedelta(minutes=3)
 # A fan-out to 100,000 takes up to hours. What is not named is for one reader, and has 0.
@@ -101,8 +102,10 @@ class MongoRecipients:
 
 
 def preferences(reader: Document) -> Preferences:
-    """Return what a reader wants, as their document says it."""
-    return msgspec.convert(reader.get("preferences", {}), Preferences)
+    """Return what a reader's document says they want, but for the kinds of a newer version."""
+    stored = reader.get("preferences", {})
+    kinds = {name: PUSHED.intersection(stored[name]) for name in KIND_SETS if name in stored}
+    return msgspec.convert(stored | kinds, Preferences)
 
 
 def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:

@@ -22,7 +22,15 @@ from services.kit.storage.replica import MongoBlocks
 from services.kit.storage.tombstones import Tombstones
 from services.kit.web.paging import Window
 from services.notifications.application.ports import push
-from services.notifications.domain import CHAT, Kind, List, Notification, Preferences, PushedKind
+from services.notifications.domain import (
+    CHAT,
+    PUSHED,
+    Kind,
+    List,
+    Notification,
+    Preferences,
+    PushedKind,
+)
 from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
 from services.notifications.storage.subscriptions import MongoSubscriptions
@@ -36,6 +44,8 @@ MAX_TOKEN_LIFETIME = timedelta(hours=12)
 BATCH = 1_000
 MAX_ENDED = 100_000
 POLL_SECONDS = 1.0
+# A newer version, beside this one or rolled back, may have stored other kinds.
+KNOWN: Document = {"type": {"$in": sorted(PUSHED | CHAT)}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("userId", ASCENDING), ("number", ASCENDING)], unique=True),
@@ -116,7 +126,7 @@ class MongoNotifications:
 
     async def after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
         """Return what came after a number, in order."""
-        query: Document = {"userId": user_id, "number": {"$gt": number}}
+        query: Document = {"userId": user_id, "number": {"$gt": number}, **KNOWN}
         rows = self._rows.find(query).sort("number", ASCENDING).limit(limit)
         return [push(from_document(row, Notification)) async for row in rows]
 
@@ -183,7 +193,7 @@ class MongoNotifications:
 
     async def before(self, user_id: str, number: int | None, limit: int) -> Sequence[Notification]:
         """Return what came before a number in a user's newer list, newest first."""
-        query = _listed(user_id, "v2")
+        query = _listed(user_id, "v2") | KNOWN
         if number is not None:
             query["number"] = {"$lt": number}
         return await self._newest(query, limit)
