@@ -586,6 +586,14 @@ async def test_refunds_and_disputes_at_the_provider_are_followed(context: Contex
     context.check()
 
 
+async def test_money_for_an_order_that_a_backup_lacks_is_told_of(
+    context: Context, capsys: pytest.CaptureFixture[str]
+) -> None:
+    paid = Payment(id="pi_lost", received=3_000)
+    await context.checkouts.take_in(News(id="evt_1", order_id="lost", payment=paid))
+    assert "pi_lost" in capsys.readouterr().out
+
+
 async def test_an_organization_pays_single_tickets_back_once(context: Context) -> None:
     sold = await context.sell(price=33.33)
     order = await context.paid(sold.id, 3)

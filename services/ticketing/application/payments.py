@@ -98,7 +98,7 @@ class PaymentUseCases(Ports):
                 log.exception("a payment's news waits for its next turn", news=news.id)
 
     async def take_in(self, news: News) -> None:
-        """Give news its effect; of an order that is not known yet it waits."""
+        """Give news its effect; of a payment that no order names yet it waits."""
         order_id = news.order_id
         if not order_id:
             order = await self.orders.of_payment(news.payment.id)
@@ -106,7 +106,9 @@ class PaymentUseCases(Ports):
                 log.info("news of an unknown payment", news=news.id, payment=news.payment.id)
                 return
             order_id = order.id
-        await self.settle(order_id, news.payment, news.id)
+        if await self.settle(order_id, news.payment, news.id) is None and news.payment.received:
+            # Not paid back: the order may be another installation's at the same account.
+            log.error("money came for an unknown order", order=order_id, payment=news.payment.id)
 
     async def settle(self, order_id: str, told: Payment, news_id: str = "") -> Order | None:
         """Do what follows for an order from what is told of its money; once, however often told.
