@@ -1,6 +1,9 @@
 """The app's files and pages over HTTP."""
 
+import base64
 import gzip
+import hashlib
+import re
 from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Final
@@ -107,6 +110,14 @@ def policy_with(tiles_host: str) -> str:
     return POLICY.replace(own, f"{own} {tiles_host}") if tiles_host else POLICY
 
 
+def with_inline_scripts(policy: str, shell: str) -> str:
+    """Return a policy that permits the scripts inside the built page, by their hashes."""
+    scripts = re.findall(r"<script>(.*?)</script>", shell, re.DOTALL)
+    hashes = [base64.b64encode(hashlib.sha256(one.encode()).digest()).decode() for one in scripts]
+    own = "script-src 'self'"
+    return policy.replace(own, " ".join([own, *(f"'sha256-{one}'" for one in hashes)]))
+
+
 def build_app(
     files: Files,
     pages: Pages,
@@ -115,7 +126,7 @@ def build_app(
     beside: Sequence[Router] = (),
 ) -> Litestar:
     """Return the service's application; `beside` the pages there may be other routes."""
-    policy = policy_with(tiles_host)
+    policy = with_inline_scripts(policy_with(tiles_host), pages.shell)
     made = Litestar(
         route_handlers=[*http.PROBES, robots, sitemap, *beside, first, other],
         dependencies={

@@ -110,3 +110,33 @@ test("a map whose scripts are gone says so, and comes with a new page", async ({
   await page.getByRole("link", { name: "Try again" }).click();
   await expect(page.getByRole("region", { name: "Map" })).toBeVisible();
 });
+
+for (const file of ["index-*.js", "*.css"]) {
+  test(`a page whose ${file} reaches another release comes whole by itself`, async ({ page }) => {
+    let loads = 0;
+    page.on("load", () => loads++);
+    await page.route(`**/assets/${file}`, (route) =>
+      loads < 2 ? route.fulfill({ status: 404 }) : route.fallback(),
+    );
+    await page.goto("/en/about");
+    await expect.poll(() => loads).toBe(3);
+    await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
+    expect(await page.evaluate(() => sessionStorage.getItem("tries"))).toBeNull();
+  });
+}
+
+test("a socket goes on from the store's number after a backup was restored", async ({ page }) => {
+  const cursors: number[] = [];
+  const numbers = [900, 7];
+  await page.routeWebSocket(/socket\.io/, (line) => {
+    line.send('0{"sid":"a","upgrades":[],"pingInterval":25000,"pingTimeout":20000}');
+    line.onMessage((packet) => {
+      cursors.push(JSON.parse(String(packet).slice(2)).cursor);
+      line.send('40{"sid":"b"}');
+      line.send(`42["resumed",{"number":${numbers.shift() ?? 7},"hasMore":false}]`);
+      if (cursors.length < 3) void line.close();
+    });
+  });
+  await visit(page, "member", "about");
+  await expect.poll(() => cursors.slice(1)).toEqual([900, 7]);
+});

@@ -98,6 +98,7 @@ function hear(event: string, data: Push["data"]): void {
 async function connect(id: string): Promise<void> {
   const { io } = await import("socket.io-client");
   if (id !== userId.value) return;
+  let asked = 0;
   const opened = io({
     path: PATH,
     transports: ["websocket", "polling"],
@@ -110,6 +111,7 @@ async function connect(id: string): Promise<void> {
         (token) => {
           // The next line asks for itself; a second greeting on it would end the socket for good.
           if (line !== opened.io.engine) return;
+          asked = cursor;
           tell({ token, cursor: cursor || Number.MAX_SAFE_INTEGER, presence: [] });
         },
         // A line that is closed is tried again, one on which nothing is said is not.
@@ -118,7 +120,11 @@ async function connect(id: string): Promise<void> {
     },
   });
   opened.on("registered", () => subscriptions.size && subscribe());
-  opened.on("resumed", (position: Position) => void resume(opened, position));
+  opened.on("resumed", (position: Position) => {
+    // A backup was restored: numbers that were heard already will be given again.
+    if (position.number < asked) cursor = 0;
+    void resume(opened, position);
+  });
   opened.on("connect_error", () => {
     if (opened.active) return;
     setTimeout(() => socket.value === opened && opened.connect(), MAX_RETRY_MS);

@@ -37,9 +37,20 @@ const ROLES = ["user", "follower", "creator", "organization"] as const;
 /** What a bank may decide about a disputed payment. */
 const OUTCOMES = ["won", "lost"] as const;
 
+const UNKNOWN: Wording = {
+  key: "notifications.unknown",
+  names: {},
+  personId: "",
+  eventId: "",
+  avatar: "",
+  to: { name: "notifications" },
+};
+
 /** Returns the wording of a notification. */
 export function wording({ type, metadata }: Pick<Notification, "type" | "metadata">): Wording {
   const text = (name: string) => (typeof metadata[name] === "string" ? metadata[name] : "");
+  // A tab may be open for longer than a release lasts.
+  if (!(type in PLACES)) return UNKNOWN;
   const role = ROLES.find((one) => text(`${one}Id`));
   const personId = role ? text(`${role}Id`) : "";
   const eventId = text("eventId");

@@ -45,3 +45,9 @@ it("leads to what it is about", () => {
   expect(to("tickets-sold", EVENT)).toEqual({ name: "sales", params: { id: "event" } });
   expect(to("order-confirmed", EVENT)).toEqual({ name: "tickets" });
 });
+
+it("has words and a place for a kind of a later release", () => {
+  const type = "unheard" as Kind;
+  expect(said(type, {}, 0)).toBe("Reload the page to read this");
+  expect(wording({ type, metadata: {} }).to).toEqual({ name: "notifications" });
+});
