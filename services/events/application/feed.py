@@ -116,9 +116,11 @@ class FeedUseCases(FeedPorts):
         self, items: Sequence[Item], muted: Muted
     ) -> tuple[Mapping[str, Profile], list[Item]]:
         """Return the profiles that reasons name, and the items without who is not to be named."""
-        ids = {one for item in items for why in item.reasons for one in why.user_ids}
-        named = sorted(ids.difference(muted.organizations))
-        profiles, hiding = await asyncio.gather(self.profiles.get_many(named), self._hiding(named))
+        reasons = [why for item in items for why in item.reasons]
+        named = {one for why in reasons for one in why.user_ids}.difference(muted.organizations)
+        going = {one for why in reasons if why.code is Code.FRIENDS_GOING for one in why.user_ids}
+        profiles = await self.profiles.get_many(sorted(named))
+        hiding = await self._hiding(sorted(going))
         shown = [
             Item(
                 item.event,
