@@ -174,6 +174,12 @@ def arguments_of_queues(etn: Installation, broker: httpx.Client) -> dict[str, An
     return {one["name"]: [one["arguments"], one.get("policy")] for one in found} if told else {}
 
 
+def breaks(change: Change) -> bool:
+    """Make a change, and tell whether it is seen."""
+    change.break_it()
+    return not change.is_repaired()
+
+
 def repair_times(each: list[Change]) -> list[float]:
     """Break one thing after the other and return how long each was broken."""
     broken: dict[int, tuple[Change, float]] = {}
@@ -193,8 +199,8 @@ def repair_times(each: list[Change]) -> list[float]:
         return time.monotonic() >= moment
 
     for number, one in enumerate(each):
-        one.break_it()
-        assert not one.is_repaired(), one
+        # The operator's look may fall between the change and ours.
+        waited(partial(breaks, one), seconds=10)
         broken[number] = (one, time.monotonic())
         waited(partial(is_time, time.monotonic() + APART_SECONDS), seconds=30)
     waited(look, seconds=2 * MAX_SECONDS)
