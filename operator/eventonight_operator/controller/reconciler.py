@@ -170,6 +170,7 @@ class Reconciler:
         # stands until that has ended.
         if group is None or now.credentials.is_rotating(await store.entries()):
             return
+        await self._runs.collect_soon(now, store)
         try:
             rotation = await now.credentials.rotate(
                 group, await store.adopted(), await store.entries()

@@ -89,6 +89,10 @@ class SystemRuns:
         for name, system in now.systems.items():
             if self._is_due(name):
                 self._start(system, now, store)
+        await self.collect_soon(now, store)
+
+    async def collect_soon(self, now: Installation, store: StatusStore) -> None:
+        """Note what has ended, or does within `STATUS_DELAY_SECONDS`."""
         if self._work:
             await asyncio.wait(self.running, timeout=STATUS_DELAY_SECONDS)
         await self._collect(now, store)

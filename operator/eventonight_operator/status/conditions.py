@@ -77,7 +77,6 @@ def conditions_for(
         _of_system(name, results.get(name), before, generation, losses.of_system(name, data_loss))
         for name in OF_SYSTEM
     ]
-    why = next(((one.reason, one.message) for one in each if _is_trouble(one)), None)
     reconciled = _reconciled(generation, each, results, before)
     if paused or rotated:
         # It stays so until every system was looked at, and Ready waits for it.
@@ -87,7 +86,7 @@ def conditions_for(
         _ready(generation, [*each, reconciled], paused=paused),
         reconciled,
         *each,
-        _flag("Degraded", generation, why),
+        _flag("Degraded", generation, _first_trouble(each)),
         _flag("Paused", generation, ("ReconcilePaused", "nothing is done") if paused else None),
         _flag("DriftDetected", generation, ("Progressing", _list(drift)) if drift else None),
         _flag("DeletionBlocked", generation, None),
@@ -184,8 +183,9 @@ def _kept(one: Condition) -> ConditionDraft:
     return ConditionDraft(one.type, one.status, one.reason, one.message, one.observed_generation)
 
 
-def _is_trouble(one: ConditionDraft) -> bool:
-    return one.status == "False" and one.reason not in PASSING
+def _first_trouble(each: Iterable[ConditionDraft]) -> tuple[Reason, str] | None:
+    lasting = (one for one in each if one.status == "False" and one.reason not in PASSING)
+    return next(((one.reason, one.message) for one in lasting), None)
 
 
 def _of_system(
@@ -218,9 +218,8 @@ def _reconciled(
     before: Mapping[ConditionType, ConditionDraft],
 ) -> ConditionDraft:
     kind: ConditionType = "Reconciled"
-    trouble = next((one for one in each if _is_trouble(one)), None)
-    if trouble is not None:
-        return ConditionDraft(kind, "False", trouble.reason, trouble.message, generation)
+    if trouble := _first_trouble(each):
+        return ConditionDraft(kind, "False", *trouble, generation)
     late = [one.type for one in each if one.generation < generation or one.status == "Unknown"]
     if late:
         words = f"to be looked at for generation {generation}: {', '.join(late)}"
