@@ -1,17 +1,22 @@
-"""Parts that are away, and an operator that is killed in the midst of its work."""
+"""Parts that are away or lost, and an operator that is killed in the midst of its work."""
 
 import json
 import random
+import shlex
+import subprocess
 import time
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 import httpx
 import pytest
 
-from e2e.cluster import lasting, waited
+from client import PASSWORD, eventually, picture
+from e2e.cluster import Cluster, Public, lasting, waited
 from e2e.installation import ATTEMPTS, OPERATOR, Installation
+from e2e.journey import published, purchase
 from e2e.test_resource import plugin, replicas
 from e2e.thresholds import Thresholds
 from turns import turn
@@ -137,3 +142,64 @@ def test_an_operator_killed_amid_changes_ends_up_the_same(
     etn.change("", manifest["spec"])
     etn.holds("Ready")
     assert digest(etn) == before
+
+
+def backup(cluster: Cluster, command: str, folder: Path) -> subprocess.CompletedProcess[str]:
+    place = ["--context", cluster.context, "--namespace", cluster.namespace]
+    words = ["scripts/backup", command, str(folder), *place]
+    return subprocess.run(words, check=False, capture_output=True, text=True, timeout=900)
+
+
+def lose_and_restore(etn: Installation, folder: Path) -> None:
+    """Delete the release with every volume and Secret, and do what the script says."""
+    cluster, own = etn.cluster, f"--selector=app.kubernetes.io/instance={etn.name}"
+    etn.change("deletionPolicy", "Retain")
+    waited(lambda: not etn.get()["metadata"].get("finalizers"), seconds=60)
+    cluster.helm("uninstall", etn.name, "--wait", seconds=300)
+    cluster.kubectl("delete", "pods,pvc,secrets", own, seconds=300)
+    done = backup(cluster, "restore", folder)
+    assert done.returncode == 0, done.stderr
+    install, annotate = (shlex.split(line)[1:] for line in done.stdout.splitlines()[-2:])
+    cluster.helm(*install, seconds=300)
+    cluster.kubectl(*annotate)
+    etn.holds("Ready", seconds=600)
+
+
+@pytest.mark.long
+async def test_a_backup_brings_back_what_each_store_held(
+    etn: Installation, public: Public, thresholds: Thresholds, tmp_path: Path
+) -> None:
+    cluster, folder, organizer = etn.cluster, tmp_path / "a", await public.register("organization")
+    event_id = await published(public, organizer, "Kept", picture())
+    await purchase(public, organizer, organizer, event_id, quantity=5)
+    poster = httpx.URL((await public("GET", f"/api/events/{event_id}")).json()["poster"]).path
+    paths = [f"media{poster}", "ticketing/ticket-keys", f"ticketing/events/{event_id}/ticket-types"]
+
+    async def contents() -> list[bytes]:
+        answers = [await public("GET", f"/api/{path}") for path in paths]
+        return [one.content for one in answers] if all(one.is_success for one in answers) else []
+
+    before, vhost = await eventually(contents), etn.get()["spec"]["messaging"]["vhost"]
+    message = {"properties": {"delivery_mode": 2}, "routing_key": "chat_queue.dlq"}
+    message |= {"payload": "kept", "payload_encoding": "string"}
+    with etn.broker() as broker:
+        broker.post(f"exchanges/{vhost}/amq.default/publish", json=message).raise_for_status()
+    started, done = time.monotonic(), backup(cluster, "create", folder)
+    assert done.returncode == 0, done.stderr
+    etn.holds("Ready", seconds=600)
+    thresholds.hold("from the start of a backup to Ready", time.monotonic() - started, 900)
+    assert "nothing is overwritten" in backup(cluster, "restore", folder).stderr
+
+    lose_and_restore(etn, folder)
+    assert await eventually(contents) == before
+    login = {"username": organizer["username"], "password": PASSWORD}
+    again = (await public("POST", "/login", service="users", json=login)).json()
+    assert again["id"] == organizer["id"]
+    await published(public, again, "After", picture())
+    with etn.broker() as broker:
+        taken = {"count": 9, "ackmode": "ack_requeue_false", "encoding": "auto"}
+        letters = broker.post(f"queues/{vhost}/chat_queue.dlq/get", json=taken).json()
+    assert [one["payload"] for one in letters] == ["kept"]
+    secret = cluster.secret("chat-mongodb")
+    assert plugin(cluster, "rotate", "mongodb")[0] == 0
+    assert cluster.secret("chat-mongodb") != secret
