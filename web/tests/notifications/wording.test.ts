@@ -48,6 +48,6 @@ it("leads to what it is about", () => {
 
 it("has words and a place for a kind of a later release", () => {
   const type = "unheard" as Kind;
-  expect(said(type, {}, 0)).toBe("Reload the page to read this");
+  expect(words[wording({ type, metadata: {} }).key]).toBe("Reload the page to read this");
   expect(wording({ type, metadata: {} }).to).toEqual({ name: "notifications" });
 });
