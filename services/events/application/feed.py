@@ -119,8 +119,9 @@ class FeedUseCases(FeedPorts):
         reasons = [why for item in items for why in item.reasons]
         named = {one for why in reasons for one in why.user_ids}.difference(muted.organizations)
         going = {one for why in reasons if why.code is Code.FRIENDS_GOING for one in why.user_ids}
-        profiles = await self.profiles.get_many(sorted(named))
-        hiding = await self._hiding(sorted(going))
+        profiles, hiding = await asyncio.gather(
+            self.profiles.get_many(sorted(named)), self._hiding(sorted(going))
+        )
         shown = [
             Item(
                 item.event,
