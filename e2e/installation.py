@@ -191,3 +191,9 @@ class _Administrator(httpx.Auth):
             self._token = told.raise_for_status().json()["access_token"]
             request.headers["Authorization"] = f"Bearer {self._token}"
             yield request
+
+
+def persistent_message(routing_key: str, payload: str) -> Object:
+    """Return the body by which the broker's management API publishes a text."""
+    message: Object = {"properties": {"delivery_mode": 2}, "routing_key": routing_key}
+    return message | {"payload": payload, "payload_encoding": "string"}

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from e2e.cluster import waited
-from e2e.installation import OPERATOR
+from e2e.installation import OPERATOR, persistent_message
 from e2e.second_installation import CHART, DOORS, SecondInstallation
 from e2e.thresholds import Thresholds
 from turns import turn
@@ -58,8 +58,7 @@ def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
     second.holds("Ready")
     name = f"{second.document['spec']['messaging']['queues'][0]['name']}.dlq"
     with second.broker() as broker:
-        message = {"properties": {"delivery_mode": 2}, "routing_key": name}
-        message |= {"payload": "x", "payload_encoding": "string"}
+        message = persistent_message(name, "x")
         for _ in range(3):
             broker.post(f"exchanges/{second.mark}/amq.default/publish", json=message)
         second.delete()

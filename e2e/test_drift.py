@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from e2e.cluster import Object, lasting, waited
-from e2e.installation import CORRECTIONS, OPERATOR, Installation
+from e2e.installation import CORRECTIONS, OPERATOR, Installation, persistent_message
 from e2e.thresholds import Thresholds
 from eventonight_operator.engine.secretstore import logins
 
@@ -218,8 +218,7 @@ def test_a_queue_that_holds_messages_takes_a_limit_and_is_not_deleted(
     etn.change("messaging/bindings/-", bound, "add")
     etn.holds("Ready")
     with etn.broker() as broker:
-        message = {"properties": {"delivery_mode": 2}, "routing_key": "e2e.limits"}
-        message |= {"payload": "x", "payload_encoding": "string"}
+        message = persistent_message("e2e.limits", "x")
         for _ in range(1000):
             broker.post(f"exchanges/{vhost}/eventonight/publish", json=message).raise_for_status()
 

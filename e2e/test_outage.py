@@ -15,7 +15,7 @@ import pytest
 
 from client import PASSWORD, eventually, picture
 from e2e.cluster import Cluster, Public, lasting, waited
-from e2e.installation import ATTEMPTS, OPERATOR, Installation
+from e2e.installation import ATTEMPTS, OPERATOR, Installation, persistent_message
 from e2e.journey import published, purchase
 from e2e.test_resource import plugin, replicas
 from e2e.thresholds import Thresholds
@@ -180,8 +180,7 @@ async def test_a_backup_brings_back_what_each_store_held(
         return [one.content for one in answers] if all(one.is_success for one in answers) else []
 
     before, vhost = await eventually(contents), etn.get()["spec"]["messaging"]["vhost"]
-    message = {"properties": {"delivery_mode": 2}, "routing_key": "chat_queue.dlq"}
-    message |= {"payload": "kept", "payload_encoding": "string"}
+    message = persistent_message("chat_queue.dlq", "kept")
     with etn.broker() as broker:
         broker.post(f"exchanges/{vhost}/amq.default/publish", json=message).raise_for_status()
     started, done = time.monotonic(), backup(cluster, "create", folder)
