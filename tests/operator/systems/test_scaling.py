@@ -114,7 +114,7 @@ class Secrets:
         self.data[name] = dict(data)
 
 
-def system(pods: Pods5, store: Secrets, members: int) -> Mongo:
+def system(pods: Pods5, store: Secrets, members: int, **other: Any) -> Mongo:
     wanted = {
         "name": "rs0",
         "members": members,
@@ -124,7 +124,7 @@ def system(pods: Pods5, store: Secrets, members: int) -> Mongo:
         "adminSecretRef": {"name": "admin"},
         "databases": [{"name": "d", "user": "users", "secretRef": {"name": "users"}}],
     }
-    return Mongo(msgspec.convert({"replicaSets": [wanted]}, MongoDB), store, scaler=pods)
+    return Mongo(msgspec.convert({"replicaSets": [wanted | other]}, MongoDB), store, scaler=pods)
 
 
 def admin(pods: Pods5) -> AsyncMongoClient[dict[str, Any]]:
@@ -325,3 +325,21 @@ async def test_members_that_did_not_find_themselves_go_on_with_their_data(
     assert {one.kind for outcome in outcomes for one in outcome.done} == {"configuration"}
     async with admin(pods) as client:
         assert await client["d"]["rows"].count_documents({}) == 1
+
+
+async def test_a_set_that_was_left_before_its_first_user_gets_one_without_a_keyfile(
+    pods: Pods5,
+) -> None:
+    await pods.scale("mongodb", 1)
+    config = {"_id": "rs0", "members": [{"_id": 0, "host": pods.hosts[0]}]}
+    async with AsyncMongoClient[Any](pods.hosts[0], directConnection=True) as client:
+        await client.admin.command("replSetInitiate", config)
+    store = Secrets(pods.key)
+    wanted = system(pods, store, 1, keyfileSecretRef=None)
+
+    async def is_ready() -> bool:
+        return (await attempt(wanted, Terms(InMemoryInventory(), OWNER))).ready
+
+    await eventually(is_ready, seconds=60, every=0.5)
+    store.data["admin"] = ADMIN | {"password": "another-one"}
+    assert "DatabaseUnauthorized" in str(await attempt(wanted, Terms(InMemoryInventory(), OWNER)))

@@ -102,7 +102,8 @@ class Connector:
         """Tell whether the localhost exception still holds, so that nobody was made yet."""
         async with self.one(host) as client:
             try:
-                await client.admin.command("usersInfo")
+                # The exception allows this, and not `usersInfo`.
+                await client.admin.command("replSetGetStatus")
             except OperationFailure as error:
                 return error.code != UNAUTHORIZED
             return True
