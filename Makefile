@@ -73,13 +73,18 @@ web/node_modules/.stamp: web/package-lock.json web/package.json
 	@echo "installing the packages of web/package-lock.json (20 s the first time)"
 	@cd web && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
 
-services/web/files/index.html: web/node_modules/.stamp web/index.html web/vite.config.ts $(shell find web/src web/public web/build -path web/src/api/types -prune -o -type f -print)
+# The page is written before the build has ended, so its age does not tell of one that was cut off.
+UNFINISHED := .cache/web.unfinished
+.PHONY: $(UNFINISHED)
+services/web/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.stamp web/index.html web/vite.config.ts $(shell find web/src web/public web/build -path web/src/api/types -prune -o -type f -print)
 	@echo "building the web app"
+	@mkdir -p .cache && touch $(UNFINISHED)
 	@cd web && npm run --silent build -- --logLevel warn && touch ../$@
+	@rm $(UNFINISHED)
 
 # No Python package has a font for Tibetan, which tickets may need.
 services/ticketing/files/tibetan.ttf: web/node_modules/.stamp
-	@install -D -m 644 web/node_modules/@expo-google-fonts/noto-serif-tibetan/400Regular/*.ttf $@
+	@install -D -m 644 web/node_modules/@expo-google-fonts/noto-serif-tibetan/400Regular/*.ttf $@.new && mv $@.new $@
 
 web: services/web/files/index.html services/ticketing/files/tibetan.ttf ## build the web app that services/web serves
 

@@ -173,6 +173,8 @@ def fetch_all(report: Report) -> None:
         FetchError: names what is missing and the command that would bring it.
     """
     with _one_at_a_time(report):
+        for left in cache().glob(f"{tempfile.gettempprefix()}*"):  # by a fetch that was killed
+            shutil.rmtree(left, ignore_errors=True)
         install_packages(PACKAGES, report)
         if _wants_conda():
             _timed(report, " and ".join(CONDA_PROGRAMS), _fetch_from_conda_forge)

@@ -15,6 +15,16 @@ from local.parts.probes import Probe
 
 STEPS = "databasechangelog"
 ANY_TABLE = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' LIMIT 1"
+# A step and its row in the log are committed apart: after a kill between them it fails at each
+# start. The first realm is made after the last step, so without one there is nothing to lose.
+DROP_UNFINISHED = """DO $$ DECLARE one text; BEGIN
+    IF to_regclass('realm') IS NOT NULL THEN
+        IF EXISTS (SELECT FROM realm) THEN RETURN; END IF;
+    END IF;
+    FOR one IN SELECT tablename FROM pg_tables WHERE schemaname = 'public' LOOP
+        EXECUTE format('DROP TABLE %I CASCADE', one);
+    END LOOP;
+END $$"""
 TIMEOUT_SECONDS = 60
 
 
@@ -56,9 +66,10 @@ class Database:
         return done.stdout.strip()
 
     def restore(self) -> None:
-        """Make the tables if there are none and some are kept; otherwise Keycloak makes them."""
+        """Make the tables anew while they hold no realm; if none are kept, Keycloak makes them."""
         options = ("--quiet", "--single-transaction", "--set=ON_ERROR_STOP=1")
         try:
+            self.run("psql", "--command", DROP_UNFINISHED)
             if kept().exists() and not self.run("psql", "--tuples-only", "--command", ANY_TABLE):
                 self.run("psql", *options, "--file", str(kept()))
         except (OSError, subprocess.SubprocessError):

@@ -79,13 +79,17 @@ class Seed:
         _say(f"{len(sessions)} accounts, {self.made['accounts']} of them new")
         wanted = demo_events(datetime.now(UTC).replace(tzinfo=None))
         known = await asyncio.gather(
-            *(self._titles(sessions[one.username]) for one in people.ORGANIZATIONS)
+            *(self._events_by_title(sessions[one.username]) for one in people.ORGANIZATIONS)
         )
-        titles = {one.username: own for one, own in zip(people.ORGANIZATIONS, known, strict=True)}
-        missing = [one for one in wanted if one.title not in titles[one.organizer]]
+        stored = {one.username: own for one, own in zip(people.ORGANIZATIONS, known, strict=True)}
         for statuses in (BEGUN, {"published"}, {"cancelled"}, {"draft"}):
-            group = [one for one in missing if one.final_status in statuses]
-            await asyncio.gather(*(self._night(one, wanted.index(one), sessions) for one in group))
+            await asyncio.gather(
+                *(
+                    self._night(one, number, sessions, stored[one.organizer].get(one.title))
+                    for number, one in enumerate(wanted)
+                    if one.final_status in statuses
+                )
+            )
         _say(f"{len(wanted)} events, {self.made['events']} of them new")
         _say(f"{self.made['tickets']} tickets sold")
         organizations = [sessions[one.username] for one in people.ORGANIZATIONS]
@@ -111,9 +115,9 @@ class Seed:
                 answer = await self._call("POST", "users/login", json=login, expected={200})
         fields = answer.json()
         session = Session(fields["id"], {"Authorization": f"Bearer {fields['accessToken']}"})
-        if new:
+        if "/default." in fields["profile"]["avatar"]:  # it is set last
             await self._profile(person, session)
-            self.made["accounts"] += 1
+        self.made["accounts"] += new
         return session
 
     async def _profile(self, person: Person, session: Session) -> None:
@@ -139,20 +143,36 @@ class Seed:
             "POST", f"{path}/avatar", files=files, headers=session.headers, expected={200}
         )
 
-    async def _titles(self, session: Session) -> set[str]:
-        found: set[str] = set()
+    async def _events_by_title(self, session: Session) -> dict[str, Any]:
+        found: dict[str, Any] = {}
         for page in range(PAGES):
             query = {"organizationId": session.id, "limit": PAGE, "offset": page * PAGE}
             answer = await self._call(
                 "GET", "events/search", params=query, headers=session.headers, expected={200}
             )
             body = answer.json()
-            found |= {one.get("title", "") for one in body["items"]}
+            found |= {one.get("title", ""): one for one in body["items"]}
             if not body["hasMore"]:
                 break
         return found
 
-    async def _night(self, night: DemoEvent, number: int, sessions: dict[str, Session]) -> None:
+    async def _night(
+        self, night: DemoEvent, number: int, sessions: dict[str, Session], stored: Any
+    ) -> None:
+        """Make a night, or go on with a `stored` one at which an earlier run was cut off."""
+        event_id = stored["eventId"] if stored else await self._create(night, sessions)
+        if night.final_status == "draft" or (stored and stored["status"] != "PUBLISHED"):
+            return
+        path, headers = f"events/{event_id}", sessions[night.organizer].headers
+        types = stored and await self._call(
+            "GET", f"ticketing/{path}/ticket-types", headers=headers, expected={200}
+        )
+        if not (types and types.json()):
+            await self._sell(event_id, night, number, sessions)
+        if night.final_status == "cancelled":
+            await self._call("DELETE", path, headers=headers, expected={200})
+
+    async def _create(self, night: DemoEvent, sessions: dict[str, Session]) -> str:
         organizer = sessions[night.organizer]
         others = [sessions[one].id for one in night.collaborators]
         zone = ZoneInfo(zone_at(night.place.lat, night.place.lon) or "UTC")
@@ -167,11 +187,7 @@ class Seed:
         }
         answer = await self._until_known(files, organizer)
         self.made["events"] += 1
-        if night.final_status != "draft":
-            await self._sell(answer.json()["eventId"], night, number, sessions)
-        if night.final_status == "cancelled":
-            path = f"events/{answer.json()['eventId']}"
-            await self._call("DELETE", path, headers=organizer.headers, expected={200})
+        return str(answer.json()["eventId"])
 
     async def _sell(
         self, event_id: str, night: DemoEvent, number: int, sessions: dict[str, Session]

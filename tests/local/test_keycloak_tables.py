@@ -70,3 +70,15 @@ async def test_keycloak_is_healthy_where_its_tables_cannot_be_kept(
     with pytest.raises(OSError, match="no folder"):
         keycloaks.keep()
     await keycloaks.kept_when(healthy)()
+
+
+@pytest.mark.parametrize(
+    ("left", "stays"),
+    [("", False), ("CREATE TABLE realm (id int)", False), ("SELECT 1 INTO realm", True)],
+)
+def test_what_a_killed_first_start_left_goes_unless_it_has_a_realm(
+    new: Database, left: str, *, stays: bool
+) -> None:
+    new.run("psql", "--command", f"CREATE TABLE half_made (id int); {left}")
+    new.restore()
+    assert ("half_made" in new.run("psql", "--command", COLUMNS)) == stays

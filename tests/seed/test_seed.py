@@ -5,7 +5,7 @@ import sys
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from client import Client
+from client import Client, eventually
 from local.configuration import ROOT
 from services.events.domain.event import TAGS
 from services.seed import people, posters
@@ -72,16 +72,33 @@ async def search(product: Client, **query: Any) -> Any:
     return (await product.gateway("GET", "/search", host="events", params=query)).json()
 
 
+async def leave_half_made(product: Client) -> None:
+    """Have a night without ticket types, as a run leaves it that is cut off."""
+    sign_in = {"username": "sunset", "password": people.PASSWORD}
+    session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
+    auth = {"Authorization": f"Bearer {session['accessToken']}"}
+    found = await search(product, organizationId=session["id"], status="PUBLISHED")
+    night = [one for one in found["items"] if one["creatorId"] == session["id"]][-1]
+
+    async def is_withdrawn() -> bool:  # refused while the last payments are on their way
+        path = f"/events/{night['eventId']}/ticket-types"
+        return (await product.ticketing("DELETE", path, headers=auth)).is_success
+
+    await eventually(is_withdrawn)
+
+
 async def test_it_goes_in_once_whole(product: Client) -> None:
     gateway = f"http://{product.servers.setup.site.host}"
     code, said = await run(gateway)
     assert code == 0, said
     assert "25 of them new" in said
+    await leave_half_made(product)
     # By another address than people's, as from inside a cluster.
     host = product.servers.setup.site.host
     again, second = await run(gateway.replace("localhost", "127.0.0.1"), "--host", host)
     assert again == 0, second
     assert "events, 0 of them new" in second
+    assert " 2 tickets sold" in second
     assert "accounts, 0 of them new" in second
     (member,) = (
         await product.gateway("GET", "/search", host="users", params={"prefix": "alice"})
