@@ -56,6 +56,43 @@ test("an old window does not show again what another has hidden", async () => {
   for (const page of pages) await page.close();
 });
 
+test("an old window does not switch on again what another has muted", async () => {
+  const pages = await Promise.all([one.context().newPage(), one.context().newPage()]);
+  const box = (page: Page, row: number) =>
+    page.getByRole("row").nth(row).getByRole("checkbox").first();
+  for (const page of pages) {
+    await page.goto("/en/notifications");
+    await page.getByRole("button", { name: "What reaches you" }).click();
+    await expect(box(page, 2)).toBeChecked();
+  }
+  for (const [index, page] of pages.entries()) {
+    const saved = page.waitForResponse(
+      (answer) => answer.request().method() === "PUT" && answer.url().endsWith("/preferences"),
+    );
+    await box(page, 2 + index).uncheck();
+    expect((await (await saved).json()).muted).toHaveLength(index + 1);
+  }
+  for (const page of pages) await page.close();
+});
+
+test("an earlier place fills in its address, but not for a name that only begins like it", async () => {
+  const page = await one.context().newPage();
+  await page.goto("/en/explore");
+  await page.getByRole("link", { name: "New event" }).click();
+  await expect(page.locator("#known-places option")).toHaveCount(1);
+  const [name, city] = [
+    page.getByLabel("Name of the place"),
+    page.getByLabel("City", { exact: true }),
+  ];
+  await name.pressSequentially(`${LONG}2`);
+  await name.press("Tab");
+  await expect(city).toHaveValue("");
+  await name.fill(LONG);
+  await name.press("Tab");
+  await expect(city).toHaveValue("Berlin");
+  await page.close();
+});
+
 test("a new quantity brings back no price that another tab has raised", async () => {
   const made = one.waitForResponse(
     (answer) => answer.request().method() === "POST" && answer.url().endsWith("/ticket-types"),

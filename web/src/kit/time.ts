@@ -58,7 +58,7 @@ export function day(night: Night, style: "short" | "long" = "short"): string {
   const text = night.nightOf ?? night.date?.slice(0, 10);
   if (!text) return "";
   const midnight = new Date(`${text}T00:00:00Z`);
-  const isThisYear = midnight.getUTCFullYear() === new Date().getUTCFullYear();
+  const isThisYear = midnight.getUTCFullYear() === new Date().getFullYear();
   return format({
     weekday: style,
     day: "numeric",

@@ -2,14 +2,15 @@
 /** For each kind of notification, by which ways it comes. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import type { Kind, Preferences } from "@/notifications/queries";
+import type { Kind, Preferences, PreferencesChange } from "@/notifications/queries";
 import { isOrganization } from "@/users/session";
 
 const { preferences } = defineProps<{ preferences: Preferences }>();
-const emit = defineEmits<{ change: [changes: Partial<Preferences>] }>();
+const emit = defineEmits<{ change: [change: PreferencesChange] }>();
 
 const WAYS = ["app", "mail", "push"] as const;
 type Way = (typeof WAYS)[number];
+const LISTS = { app: "muted", mail: "mailed", push: "pushed" } as const;
 /** What only happens to those who make events. */
 const OF_MAKERS: Kind[] = ["like", "review", "tickets-sold", "tickets-refunded"];
 const KINDS: Kind[] = [
@@ -36,7 +37,7 @@ const kinds = computed(() => [
 function comes(kind: Kind | "message", way: Way): boolean {
   if (kind === "message") return way === "app" || preferences.pushed.includes(kind);
   if (preferences.muted.includes(kind)) return false;
-  return way === "app" || preferences[way === "mail" ? "mailed" : "pushed"].includes(kind);
+  return way === "app" || preferences[LISTS[way]].includes(kind);
 }
 
 /** Tells whether a way is open: messages are in no mail, and what is muted comes by none. */
@@ -46,12 +47,11 @@ function isFixed(kind: Kind | "message", way: Way): boolean {
 }
 
 function toggle(kind: Kind | "message", way: Way): void {
-  const flipped = <T,>(all: T[], one: T) =>
-    all.includes(one) ? all.filter((other) => other !== one) : [...all, one];
-  if (way === "push") emit("change", { pushed: flipped(preferences.pushed, kind) });
-  else if (kind === "message") return;
-  else if (way === "mail") emit("change", { mailed: flipped(preferences.mailed, kind) });
-  else emit("change", { muted: flipped(preferences.muted, kind) });
+  const list = LISTS[way];
+  const added = preferences[list].some((one) => one === kind) ? [] : [kind];
+  emit("change", (current) => ({
+    [list]: [...current[list].filter((one) => one !== kind), ...added],
+  }));
 }
 </script>
 

@@ -5,14 +5,13 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import DeviceSwitch from "@/notifications/DeviceSwitch.vue";
 import KindTable from "@/notifications/KindTable.vue";
-import { usePreferences, usePreferencesChange } from "@/notifications/queries";
+import { usePreferences } from "@/notifications/queries";
 import QuietHours from "@/notifications/QuietHours.vue";
 
-const preferences = usePreferences();
-const { mutate: change } = usePreferencesChange();
+const { query: preferences, change } = usePreferences();
 const isDaily = computed({
   get: () => preferences.data.value?.daily ?? false,
-  set: (daily) => change({ daily }),
+  set: (daily) => change(() => ({ daily })),
 });
 </script>
 
@@ -31,7 +30,7 @@ const isDaily = computed({
       <QuietHours
         :hours="data.quietHours"
         :time-zone="data.timeZone"
-        @change="(quietHours) => change({ quietHours })"
+        @change="(quietHours) => change(() => ({ quietHours }))"
       />
     </div>
   </LoadedData>

@@ -1,7 +1,7 @@
 /** What the signed-in user was told, and how they want to be. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
-import { body, notifications, queuedForUser } from "@/api/client";
-import { useOptimisticUpdate } from "@/api/optimistic";
+import { body, notifications } from "@/api/client";
+import { useWhole } from "@/api/whole";
 import type { components } from "@/api/types/notifications";
 import { ownZone } from "@/kit/time";
 import { tellTabs } from "@/notifications/live";
@@ -13,7 +13,6 @@ export type Preferences = components["schemas"]["PreferencesView"];
 
 const PAGE = 20;
 const listKey = () => ["notifications", "list", userId.value];
-const preferencesKey = () => ["preferences", userId.value];
 
 /** The list, newest first; the newest of several that say the same stands for all. */
 export function useNotifications() {
@@ -45,24 +44,17 @@ export function useReading() {
   return { read, forgetList: (refetch: boolean) => forget("list", refetch) };
 }
 
-export function usePreferences() {
-  return useQuery({
-    key: preferencesKey,
-    query: () => body(notifications.GET("/v2/notifications/preferences")),
-    enabled: () => userId.value !== "",
-  });
-}
+/** Returns the preferences that are to differ from those that there are. */
+export type PreferencesChange = (current: Preferences) => Partial<Preferences>;
 
-/** Changes some preferences; hours are always those of where the reader is. */
-export function usePreferencesChange() {
-  return useOptimisticUpdate<Preferences, Partial<Preferences>>({
-    key: preferencesKey,
-    apply: (before, changes) => before && { ...before, ...changes, timeZone: ownZone() },
-    send: (changes) => {
-      const given = { ...changes, timeZone: ownZone() };
-      return queuedForUser("preferences", () =>
-        body(notifications.PUT("/v2/notifications/preferences", { body: given })),
-      );
-    },
-  });
+/** Reads and changes preferences; hours are always those of where the reader is. */
+export function usePreferences() {
+  const { query, update } = useWhole(
+    () => ["preferences", userId.value],
+    () => body(notifications.GET("/v2/notifications/preferences")),
+    (all) => body(notifications.PUT("/v2/notifications/preferences", { body: all })),
+  );
+  const change = (changes: PreferencesChange) =>
+    update((current) => ({ ...current, ...changes(current), timeZone: ownZone() }));
+  return { query, change };
 }

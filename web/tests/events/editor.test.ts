@@ -141,6 +141,7 @@ describe("a place", () => {
     const place = placeOf(EVENT.location);
     expect(locationOf(place)).toEqual(EVENT.location);
     expect(locationOf({ ...place, city: "Cesena" })).not.toHaveProperty("country");
+    expect(locationOf({ ...place, road: "Via Roma 2" })).toHaveProperty("country", "Italia");
   });
 
   it("needs a name or a city, and both coordinates or none", () => {
@@ -220,3 +221,14 @@ describe("the length of an event in Rome", () => {
     expect(whenProblem({ ...whenOf({}, "Europe/Rome"), day, begin, endDay, end })).toBe(problem);
   });
 });
+
+it.each(["2030-05-31T21:59:59Z", "2030-10-27T01:30:00Z"])(
+  "leaves a sale's end at %s until another one is typed",
+  (saleEnd) => {
+    const when = whenOf(EVENT, ZONE);
+    const ticket = ticketOf({ ...TYPE, saleEnd }, when);
+    expect(ticketBody({ ...ticket, quantity: 7 }, when, "EUR").saleEnd).toBe(saleEnd);
+    const retyped = { ...ticket, saleEnd: "2030-05-30T12:00" };
+    expect(ticketBody(retyped, when, "EUR").saleEnd).toBe("2030-05-30T10:00:00Z");
+  },
+);

@@ -13,7 +13,7 @@ vi.mock("@/api/client", () => ({
   events: {
     POST: async (_: string, { body, params }: Post) =>
       post(JSON.parse(body.event), params.header["Idempotency-Key"]),
-    PUT() {},
+    PUT: (_: string, { body }: Post) => body,
   },
   ticketing: { GET: async () => types },
 }));
@@ -30,6 +30,7 @@ import { useDuplicate } from "@/events/editor/actions/duplicate";
 import { formOf } from "@/events/editor/form";
 import { keep } from "@/events/editor/saving/backup";
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
+import { changeEvent } from "@/events/editor/saving/store";
 import type { Event } from "@/events/queries";
 
 interface Post {
@@ -130,4 +131,14 @@ describe("duplicating again", () => {
     await expect(mutateAsync(original)).rejects.toThrow("no connection");
     expect(await mutateAsync(original)).toBe("2");
   });
+});
+
+it.each([
+  ["me", "2030-06-01T20:00:00", undefined],
+  ["other", null, undefined],
+  ["me", null, "Europe/Rome"],
+])("saves an event of %s at %s that had no zone with %s", async (creatorId, date, timeZone) => {
+  const stored = { eventId: "1", creatorId, date } as Event;
+  const form = { ...formOf(stored, [], "Europe/Rome"), title: "Luna" };
+  expect(await changeEvent(stored, form, "DRAFT")).toMatchObject({ title: "Luna", timeZone });
 });

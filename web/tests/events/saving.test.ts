@@ -193,3 +193,18 @@ it("does not count as saved what is typed back after a save without an answer", 
   await saving.save();
   expect(saving.isWhole.value).toBe(true);
 });
+
+it("keeps a day and a list that were changed elsewhere when others of their parts are", async () => {
+  const event = { ...EVENT, date: "2030-06-07T20:00:00", collaboratorIds: ["gone", "stays"] };
+  const saving = effectScope().run(() => useSaving({ event, types: [TYPE] })) as Saving;
+  saving.form.when.end = "04:00";
+  saving.form.collaborators = [...saving.form.collaborators, "new"];
+  const moved = { ...event, date: "2030-06-08T20:00:00", collaboratorIds: ["stays", "theirs"] };
+  vi.mocked(eventOf).mockResolvedValueOnce(moved as Event);
+  await saving.save();
+  expect(vi.mocked(changeEvent).mock.lastCall?.[1]).toMatchObject({
+    when: { day: "2030-06-08", end: "04:00" },
+    collaborators: ["stays", "new", "theirs"],
+  });
+  expect(saving.state.value).toBe("saved");
+});

@@ -109,7 +109,11 @@ export function ticketChanges(saved: Form, form: Form): TicketChanges {
 
 /** Returns what is saved now with what somebody had changed of an earlier state of it. */
 export function merged(current: Form, earlier: Form, typed: Form): Form {
-  const result = { ...current, ...changedFields(earlier, typed) };
+  const result = {
+    ...current,
+    ...changedFields(earlier, typed),
+    ...mergedEvent(current, earlier, typed),
+  };
   const tickets = typed.tickets.flatMap((ticket) => {
     const [was, is] = [earlier, current].map((one) =>
       one.tickets.find(({ id }) => id === ticket.id),
@@ -140,10 +144,28 @@ function changedFields<T extends object>(earlier: T, later: T): Partial<T> {
 
 const OWN_FIELDS = ["title", "description", "when", "place", "tags", "collaborators"] as const;
 
-/** Returns the fields of an event as it is stored now that were not changed in a form. */
-export function untouched(stored: Form, saved: Form, form: Form): Partial<Form> {
-  const names = OWN_FIELDS.filter((name) => isSame(form[name], saved[name]));
-  return Object.fromEntries(names.map((name) => [name, stored[name]]));
+/** Does what `merged` does for the event's own fields; a place counts whole, or its pin would stray. */
+export function mergedEvent(
+  current: Form,
+  earlier: Form,
+  typed: Form,
+): Pick<Form, (typeof OWN_FIELDS)[number]> {
+  const { title, description, place } = { ...current, ...changedFields(earlier, typed) };
+  return {
+    title,
+    description,
+    place,
+    when: { ...current.when, ...changedFields(earlier.when, typed.when) },
+    tags: mergedList(current.tags, earlier.tags, typed.tags),
+    collaborators: mergedList(current.collaborators, earlier.collaborators, typed.collaborators),
+  };
+}
+
+function mergedList(current: string[], earlier: string[], typed: string[]): string[] {
+  const isRemoved = (one: string) =>
+    earlier.includes(one) && !(current.includes(one) && typed.includes(one));
+  const all = isSame(earlier, typed) ? current : [...new Set([...typed, ...current])];
+  return all.filter((one) => !isRemoved(one));
 }
 
 /** Returns the fields that a save without an answer has stored, and that were typed anew since. */

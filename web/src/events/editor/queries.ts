@@ -47,7 +47,7 @@ export function useEarlierEvents() {
   });
 }
 
-/** Places of earlier events, each once, with their time zones. */
+/** Places of earlier events, each as it was last, with their time zones. */
 export function useEarlierPlaces() {
   const { data } = useEarlierEvents();
   return computed(() => {
@@ -55,7 +55,8 @@ export function useEarlierPlaces() {
       .flatMap((page) => page.items)
       .filter(({ location }) => location?.name)
       .map(({ location, timeZone }) => ({ location, timeZone }));
-    return [...new Map(found.map((one) => [one.location?.name, one])).values()];
+    const names = found.map(({ location }) => location?.name);
+    return found.filter(({ location }, index) => names.indexOf(location?.name) === index);
   });
 }
 

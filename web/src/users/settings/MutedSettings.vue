@@ -9,7 +9,7 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
-import { useWhole } from "@/users/settings/whole";
+import { useWhole } from "@/api/whole";
 
 const { query, update } = useWhole(
   () => ["events", "muted", userId.value],

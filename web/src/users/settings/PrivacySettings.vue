@@ -4,7 +4,7 @@ import { body, interactions } from "@/api/client";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
-import { useWhole } from "@/users/settings/whole";
+import { useWhole } from "@/api/whole";
 
 const HIDDEN = ["hidesLikes", "hidesAttendance"] as const;
 const params = { path: { user_id: userId.value } };

@@ -136,9 +136,9 @@ export function useSaving({ event, types }: Start) {
     const stored = await eventOf(id.value);
     const current = content.formOf(stored, [], ownZone());
     if (triedEvent) saved.value = { ...saved.value, ...content.retyped(current, triedEvent, form) };
-    const theirs = content.untouched(current, saved.value, form);
-    Object.assign(form, copy(theirs));
-    saved.value = { ...saved.value, ...theirs };
+    Object.assign(form, copy(content.mergedEvent(current, saved.value, form)));
+    const { tickets, currency } = saved.value;
+    saved.value = { ...current, tickets, currency };
     if (stored.status === "PUBLISHED") status.value = stored.status;
     return stored;
   }

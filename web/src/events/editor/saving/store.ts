@@ -50,7 +50,10 @@ export function changeEvent(stored: Event, form: Form, status: string) {
   const params = { path: { event_id: stored.eventId } };
   const isMoved = !isSame(form.when, whenOf(stored, form.when.timeZone));
   const time = isMoved ? {} : { date: stored.date ?? null, endDate: stored.endDate ?? null };
-  const changed = { ...eventBody(form, status), ...time };
+  // The form shows a zone where the event has none: to store that would be a change.
+  const keepsZone = !isMoved && (stored.date || stored.creatorId !== userId.value);
+  const zone = keepsZone ? { timeZone: stored.timeZone } : {};
+  const changed = { ...eventBody(form, status), ...time, ...zone };
   return body(events.PUT("/{event_id}", { params, body: changed }));
 }
 

@@ -26,6 +26,8 @@ export interface TicketFields {
   saleStart: string;
   saleEnd: string;
   phases: Phase[];
+  /** Stored times, in UTC, that the fields cannot tell: with seconds, or in a repeated hour. */
+  exactTimes?: string[];
   sold: number;
   /** Waiting for their payment. */
   held: number;
@@ -50,6 +52,8 @@ export function newTicket(name: string): TicketFields {
 /** Returns the fields of a type. */
 export function ticketOf(type: TicketType, { timeZone }: When): TicketFields {
   const wall = (utc?: string | null) => (utc ? wallText(utc, timeZone) : "");
+  const times = [type.saleStart, type.saleEnd, ...type.phases.map(({ until }) => until)];
+  const isCut = (utc: string) => Date.parse(utc) !== Date.parse(utcOf(wall(utc), timeZone) ?? "");
   return {
     key: type.id,
     id: type.id,
@@ -62,6 +66,7 @@ export function ticketOf(type: TicketType, { timeZone }: When): TicketFields {
     saleStart: wall(type.saleStart),
     saleEnd: wall(type.saleEnd),
     phases: type.phases.map(({ until, price }) => ({ until: wall(until), price })),
+    exactTimes: times.flatMap((utc) => (utc && isCut(utc) ? utc : [])),
     sold: type.soldQuantity - type.heldQuantity,
     held: type.heldQuantity,
   };
@@ -73,6 +78,8 @@ export function ticketBody(
   { timeZone }: When,
   currency: string,
 ): TicketTypeBody {
+  const utc = (text: string) =>
+    ticket.exactTimes?.find((one) => wallText(one, timeZone) === text) ?? utcOf(text, timeZone);
   return {
     type: ticket.name.trim(),
     description: ticket.description,
@@ -80,10 +87,10 @@ export function ticketBody(
     currency,
     quantity: ticket.quantity ?? 0,
     buyerLimit: ticket.buyerLimit || null,
-    saleStart: utcOf(ticket.saleStart, timeZone),
-    saleEnd: utcOf(ticket.saleEnd, timeZone),
+    saleStart: utc(ticket.saleStart),
+    saleEnd: utc(ticket.saleEnd),
     phases: ticket.phases.map(({ until, price }) => ({
-      until: utcOf(until, timeZone) ?? "",
+      until: utc(until) ?? "",
       price: price ?? 0,
     })),
   };

@@ -33,7 +33,11 @@ const zoneHint = computed(() => {
 });
 const problem = computed(() => placeProblem(place.value));
 
-/** Fills in the address of a place that is known, unless another one was typed. */
+/**
+ * Fills in the address of a place that is known, unless another one was typed.
+ *
+ * Not at each key: "Arena" may be the beginning of a name in another town.
+ */
 function fill(): void {
   const found = places.value.find(({ location }) => location?.name === place.value.name);
   const isFree = isAddressFound(place.value) || !(place.value.road + place.value.city).trim();
@@ -57,7 +61,7 @@ function fill(): void {
         list="known-places"
         maxlength="500"
         autocomplete="off"
-        @input="fill"
+        @change="fill"
       />
     </FormField>
     <div class="fields">

@@ -45,7 +45,9 @@ export function locationOf(place: Place): Location | null {
   const pin = { lat: degrees(place.lat), lon: degrees(place.lon) };
   if (isAddressFound(place))
     return { ...place.found, name: name || null, city: city || null, ...pin };
-  return { name: name || null, road: road || null, city: city || null, ...pin };
+  const { province, state, country, country_code } = place.found ?? {};
+  const region = city === place.found?.city && { province, state, country, country_code };
+  return { ...region, name: name || null, road: road || null, city: city || null, ...pin };
 }
 
 /** Returns what keeps a place from being saved. */

@@ -10,7 +10,7 @@ export function useWhole<T>(
   read: () => Promise<T>,
   write: (value: T) => Promise<unknown>,
 ) {
-  const query = useQuery({ key, query: read });
+  const query = useQuery({ key, query: read, enabled: () => userId.value !== "" });
   const { mutate: update } = useOptimisticUpdate<T, (value: T) => T>({
     key,
     apply: (value, change) => value && change(value),
