@@ -174,6 +174,22 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
+- name: EvenToNightPaymentUnmatched fires
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_unmatched_payments_total{namespace="n"}', values: 0 0 1x10}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightPaymentUnmatched"}', value: 1}
+- name: EvenToNightPaymentUnmatched does not fire
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_unmatched_payments_total{namespace="n"}', values: 2x10}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 10m
 - name: EvenToNightVolumeFilling fires
   interval: 1m
   input_series:

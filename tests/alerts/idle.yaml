@@ -40,6 +40,7 @@ tests:
   - {series: 'eventonight_sale_problems{namespace="etn",instance="ticketing",kind="money"}', values: 0x370}
   - {series: 'eventonight_overdue_holds{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_failed_refunds_total{namespace="etn",instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_unmatched_payments_total{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{namespace="etn",instance="ticketing"}', values: 0 60+60x370}
   - {series: 'eventonight_news_total{namespace="etn",channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_entrypoint_requests_total{namespace="etn",entrypoint="web",method="HEAD",code="502"}', values: 0 300 600x368}
@@ -107,6 +108,7 @@ tests:
   - {series: 'eventonight_sale_problems{instance="ticketing",kind="money"}', values: 0x370}
   - {series: 'eventonight_overdue_holds{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_failed_refunds_total{instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_unmatched_payments_total{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{instance="ticketing"}', values: 0 60+60x370}
   - {series: 'eventonight_news_total{channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_config_reloads_total{}', values: 1x370}

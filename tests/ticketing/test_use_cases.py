@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from msgspec.structs import replace
+from prometheus_client import REGISTRY
 
 from fakes import Clock, Database, Intents, Outbox, Replica, each_crash, idle
 from services.contracts.errors import (
@@ -590,8 +591,10 @@ async def test_money_for_an_order_that_a_backup_lacks_is_told_of(
     context: Context, capsys: pytest.CaptureFixture[str]
 ) -> None:
     paid = Payment(id="pi_lost", received=3_000)
+    before = REGISTRY.get_sample_value("eventonight_unmatched_payments_total") or 0
     await context.checkouts.take_in(News(id="evt_1", order_id="lost", payment=paid))
     assert "pi_lost" in capsys.readouterr().out
+    assert REGISTRY.get_sample_value("eventonight_unmatched_payments_total") == before + 1
 
 
 async def test_an_organization_pays_single_tickets_back_once(context: Context) -> None:

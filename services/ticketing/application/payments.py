@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from msgspec.structs import replace
+from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.contracts.messages import NOBODY
@@ -29,6 +30,9 @@ WORKERS = 32
 MAX_WAITING = 1_000
 POLL_SECONDS = 1.0
 DUE_WORKERS = 4
+UNMATCHED = Counter(
+    "eventonight_unmatched_payments_total", "Payments that name an order which is not known here."
+)
 
 log = logs.get(__name__)
 
@@ -108,6 +112,7 @@ class PaymentUseCases(Ports):
             order_id = order.id
         if await self.settle(order_id, news.payment, news.id) is None and news.payment.received:
             # Not paid back: the order may be another installation's at the same account.
+            UNMATCHED.inc()
             log.error("money came for an unknown order", order=order_id, payment=news.payment.id)
 
     async def settle(self, order_id: str, told: Payment, news_id: str = "") -> Order | None:

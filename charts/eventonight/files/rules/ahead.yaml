@@ -67,6 +67,12 @@ groups:
     annotations:
       summary: "a buyer was told of a refund, and the money does not arrive"
       runbook_url: docs/alerts/ahead.md#eventonightrefundfailed
+  - alert: EvenToNightPaymentUnmatched
+    expr: sum by (namespace) (increase(eventonight_unmatched_payments_total[1h])) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: "somebody paid for an order that is not known, and has no tickets"
+      runbook_url: docs/alerts/ahead.md#eventonightpaymentunmatched
   # The object store tells of its own volume: not every Prometheus reads the kubelets, nor do they know every volume.
   - alert: EvenToNightVolumeFilling
     expr: >-
