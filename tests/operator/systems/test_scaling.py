@@ -21,7 +21,7 @@ from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.pods import Pods
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.spec import MongoDB
-from eventonight_operator.systems.mongodb import Mongo
+from eventonight_operator.systems.mongodb import Mongo, connection
 from eventonight_operator.systems.mongodb.replicaset import MAX_LEARNER_LAG
 from local import fetch
 from local.ports import free_ports
@@ -343,3 +343,24 @@ async def test_a_set_that_was_left_before_its_first_user_gets_one_without_a_keyf
     await eventually(is_ready, seconds=60, every=0.5)
     store.data["admin"] = ADMIN | {"password": "another-one"}
     assert "DatabaseUnauthorized" in str(await attempt(wanted, Terms(InMemoryInventory(), OWNER)))
+
+
+async def test_a_password_that_scram_forbids_is_named_and_holds_up_nothing(pods: Pods5) -> None:
+    store = Secrets(pods.key)
+    await reach(pods, store, 1)
+    store.data["users"]["password"] = "party-\N{PARTY POPPER}"
+    outcome = await attempt(system(pods, store, 1), Terms(InMemoryInventory(), OWNER))
+    assert (outcome.reason, outcome.fault) == ("SecretInvalid", False)
+    assert "secret users" in outcome.message
+
+
+async def test_a_set_whose_members_recover_is_reached_but_has_no_primary(pods: Pods5) -> None:
+    store = Secrets(pods.key)
+    await reach(pods, store, 1)
+    login = connection.Login(ADMIN)
+    async with AsyncMongoClient[Any](pods.hosts[0], directConnection=True, **login) as client:
+        await client.admin.command("replSetStepDown", 600, force=True)
+        await client.admin.command("replSetMaintenance", value=True)
+    outcome = await attempt(system(pods, store, 1), Terms(InMemoryInventory(), OWNER))
+    assert outcome.reason == "NoPrimary"
+    assert "is RECOVERING" in outcome.message

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from pymongo.errors import OperationFailure
+from pymongo.saslprep import saslprep
 
 from eventonight_operator.engine import ownership
 from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
@@ -110,11 +111,18 @@ class Accounts:
         mark = await client[name][MARKS].find_one({"_id": ownership.KIND}, {"_id": False})
         return {} if mark is None else {ownership.KIND: mark}
 
+    async def password(self, database: Database) -> str:
+        """Return the password of a database's user.
+
+        Raises:
+            ObjectRefusedError: its Secret cannot be used.
+        """
+        secret = database.secret_ref.name
+        return _usable(secret, await account_password(self._secrets, secret, database.user))
+
     async def _can_log_in(self, host: str, database: Database) -> bool:
         try:
-            password = await account_password(
-                self._secrets, database.secret_ref.name, database.user
-            )
+            password = await self.password(database)
         except ObjectRefusedError:
             # What would change it is refused for the same reason, and told of.
             return False
@@ -133,7 +141,7 @@ class Accounts:
         username, password = await credentials(
             self._secrets, self.wanted.admin_secret_ref.name, "username", "password"
         )
-        return Login.of(username, password)
+        return Login.of(username, _usable(self.wanted.admin_secret_ref.name, password))
 
     async def member_login(self) -> Login | None:
         """Return the members' own login, which works before there is any account."""
@@ -145,6 +153,16 @@ class Accounts:
         if not key:
             raise SystemFaultError("SecretMissing", f"secret {reference.name}: key is missing")
         return Login.of_member(key)
+
+
+def _usable(secret: str, password: str) -> str:
+    """Return a password, unless SCRAM forbids its characters (RFC 4013)."""
+    try:
+        saslprep(password)
+    except ValueError as error:
+        words = f"secret {secret}: key password has characters that MongoDB refuses, like emoji"
+        raise ObjectRefusedError("SecretInvalid", words) from error
+    return password
 
 
 def _roles(user: Mapping[str, Any]) -> list[str]:

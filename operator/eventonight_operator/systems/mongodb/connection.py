@@ -6,7 +6,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcon
 from typing import Any
 
 from pymongo import AsyncMongoClient
-from pymongo.errors import OperationFailure, PyMongoError
+from pymongo.errors import ExecutionTimeout, OperationFailure, PyMongoError
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.secretstore import SecretStore, authority
@@ -135,11 +135,12 @@ async def until_writable(client: Connection) -> None:
     """Wait, on the server's own topology signal, until the node is primary."""
     hello = await client.admin.command("hello")
     while not hello.get("isWritablePrimary"):
-        if "topologyVersion" not in hello:
-            raise SystemFaultError("NoPrimary", "the replica set has no primary")
-        hello = await client.admin.command(
-            "hello", topologyVersion=hello["topologyVersion"], maxAwaitTimeMS=ELECTION_MS // 2
-        )
+        try:
+            hello = await client.admin.command(
+                "hello", topologyVersion=hello["topologyVersion"], maxAwaitTimeMS=ELECTION_MS // 2
+            )
+        except ExecutionTimeout as error:
+            raise SystemFaultError("NoPrimary", "the replica set has no primary") from error
 
 
 class faults:  # noqa: N801 - reads as a statement

@@ -17,7 +17,6 @@ from eventonight_operator.engine.plan import Action, Fields, Key
 from eventonight_operator.engine.pods import Pods
 from eventonight_operator.engine.secretstore import (
     SecretStore,
-    account_password,
     login_in_force,
     other_login,
 )
@@ -149,6 +148,7 @@ class ReplicaSetClient:
                 seen = msgspec.structs.replace(
                     seen, reachable=outside, pods=pods, renamed=self._renamed, blocked=blocked
                 )
+                _check_readable(heard[best], seen)
                 found |= await self._accounts.listed(client, best)
         self._known = list(seen.states)
         self._best = best
@@ -275,8 +275,7 @@ class ReplicaSetClient:
         Raises:
             ObjectRefusedError: its Secret cannot be used.
         """
-        database = self._database_of(rest)
-        return await account_password(self._secrets, database.secret_ref.name, database.user)
+        return await self._accounts.password(self._database_of(rest))
 
     async def check_database(self, name: str) -> None:
         """Check that a database can be made.
@@ -414,6 +413,13 @@ async def _put_account(
 
 def _usefulness(hello: dict[str, Any]) -> tuple[bool, bool]:
     return bool(hello.get("isWritablePrimary")), bool(hello.get("secondary"))
+
+
+def _check_readable(hello: dict[str, Any], seen: ReplicaSetView) -> None:
+    """Check that the best member there is can tell of users and databases."""
+    if not any(_usefulness(hello)):
+        states = "; ".join(f"{host} is {state}" for host, state in seen.states.items())
+        raise SystemFaultError("NoPrimary", f"no member can be read: {states}")
 
 
 def _membership(status: dict[str, Any], config: dict[str, Any]) -> ReplicaSetView:
