@@ -1,7 +1,6 @@
 """Keeps one resource as it says: looks, lets each system work alone, tells how they fare."""
 
 import asyncio
-import contextlib
 import time
 from collections.abc import Callable, Collection
 from typing import Any
@@ -242,10 +241,10 @@ class Reconciler:
         waking = asyncio.create_task(self._woken.wait())
         tasks = {waking, *self._runs.running}
         timeout = min(seconds, MAX_REST_SECONDS)
-        await asyncio.wait(tasks, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
-        waking.cancel()
-        with contextlib.suppress(asyncio.CancelledError):
-            await waking
+        try:
+            await asyncio.wait(tasks, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            waking.cancel()
         if self._woken.is_set():
             await asyncio.sleep(BURST_SECONDS)
         self._woken.clear()

@@ -16,6 +16,7 @@ from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
 from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.runtime import logs
+from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.runtime.timestamps import timestamp
 from eventonight_operator.status import losses, status_fields
 from eventonight_operator.status.conditions import LastResult
@@ -101,9 +102,7 @@ class SystemRuns:
         """Break off what is under way; whatever was begun is looked at anew later."""
         tasks = self.running
         self._work.clear()
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_and_wait(*tasks)
 
     async def invalidate(self) -> None:
         """Stop, and have every system looked at afterwards: old results prove nothing."""

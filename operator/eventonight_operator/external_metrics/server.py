@@ -21,6 +21,7 @@ from eventonight_operator.external_metrics.readings import Readings
 from eventonight_operator.kube.access import Access
 from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.runtime import logs
+from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.spec import external_metric_names
 
 # A certificate may be another one by now, and Helm makes the APIService last.
@@ -145,8 +146,7 @@ async def serving_metrics(server: MetricsServer | None) -> AsyncIterator[None]:
     try:
         yield
     finally:
-        running.cancel()
-        await asyncio.gather(running, return_exceptions=True)
+        await cancel_and_wait(running)
         await server.withdraw()
 
 

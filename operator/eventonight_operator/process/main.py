@@ -19,6 +19,7 @@ from eventonight_operator.process.leader_election import Election
 from eventonight_operator.process.probes import serving
 from eventonight_operator.process.watches import SECRET, watch
 from eventonight_operator.runtime import logs
+from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.runtime.settings import Settings, product_version
 from eventonight_operator.systems.workloads import NAME as WORKLOADS
 
@@ -60,22 +61,29 @@ class Leader:
         """Keep every resource of the namespace, also those that no event told of."""
         async with asyncio.TaskGroup() as group:
             self._group = group
-            while True:
-                with contextlib.suppress(KubeError):
-                    for one in await self._kube.items(KIND):
-                        self._keep(one["metadata"]["name"])
-                await asyncio.sleep(SWEEP_SECONDS)
+            try:
+                await self._sweep()
+            finally:
+                await self._stop_reconcilers()  # the group would cancel each only once
+
+    async def _sweep(self) -> None:
+        while True:
+            with contextlib.suppress(KubeError):
+                for one in await self._kube.items(KIND):
+                    self._keep(one["metadata"]["name"])
+            await asyncio.sleep(SWEEP_SECONDS)
+
+    async def _stop_reconcilers(self) -> None:
+        self._group = None
+        await cancel_and_wait(*self._looking)
 
     async def release(self) -> None:
         """Release every resource if the namespace itself ends: nobody could do so later."""
         if self._kept and await namespace_ends(self._kube):
             log.warning("the namespace ends; releasing its resources")
-            kept, self._group = list(self._kept.values()), None
+            kept = list(self._kept.values())
             # Who still looks after a resource would write to it meanwhile, and hold it again.
-            looking = list(self._looking)
-            for task in looking:
-                task.cancel()
-            await asyncio.gather(*looking, return_exceptions=True)
+            await self._stop_reconcilers()
             async with asyncio.timeout(LET_GO_SECONDS):
                 await asyncio.gather(*(one.release() for one in kept))
 
@@ -85,7 +93,7 @@ class Leader:
         name = metadata["name"]
         fresh = [metadata.get(key) for key in NEWS]
         self._keep(name)
-        if self._is_news(f"{KIND}/{name}", repr(fresh)):
+        if name in self._kept and self._is_news(f"{KIND}/{name}", repr(fresh)):
             self._kept[name].wake()
 
     def child_event(self, kind: str, document: Document, *, gone: bool) -> None:
@@ -190,8 +198,7 @@ class Process:
         if stopping in done:
             with contextlib.suppress(KubeError, TimeoutError):
                 await leader.release()
-        working.cancel()
-        await asyncio.gather(working, return_exceptions=True)
+        await cancel_and_wait(working)
         ended.set()
         await asyncio.wait({watching}, timeout=CLOSE_SECONDS)
         for part in parts:
@@ -209,9 +216,7 @@ class Process:
         task, stopping = asyncio.create_task(work), asyncio.create_task(self._stop.wait())
         await asyncio.wait({task, stopping}, return_when=asyncio.FIRST_COMPLETED)
         done = task.done()
-        for one in (task, stopping):
-            one.cancel()
-        await asyncio.gather(task, stopping, return_exceptions=True)
+        await cancel_and_wait(task, stopping)
         return done
 
 

@@ -87,9 +87,11 @@ async def served(installation: Installation) -> AsyncIterator[Installation]:
     await installation.create()
     token = await token_of(installation, external_metric_names.SERVICE)
     installation.operator(token=token, METRICS_API_PORT=str(port))
-    await installation.holds("Ready", "True")
-    yield installation
-    await installation.http.delete(f"{API_SERVICES}/{external_metric_names.API_SERVICE}")
+    try:
+        await installation.holds("Ready", "True")
+        yield installation
+    finally:  # there is one for the whole server: left behind, it would fail the other tests
+        await installation.http.delete(f"{API_SERVICES}/{external_metric_names.API_SERVICE}")
 
 
 def path_of(installation: Installation, metric: str, service: str) -> str:
