@@ -273,6 +273,9 @@ class SharedRead(Generic[Key, Found]):
 @outages.is_outage.register(errors.PyMongoError)
 def is_outage(error: BaseException) -> bool:
     """Tell whether the database cannot serve for now, so that trying again later makes sense."""
+    if isinstance(error, errors.BulkWriteError):  # its own code is always the same
+        each = (*error.details["writeErrors"], *error.details["writeConcernErrors"])
+        return error.timeout or any(one["code"] in OUTAGE_CODES for one in each)
     if isinstance(error, errors.OperationFailure):
         return error.code in OUTAGE_CODES or error.timeout
     return isinstance(error, errors.ConnectionFailure | errors.WTimeoutError) or (

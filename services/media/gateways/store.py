@@ -109,7 +109,7 @@ class ObjectStore:
                 attributes={"Content-Type": media_type},
                 use_multipart=False,
             )
-        except BaseError as error:
+        except (BaseError, FileNotFoundError) as error:  # the latter: no such bucket
             raise _unavailable(error) from error
 
     async def delete(self, key: str) -> None:

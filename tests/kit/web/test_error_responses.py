@@ -2,7 +2,7 @@ from http import HTTPStatus
 
 import pytest
 from litestar.exceptions import NotAuthorizedException
-from pymongo.errors import AutoReconnect, OperationFailure
+from pymongo.errors import AutoReconnect, BulkWriteError, OperationFailure
 
 from services.contracts.errors import ConflictError
 from services.kit.storage import mongo
@@ -31,3 +31,5 @@ def test_failures_have_statuses_and_shapes() -> None:
 )
 def test_which_refusals_are_outages(code: int, *, outage: bool) -> None:
     assert mongo.is_outage(OperationFailure("x", code)) is outage
+    of_many = BulkWriteError({"writeErrors": [{"code": code}], "writeConcernErrors": []})
+    assert mongo.is_outage(of_many) is outage
