@@ -1,5 +1,5 @@
 /** What the signed-in user was told, and how they want to be. */
-import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, notifications } from "@/api/client";
 import { useWhole } from "@/api/whole";
 import type { components } from "@/api/types/notifications";
