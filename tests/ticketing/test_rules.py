@@ -88,3 +88,22 @@ def test_a_refund_at_the_provider_takes_back_no_used_ticket() -> None:
 def test_a_payment_keeps_its_ids_through_news_without_them() -> None:
     payment = told(order_of(3_000), replace(PAID, page="cs"), Payment(refunded=1)).payment
     assert (payment.id, payment.page) == ("pi", "cs")
+
+
+def test_a_description_may_be_left_out_and_has_a_limit() -> None:
+    longest = "x" * ticket_types.MAX_DESCRIPTION
+    assert [ticket_types.description(one) for one in (None, longest)] == [None, longest]
+    assert refusal(lambda: ticket_types.description(longest + "x"))[0] == "description"
+
+
+def test_only_money_on_its_way_prolongs_a_hold() -> None:
+    order = order_of(1_000)
+    assert told(order, Payment(page="opened")).held_until == order.held_until
+    assert told(order, Payment(is_processing=True)).held_until == NOW + orders.SLOW_PAYMENT
+
+
+def test_a_lost_dispute_leaves_no_ticket_disputed() -> None:
+    dispute = orders.Dispute(id="d", amount=PAID.received)
+    order = told(told(order_of(1_000, 2_000), PAID), Payment(disputes=(dispute,)))
+    lost = told(order, Payment(disputes=(replace(dispute, state="lost"),)))
+    assert {ticket.status for ticket in lost.tickets} == {"REFUNDED"}
