@@ -208,3 +208,14 @@ it("keeps a day and a list that were changed elsewhere when others of their part
   });
   expect(saving.state.value).toBe("saved");
 });
+
+it("keeps an end day that was saved before its time was typed", async () => {
+  const event = { ...EVENT, date: "2030-06-07T20:00:00" };
+  const saving = effectScope().run(() => useSaving({ event, types: [TYPE] })) as Saving;
+  for (const typed of [{ endDay: "2030-06-09" }, { end: "23:00" }]) {
+    Object.assign(saving.form.when, typed);
+    vi.mocked(eventOf).mockResolvedValueOnce(event as Event);
+    await saving.save();
+  }
+  expect(vi.mocked(changeEvent).mock.lastCall?.[1].when.endDay).toBe("2030-06-09");
+});

@@ -109,11 +109,7 @@ export function ticketChanges(saved: Form, form: Form): TicketChanges {
 
 /** Returns what is saved now with what somebody had changed of an earlier state of it. */
 export function merged(current: Form, earlier: Form, typed: Form): Form {
-  const result = {
-    ...current,
-    ...changedFields(earlier, typed),
-    ...mergedEvent(current, earlier, typed),
-  };
+  const result = { ...current, ...changedFields(earlier, typed) };
   const tickets = typed.tickets.flatMap((ticket) => {
     const [was, is] = [earlier, current].map((one) =>
       one.tickets.find(({ id }) => id === ticket.id),
@@ -144,18 +140,21 @@ function changedFields<T extends object>(earlier: T, later: T): Partial<T> {
 
 const OWN_FIELDS = ["title", "description", "when", "place", "tags", "collaborators"] as const;
 
-/** Does what `merged` does for the event's own fields; a place counts whole, or its pin would stray. */
+/** Merges an event's own fields, time and lists by their parts; a place counts whole, with its pin. */
 export function mergedEvent(
   current: Form,
   earlier: Form,
   typed: Form,
 ): Pick<Form, (typeof OWN_FIELDS)[number]> {
   const { title, description, place } = { ...current, ...changedFields(earlier, typed) };
+  // The same time reads otherwise once it is stored: an end day that goes without saying is empty.
+  const timeOf = ({ when }: Form) => [instants(when), when.timeZone];
+  const { when } = isSame(timeOf(current), timeOf(earlier)) ? earlier : current;
   return {
     title,
     description,
     place,
-    when: { ...current.when, ...changedFields(earlier.when, typed.when) },
+    when: { ...when, ...changedFields(earlier.when, typed.when) },
     tags: mergedList(current.tags, earlier.tags, typed.tags),
     collaborators: mergedList(current.collaborators, earlier.collaborators, typed.collaborators),
   };
