@@ -115,7 +115,8 @@ class Seed:
                 answer = await self._call("POST", "users/login", json=login, expected={200})
         fields = answer.json()
         session = Session(fields["id"], {"Authorization": f"Bearer {fields['accessToken']}"})
-        if "/default." in fields["profile"]["avatar"]:  # it is set last
+        # Not only where it is new: an earlier run may have been cut off here.
+        if "/default." in fields["profile"]["avatar"] and not fields["profile"].get("bio"):
             await self._profile(person, session)
         self.made["accounts"] += new
         return session
