@@ -17,6 +17,7 @@ from eventonight_operator.external_metrics.pods import PodMetrics
 from eventonight_operator.external_metrics.rates import MIN_SECONDS, Rates
 from eventonight_operator.kube.client import KINDS, Kube
 from eventonight_operator.kube.secrets import KubeSecrets
+from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.spec import (
     KIND,
     EvenToNight,
@@ -76,9 +77,7 @@ class Readings:
 
     async def close(self) -> None:
         """Read no more."""
-        for _, reading in self._kept.values():
-            reading.cancel()
-        await asyncio.gather(*(one for _, one in self._kept.values()), return_exceptions=True)
+        await cancel_and_wait(*(reading for _, reading in self._kept.values()))
 
     async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
         """Return the values of a metric that have these labels.

@@ -201,6 +201,7 @@ class Process:
         await cancel_and_wait(working)
         ended.set()
         await asyncio.wait({watching}, timeout=CLOSE_SECONDS)
+        # Only once: a second cancellation would break off the wait for the watchers of kopf.
         for part in parts:
             part.cancel()
         for result in await asyncio.gather(*parts, return_exceptions=True):

@@ -1,14 +1,13 @@
 """Cancelling tasks reliably."""
 
 import asyncio
-from collections.abc import Sequence
 from typing import Any
 
 ASK_AGAIN_SECONDS = 1.0
 
 
-async def cancel_and_wait(*tasks: asyncio.Task[Any]) -> Sequence[Any]:
-    """Cancel tasks until each has ended, and return their outcomes, exceptions among them.
+async def cancel_and_wait(*tasks: asyncio.Task[Any]) -> None:
+    """Cancel tasks until each has ended; their errors are dropped.
 
     Once is not enough: before Python 3.12 `asyncio.wait_for`, on which PyMongo and kopf build,
     loses a cancellation that arrives together with the result. A caller that is cancelled itself
@@ -20,4 +19,4 @@ async def cancel_and_wait(*tasks: asyncio.Task[Any]) -> Sequence[Any]:
             asyncio.get_running_loop().call_later(ASK_AGAIN_SECONDS, ask)
 
     ask()
-    return await asyncio.gather(*tasks, return_exceptions=True)
+    await asyncio.gather(*tasks, return_exceptions=True)
