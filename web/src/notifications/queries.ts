@@ -1,7 +1,7 @@
 /** What the signed-in user was told, and how they want to be. */
 import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, notifications } from "@/api/client";
-import { useWhole } from "@/api/whole";
+import { useSetting } from "@/api/settings";
 import type { components } from "@/api/types/notifications";
 import { ownZone } from "@/kit/time";
 import { tellTabs } from "@/notifications/live";
@@ -49,7 +49,7 @@ export type PreferencesChange = (current: Preferences) => Partial<Preferences>;
 
 /** Reads and changes preferences; hours are always those of where the reader is. */
 export function usePreferences() {
-  const { query, update } = useWhole(
+  const { query, update } = useSetting(
     () => ["preferences", userId.value],
     () => body(notifications.GET("/v2/notifications/preferences")),
     (all) => body(notifications.PUT("/v2/notifications/preferences", { body: all })),

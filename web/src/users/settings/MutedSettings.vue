@@ -9,9 +9,9 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
-import { useWhole } from "@/api/whole";
+import { useSetting } from "@/api/settings";
 
-const { query, update } = useWhole(
+const { query, update } = useSetting(
   () => ["events", "muted", userId.value],
   () => body(events.GET("/feed/muted")),
   (muted) => body(events.PUT("/feed/muted", { body: muted })),

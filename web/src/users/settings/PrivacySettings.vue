@@ -4,11 +4,11 @@ import { body, interactions } from "@/api/client";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
-import { useWhole } from "@/api/whole";
+import { useSetting } from "@/api/settings";
 
 const HIDDEN = ["hidesLikes", "hidesAttendance"] as const;
 const params = { path: { user_id: userId.value } };
-const { query, update } = useWhole(
+const { query, update } = useSetting(
   () => ["users", userId.value, "privacy"],
   () => body(interactions.GET("/users/{user_id}/privacy", { params })),
   (privacy) => body(interactions.PUT("/users/{user_id}/privacy", { params, body: privacy })),

@@ -5,7 +5,7 @@ import { useOptimisticUpdate } from "@/api/optimistic";
 import { userId } from "@/users/session";
 
 /** Reads a setting; `update` changes what is stored by then, as another window may have, too. */
-export function useWhole<T>(
+export function useSetting<T>(
   key: () => string[],
   read: () => Promise<T>,
   write: (value: T) => Promise<unknown>,
