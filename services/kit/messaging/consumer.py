@@ -210,7 +210,8 @@ class Consumer:
     async def _requeue(self, message: AbstractIncomingMessage) -> None:
         """Give a message back after a backoff that grows with its deliveries."""
         await asyncio.sleep(_backoff(_deliveries(message)))
-        await self._settle(message.nack(requeue=True), "requeued")
+        # Not a nack, which from RabbitMQ 4.3 on does not count towards the delivery limit.
+        await self._settle(message.reject(requeue=True), "requeued")
 
     async def _retry_while_unavailable(
         self, payload: Message, delivery: Delivery, handler: Handler
