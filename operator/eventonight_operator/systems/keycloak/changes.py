@@ -209,8 +209,9 @@ class Changes:
     async def _account(self, client_id: str) -> dict[str, object]:
         """Return a client's service account."""
         client = await self._admin.client(client_id) or {}
-        found = self._admin.a_get_client_service_account_user(str(client.get("id")))
-        account = await if_any(found)
+        account = None
+        if client.get("serviceAccountsEnabled"):  # otherwise Keycloak answers 400
+            account = await if_any(self._admin.a_get_client_service_account_user(client["id"]))
         if account is None:
             raise ObjectRefusedError("Progressing", f"{client_id} has no service account")
         return account

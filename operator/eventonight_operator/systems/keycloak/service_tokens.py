@@ -39,7 +39,7 @@ async def observed(
             try:
                 words = _problem(await admin.token_of(client.client_id, secret), client, audience)
             except REFUSALS as error:
-                words = words_of(error.response_body or b"")
+                words = words_of(error.response_body or b"") or f"status {error.response_code}"
             if words:
                 found[KIND, client.client_id] = {"problem": words}
     return found
