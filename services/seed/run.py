@@ -4,6 +4,7 @@ import asyncio
 import json
 import sys
 import time
+from collections.abc import Collection
 from datetime import UTC, datetime
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -13,8 +14,9 @@ import msgspec
 
 from services.kit.runtime.time_zones import zone_at
 from services.seed import people, posters, sales
-from services.seed.events import BEGUN, DemoEvent, demo_events
+from services.seed.events import BEGUN, COMPLETE_SECONDS, DemoEvent, demo_events
 from services.seed.people import EVERYBODY, PASSWORD, Person
+from services.seed.reviews import REVIEWS, Review
 from services.seed.talks import TALKS, Talk
 
 CALL_SECONDS = 30.0
@@ -22,7 +24,8 @@ TRIES = 4
 AT_ONCE = 4
 PAGE = 20
 PAGES = 50
-SYNC_SECONDS = 30.0
+# For a service to hear of something: of a night's beginning, at the latest.
+SYNC_SECONDS = COMPLETE_SECONDS + 30.0
 # How many organizations a member follows, and how many events of each they like.
 FOLLOWED, LIKED = 3, 2
 SERVICES = ("users", "events", "media", "interactions", "chat", "ticketing", "notifications")
@@ -66,6 +69,7 @@ class Seed:
         self._base = f"{self._gateway}/api"
         self._client = client
         self._gate = asyncio.Semaphore(AT_ONCE)
+        self._event_ids: dict[int, str] = {}
         self.made = {"accounts": 0, "events": 0, "tickets": 0}
 
     async def run(self) -> None:
@@ -92,6 +96,10 @@ class Seed:
             )
         _say(f"{len(wanted)} events, {self.made['events']} of them new")
         _say(f"{self.made['tickets']} tickets sold")
+        await self._interact(sessions, wanted)
+
+    async def _interact(self, sessions: dict[str, Session], nights: list[DemoEvent]) -> None:
+        """Have the members follow, like, write and review."""
         organizations = [sessions[one.username] for one in people.ORGANIZATIONS]
         liked = await asyncio.gather(
             *(
@@ -102,6 +110,13 @@ class Seed:
         _say(f"{sum(liked)} likes, and whom the members follow")
         await asyncio.gather(*(self._talk(one, sessions) for one in TALKS))
         _say(f"{sum(len(one.lines) for one in TALKS)} messages in {len(TALKS)} conversations")
+        reviewed = [
+            await self._review(
+                review, self._event_ids[number], sessions[name], sessions[nights[number].organizer]
+            )
+            for (number, name), review in REVIEWS.items()
+        ]
+        _say(f"{sum(reviewed)} reviews")
 
     async def _account(self, person: Person) -> Session:
         login = {"username": person.username, "password": PASSWORD}
@@ -162,6 +177,7 @@ class Seed:
     ) -> None:
         """Make a night, or go on with a `stored` one at which an earlier run was cut off."""
         event_id = stored["eventId"] if stored else await self._create(night, sessions)
+        self._event_ids[number] = event_id
         if night.final_status == "draft" or (stored and stored["status"] != "PUBLISHED"):
             return
         path, headers = f"events/{event_id}", sessions[night.organizer].headers
@@ -250,7 +266,7 @@ class Seed:
             answer = await self._once_known(
                 path,
                 Session(writer.id, writer.headers | key),
-                unknown=httpx.codes.BAD_REQUEST,
+                unknown={400},
                 json={**body, "content": line},
             )
             message, body = answer.json(), {}
@@ -260,17 +276,35 @@ class Seed:
                 query = {"limit": 1, "before": message["number"] + 1}
                 await self._call("GET", path, headers=other.headers, params=query, expected={200})
 
+    async def _review(
+        self, review: Review, event_id: str, member: Session, organizer: Session
+    ) -> bool:
+        """Have a night reviewed once it has begun; ``False`` where no ticket was paid for."""
+        path = f"ticketing/users/{member.id}/tickets?eventId={event_id}"
+        tickets = await self._call("GET", path, headers=member.headers, expected={200})
+        if not any(one["status"]["value"] in {"ACTIVE", "USED"} for one in tickets.json()["items"]):
+            return False
+        path, body = f"interactions/events/{event_id}/reviews", review._asdict()
+        answer = body.pop("answer")
+        made = await self._once_known(
+            path, member, unknown={400, 404}, json={"userId": member.id, **body}
+        )
+        if answer and made.is_success:
+            path, headers = f"{path}/{member.id}/answer", organizer.headers
+            await self._call("PUT", path, json={"text": answer}, headers=headers, expected={200})
+        return True
+
     async def _once_known(
-        self, path: str, member: Session, *, unknown: int = httpx.codes.NOT_FOUND, **options: Any
+        self, path: str, member: Session, *, unknown: Collection[int] = (404,), **options: Any
     ) -> httpx.Response:
         """Post once a service knows whom or what it is about; what was done before is fine."""
         deadline = time.monotonic() + SYNC_SECONDS
-        expected = {201, 409, unknown}
+        expected = {201, 409, *unknown}
         while True:
             answer = await self._call(
                 "POST", path, headers=member.headers, expected=expected, **options
             )
-            if answer.status_code != unknown:
+            if answer.status_code not in unknown:
                 return answer
             if time.monotonic() > deadline:
                 raise SeedError(f"POST {path}: {answer.text[:200]}")

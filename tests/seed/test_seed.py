@@ -10,6 +10,7 @@ from local.configuration import ROOT
 from services.events.domain.event import TAGS
 from services.seed import people, posters
 from services.seed.events import BEGUN, demo_events
+from services.seed.reviews import REVIEWS
 from services.seed.sales import buyers
 from services.seed.talks import TALKS
 
@@ -87,6 +88,18 @@ async def leave_half_made(product: Client) -> None:
     await eventually(is_withdrawn)
 
 
+async def check_reviews(product: Client) -> None:
+    stored = []
+    for name in {name for _, name in REVIEWS}:
+        found = await product.gateway("GET", "/search", host="users", params={"prefix": name})
+        path = f"/users/{found.json()['data'][0]['id']}/reviews"
+        stored += (await product.gateway("GET", path, host="interactions")).json()["items"]
+    assert sorted(
+        (one["rating"], one["title"], one["comment"], (one.get("answer") or {}).get("text", ""))
+        for one in stored
+    ) == sorted(REVIEWS.values())
+
+
 async def test_it_goes_in_once_whole(product: Client) -> None:
     gateway = f"http://{product.servers.setup.site.host}"
     code, said = await run(gateway)
@@ -100,6 +113,7 @@ async def test_it_goes_in_once_whole(product: Client) -> None:
     assert "events, 0 of them new" in second
     assert " 2 tickets sold" in second
     assert "accounts, 0 of them new" in second
+    await check_reviews(product)
     (member,) = (
         await product.gateway("GET", "/search", host="users", params={"prefix": "alice"})
     ).json()["data"][:1]

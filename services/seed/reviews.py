@@ -1,0 +1,30 @@
+"""What the demo's members write of the nights they were at, and what they are answered."""
+
+from typing import NamedTuple
+
+
+class Review(NamedTuple):
+    """A review with one to five stars; the answer is the organizer's, empty for none."""
+
+    rating: int
+    title: str
+    comment: str
+    answer: str = ""
+
+
+# By the number of the night and who bought a ticket. Alice's are left to whoever tries the demo.
+REVIEWS = {
+    (17, "emma_lopez"): Review(
+        5, "Tres salas", "Y ninguna cola en la barra.", "¡Gracias, Emma! Hasta la próxima luna."
+    ),
+    (17, "henry_photographer"): Review(4, "Fine light", "The small room is the one to be in."),
+    (24, "dave"): Review(
+        3, "Good rhymes, dull sound", "The voices were lost at the back.", "New speakers are due."
+    ),
+    (35, "dave"): Review(5, "Worth the trip", "Nobody talked over the quiet songs."),
+    (49, "dave"): Review(
+        2, "A long wait", "Forty minutes at the cloakroom.", "Sorry! Next time two will be open."
+    ),
+    (49, "grace"): Review(5, "Che cortile", "Tutti in bianco davvero.", "Grazie, ti aspettiamo!"),
+    (53, "jane_smith"): Review(4, "Bring a cushion", "Lovely brass, hard chairs."),
+}
