@@ -206,6 +206,10 @@ class Tastes:
         liked = {tie.target: False for tie in self._lasting(TieKind.LIKE, user_id)}
         return {**liked, **dict.fromkeys(going, True)}
 
+    async def refunded(self, user_id: str, since: datetime) -> list[str]:
+        ties = [tie for tie, _ in self._ties.values() if tie.user_id == user_id and tie.is_refunded]
+        return [tie.target for tie in ties if tie.until and naive(tie.until) > naive(since)]
+
     async def muted(self, user_id: str) -> Muted:
         return self._muted.get(user_id, Muted())
 

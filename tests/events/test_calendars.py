@@ -92,6 +92,18 @@ async def test_whoever_knows_the_newest_address_reads_somebodys_nights(alone: Al
     assert (await alone.events("GET", path)).status_code == 404
 
 
+async def test_a_night_that_was_paid_back_stays_only_as_a_cancelled_one(alone: Alone) -> None:
+    club, anna = await alone.register("organization"), await alone.register()
+    cancelled, returned = [await alone.create_event(club) for _ in range(2)]
+    await alone.events("DELETE", f"/{cancelled}", headers=club.auth)
+    for event_id in (cancelled, returned):
+        end = (await stored(alone, event_id)).ends_at
+        await alone.tastes.put(Tie(TieKind.ATTENDANCE, anna.id, event_id, end, is_refunded=True), 1)
+    answer = await alone.events("POST", "/calendar", headers=anna.auth)
+    nights = await read(alone, answer.json()["url"].removeprefix("http://events.test"))
+    assert {key: night["STATUS"] for key, night in nights.items()} == {cancelled: "CANCELLED"}
+
+
 async def test_a_night_that_is_long_over_is_in_no_calendar(alone: Alone) -> None:
     club, anna = await alone.register("organization"), await alone.register()
     event_id = await alone.create_event(club, date=local_date(days=1))

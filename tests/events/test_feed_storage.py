@@ -61,6 +61,7 @@ async def test_who_goes_is_told_until_the_night_is_over(tastes: MongoTastes) -> 
     later = NOW + timedelta(hours=1)
     await tastes.put(Tie(TieKind.ATTENDANCE, "carla", "e", later, is_refunded=True), 1)
     assert await tastes.nights("carla", NOW) == {}
+    assert [await tastes.refunded(name, NOW) for name in ("carla", "anna")] == [["e"], []]
     going = await tastes.going(["anna", "bea", "carla"], NOW)
     assert {key: sorted(ids) for key, ids in going.items()} == {"e": ["anna", "bea"]}
 

@@ -106,6 +106,8 @@ class CalendarUseCases:
     async def of_owner(self, secret: str) -> CalendarContent:
         """Return the nights to which the owner of a secret goes, and those that they like.
 
+        A night that was paid back stays if it is cancelled, so that the calendar says so.
+
         Raises:
             NotFoundError: nobody has that secret, or nobody any more.
         """
@@ -114,10 +116,12 @@ class CalendarUseCases:
             raise NotFoundError("no such calendar")
         since = self.clock() - PAST
         certain = await self.tastes.nights(user_id, since)
-        events = await self.events.get_many(list(certain))
+        refunded = await self.tastes.refunded(user_id, since)
+        events = await self.events.get_many(sorted({*certain, *refunded}))
         nights = [
-            Night(event, certain[event.id])
+            Night(event, certain.get(event.id, False))
             for event in events.values()
+            if event.id in certain or event.status is Status.CANCELLED
             if event.status in SHOWN and event.date is not None and event.date > naive(since)
         ]
         return CalendarContent("", nights)

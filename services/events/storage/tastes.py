@@ -105,6 +105,11 @@ class MongoTastes:
         liked = await self._lasting(TieKind.LIKE, user_id, MAX_LIKED)
         return {row["target"]: False for row in liked} | going
 
+    async def refunded(self, user_id: str, since: datetime) -> Sequence[str]:
+        """Return the events, ending after `since`, whose tickets were paid back to somebody."""
+        query: Document = {"userId": user_id, **GOING, "isRefunded": True, "until": {"$gt": since}}
+        return [row["target"] async for row in self._ties.find(query).limit(MAX_GOING)]
+
     async def muted(self, user_id: str) -> Muted:
         """Return what somebody wants to see nothing of."""
         row = await self._muted.find_one({"_id": user_id})
