@@ -5,7 +5,7 @@ import email.policy
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -22,7 +22,7 @@ from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.storage.mongo import Mongo
 from services.notifications.application import wording
-from services.notifications.application.deliveries import MAX_TRIES
+from services.notifications.application.deliveries import MAX_ITEMS, MAX_TRIES
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.wording import Item
 from services.notifications.domain import (
@@ -273,6 +273,27 @@ async def test_of_a_dispute_that_is_decided_only_the_outcome_is_mailed(post: Pos
     won = Item("i", "payment-disputed", {"eventName": "Notte", "outcome": "won"}, NIGHT)
     assert wording.line(won, "it") in mail.text
     assert mail.subject == "Ci sono 2 novità per te"
+
+
+async def test_a_week_of_news_is_one_digest_a_day_on_any_number_of_replicas(post: Post) -> None:
+    await post.stored.prefer("anna", Preferences(daily=True, mailed=frozenset({"tickets-sold"})))
+    sent: list[datetime] = []
+    for turn in range(7 * 8):
+        await post.tell("tickets-sold", f"order {turn}", "e")
+        mails = await post.send(hours=3)
+        sent += [post.clock()] * (len(mails) - len(sent))
+    assert sent == [sent[0] + timedelta(days=day) for day in range(7)]
+
+
+async def test_a_crowd_of_sales_hides_no_dispute_before_it(post: Post) -> None:
+    mailed: frozenset[ListedKind] = frozenset({"payment-disputed", "tickets-sold"})
+    await post.stored.prefer("anna", Preferences(mailed=mailed))
+    await post.tell("payment-disputed", "e")
+    for order in range(MAX_ITEMS):
+        await post.tell("tickets-sold", f"order {order}", "e")
+    (mail,) = await post.send(minutes=6)
+    disputed = Item("i", "payment-disputed", {"eventName": "Notte"}, NIGHT)
+    assert wording.line(disputed, "it") in mail.text
 
 
 async def test_what_is_withdrawn_is_neither_listed_nor_mailed(post: Post) -> None:

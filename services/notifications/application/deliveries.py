@@ -7,6 +7,7 @@ an hour, and given up after a night.
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import ClassVar
 
 from prometheus_client import Counter
@@ -16,7 +17,7 @@ from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.notifications.application.ports import Ports, Recipient, Recipients
 from services.notifications.application.wording import Item
-from services.notifications.domain import Channel, Event, Notification, PushedKind
+from services.notifications.domain import GROUPED, Channel, Event, Notification, PushedKind
 
 POLL_SECONDS = 2.0
 # Mail servers allow a sender few connections.
@@ -96,11 +97,7 @@ class Deliveries(Ports, ABC):
 
     async def news(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
         """Return what somebody has not read and is still true, the newest first."""
-        unread = await self.notifications.unread_after(
-            recipient.user_id, recipient.told, kinds, MAX_ITEMS
-        )
-        # What came after the claim is due by itself, and would go twice.
-        found = [one for one in unread if one.number <= recipient.number]
+        found = await self._unread(recipient, frozenset(kinds))
         nights = {
             one.id: one.metadata["eventId"] for one in found if one.type in FOR_THE_INTERESTED
         }
@@ -118,6 +115,18 @@ class Deliveries(Ports, ABC):
             if _interest(one) not in ended and apart.isdisjoint(one.about) and _is_news(one, event):
                 news.setdefault(_topic(one), Item(one.id, one.type, one.metadata, event))
         return list(news.values())
+
+    async def _unread(
+        self, recipient: Recipient, kinds: frozenset[PushedKind]
+    ) -> Sequence[Notification]:
+        """Return the newest that are due; a crowd of likes or sales hides no other kind."""
+        read = partial(self.notifications.unread_after, recipient.user_id, recipient.told)
+        unread = [*await read(kinds, MAX_ITEMS)]
+        if len(unread) == MAX_ITEMS:
+            others = await read(kinds - GROUPED, MAX_ITEMS)
+            unread += [one for one in others if one.number < unread[-1].number]
+        # What came after the claim is due by itself, and would go twice.
+        return [one for one in unread if one.number <= recipient.number]
 
 
 def _topic(one: Notification) -> tuple[str, ...]:

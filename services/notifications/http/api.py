@@ -31,7 +31,11 @@ PARAMETERS: Parameters = {
         "true",
         enum=["true", "false", ""],
     ),
-    "unreadOnly": described("Only what is not read yet.", "true", enum=["true", "false", ""]),
+    "unreadOnly": described(
+        "Only what is not read yet. Listing reads it, so the next page has offset 0 again.",
+        "true",
+        enum=["true", "false", ""],
+    ),
 }
 
 API = Api(
