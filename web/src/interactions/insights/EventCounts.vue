@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An organization's own events, with what was done about each until now. */
 import { computed } from "vue";
+import { itemsOf } from "@/api/pages";
 import { useEventCounts } from "@/interactions/insights/insights";
 import StarRating from "@/interactions/StarRating.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
@@ -9,7 +10,7 @@ import MoreButton from "@/kit/components/MoreButton.vue";
 import { t } from "@/kit/language";
 
 const list = useEventCounts();
-const events = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
+const events = computed(() => itemsOf(list.data.value, ({ eventId }) => eventId));
 </script>
 
 <template>

@@ -2,6 +2,7 @@
 import { useInfiniteQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, interactions } from "@/api/client";
+import { itemsOf } from "@/api/pages";
 import type { components } from "@/api/types/interactions";
 import { userId } from "@/users/session";
 
@@ -21,7 +22,7 @@ function usePeople(key: () => string[], read: (query: Window) => Promise<Page>) 
   const pages = computed(() => list.data.value?.pages ?? []);
   return {
     list,
-    people: computed(() => pages.value.flatMap((page) => page.items)),
+    people: computed(() => itemsOf(list.data.value, (person) => person.userId)),
     /** How many there are, with those who hide it. */
     total: computed(() => pages.value[0]?.totalItems ?? 0),
     hidden: computed(() => pages.value[0]?.hidden ?? 0),

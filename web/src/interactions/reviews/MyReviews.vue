@@ -3,6 +3,7 @@
 import { useInfiniteQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, interactions } from "@/api/client";
+import { itemsOf } from "@/api/pages";
 import UnreviewedNight from "@/interactions/reviews/UnreviewedNight.vue";
 import MoreButton from "@/kit/components/MoreButton.vue";
 import { t } from "@/kit/language";
@@ -27,7 +28,7 @@ const list = useInfiniteQuery({
   enabled: () => userId.value !== "",
 });
 const nights = computed(() => {
-  const all = list.data.value?.pages.flatMap((page) => page.items) ?? [];
+  const all = itemsOf(list.data.value, ({ eventId }) => eventId);
   return all.filter(({ eventId }) => !ongoing.includes(eventId));
 });
 </script>

@@ -2,6 +2,7 @@
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { computed } from "vue";
 import { body, interactions } from "@/api/client";
+import { itemsOf } from "@/api/pages";
 import type { components } from "@/api/types/interactions";
 import type { Rating } from "@/interactions/ratings";
 import { userId } from "@/users/session";
@@ -49,7 +50,7 @@ export function useReviews(reviewed: () => Reviewed, rating: () => Rating | null
   const pages = computed(() => list.data.value?.pages ?? []);
   return {
     list,
-    reviews: computed(() => pages.value.flatMap((page) => page.items)),
+    reviews: computed(() => itemsOf(list.data.value, ({ id }) => id)),
     statistics: computed(() => pages.value[0]),
   };
 }

@@ -3,6 +3,7 @@
 import { computed, ref, useTemplateRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import { useDebounced } from "@/api/debounce";
+import { itemsOf } from "@/api/pages";
 import { useKeptFocus } from "@/kit/focus";
 import FormField from "@/kit/components/FormField.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
@@ -24,7 +25,7 @@ const guests = useGuests(eventId);
 const words = ref("");
 const refunded = ref<Guest>();
 useKeptFocus(useTemplateRef("section"));
-const loaded = computed(() => guests.data.value?.pages.flatMap((page) => page.items) ?? []);
+const loaded = computed(() => itemsOf(guests.data.value, ({ ticketId }) => ticketId));
 const total = computed(() => guests.data.value?.pages[0]?.totalItems ?? 0);
 // A list that is loaded whole is searched here, which needs no network at the door.
 const name = useDebounced(computed(() => (guests.hasNextPage.value ? words.value : "")));

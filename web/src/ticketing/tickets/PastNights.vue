@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Nights whose tickets open no door any more; nothing where there are none. */
 import { computed } from "vue";
+import { itemsOf } from "@/api/pages";
 import MoreButton from "@/kit/components/MoreButton.vue";
 import NightTickets from "@/ticketing/tickets/NightTickets.vue";
 import { useOngoingNights } from "@/ticketing/tickets/ongoing";
@@ -11,7 +12,7 @@ const { status, title } = defineProps<{ status: "CANCELLED" | "COMPLETED"; title
 const nights = useNights(status);
 const ongoing = useOngoingNights();
 const ids = computed(() => {
-  const all = nights.data.value?.pages.flatMap((page) => page.items) ?? [];
+  const all = itemsOf(nights.data.value, String);
   return all.filter((id) => !ongoing.value.includes(id));
 });
 </script>

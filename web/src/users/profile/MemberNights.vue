@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Events that a member likes or was at, as far as they show it. */
 import { computed } from "vue";
+import { itemsOf } from "@/api/pages";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
@@ -13,7 +14,7 @@ import { userId } from "@/users/session";
 const { id, of, title } = defineProps<{ id: string; of: Kind; title: string }>();
 
 const found = useNights(of, () => id);
-const events = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
+const events = computed(() => itemsOf(found.data.value, ({ eventId }) => eventId));
 const hidden = computed(() => found.data.value?.pages[0]?.hidden ?? 0);
 </script>
 

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** What an organization has on, or had. */
 import { computed } from "vue";
+import { itemsOf } from "@/api/pages";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import { useSearch } from "@/events/queries";
@@ -26,7 +27,7 @@ function useEvents(of: typeof status) {
   }));
   return {
     list,
-    items: computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []),
+    items: computed(() => itemsOf(list.data.value, ({ eventId }) => eventId)),
   };
 }
 

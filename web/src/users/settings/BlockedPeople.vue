@@ -3,6 +3,7 @@
 import { useInfiniteQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, interactions } from "@/api/client";
+import { itemsOf } from "@/api/pages";
 import BlockButton from "@/interactions/people/BlockButton.vue";
 import LoadedData from "@/kit/components/LoadedData.vue";
 import MoreButton from "@/kit/components/MoreButton.vue";
@@ -20,7 +21,7 @@ const found = useInfiniteQuery({
   getNextPageParam: (page) => (page.hasMore ? page.offset + page.limit : null),
   staleTime: 0,
 });
-const people = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
+const people = computed(() => itemsOf(found.data.value, ({ userId }) => userId));
 </script>
 
 <template>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Begins a new event with one that there was. */
 import { computed, ref } from "vue";
+import { itemsOf } from "@/api/pages";
 import { useDuplicate } from "@/events/editor/actions/duplicate";
 import { useEarlierEvents } from "@/events/editor/queries";
 import { place } from "@/events/queries";
@@ -13,7 +14,7 @@ import { day } from "@/kit/time";
 
 const isOpen = ref(false);
 const list = useEarlierEvents();
-const events = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
+const events = computed(() => itemsOf(list.data.value, ({ eventId }) => eventId));
 const { mutate, isLoading } = useDuplicate();
 </script>
 
