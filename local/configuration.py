@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import yaml
 
@@ -55,6 +56,7 @@ def with_local_ports(document: Mapping[str, Any], ports: Ports) -> Mapping[str, 
     wanted = document["spec"]
     local = "127.0.0.1"
     wanted["gateway"]["host"] = f"localhost:{ports['gateway']}"
+    moved = {service["port"]: ports[service["name"]] for service in wanted["services"]}
     for service in wanted["services"]:
         service["port"] = ports[service["name"]]
     connection = wanted["messaging"]["connection"]
@@ -63,8 +65,9 @@ def with_local_ports(document: Mapping[str, Any], ports: Ports) -> Mapping[str, 
     wanted["identity"]["keycloak"]["url"] = f"http://{local}:{ports['keycloak']}"
     for client in wanted["identity"].get("clients", ()):
         if "backchannelLogoutURL" in client:
-            listens = f"http://{local}:{ports['notifications']}"
-            client["backchannelLogoutURL"] = f"{listens}/backchannel-logout"
+            url = urlsplit(client["backchannelLogoutURL"])
+            if url.port in moved:
+                client["backchannelLogoutURL"] = f"http://{local}:{moved[url.port]}{url.path}"
     realm = wanted["identity"].setdefault("realm", {})
     realm["applicationURL"] = f"http://localhost:{ports['gateway']}/"
     if realm.get("mail"):

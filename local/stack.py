@@ -153,8 +153,9 @@ def infrastructure(setup: StackConfig) -> list[ManagedProcess]:
         object_store.s3,
     )
     pages = [portal(setup)]
-    if setup.resource.spec.payments.provider == "simulated":
-        pages.append(payments(setup))
+    shops = [service for service in setup.resource.spec.services if "payments" in service.needs]
+    if shops and setup.resource.spec.payments.provider == "simulated":
+        pages.append(payments(setup, shops[0].port))
     return [*(make(site) for make in made), *pages]
 
 
@@ -187,8 +188,8 @@ def portal(setup: StackConfig) -> ManagedProcess:
     )
 
 
-def payments(setup: StackConfig) -> ManagedProcess:
-    """The simulated payment provider."""
+def payments(setup: StackConfig, shop_port: int) -> ManagedProcess:
+    """The simulated payment provider; its webhooks go to the shop's port."""
     ports, keys = setup.site.ports, setup.site.secret("payments")
     return ManagedProcess(
         name="payments",
@@ -197,7 +198,7 @@ def payments(setup: StackConfig) -> ManagedProcess:
             *("--state", str(setup.site.folder("payments-data"))),
             *("--port", str(ports["payments"])),
             *("--address", f"http://payments.{setup.site.host}"),
-            *("--shop", f"http://{LOOPBACK}:{ports['ticketing']}/webhooks/stripe"),
+            *("--shop", f"http://{LOOPBACK}:{shop_port}/webhooks/stripe"),
         ),
         environment={
             "PAYMENTS_SECRET_KEY": keys["secretKey"],
