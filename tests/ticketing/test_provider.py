@@ -15,6 +15,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import uvicorn
@@ -30,8 +31,10 @@ from local.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
 from local.payments.store import Store
 from servers import free_port
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
+from services.kit.runtime.settings import SettingsError
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
+from services.ticketing.gateways import provider as chosen
 from services.ticketing.gateways import stripe
 from services.ticketing.gateways.stripe import StripePayments, _dispute, proxy_to_stripe
 from ticketing.test_orders import order_of
@@ -304,3 +307,12 @@ def test_a_dispute_that_was_prevented_does_not_stay_open(case: str, state: str) 
     details = {"card": {"case_type": case}}
     told = {"id": "du_1", "amount": 1, "status": "prevented", "payment_method_details": details}
     assert _dispute(told).state == state
+
+
+@pytest.mark.parametrize("key", ["sk_live_1", "rk_live_1"])
+def test_neither_side_of_the_simulation_takes_a_live_key(key: str) -> None:
+    with pytest.raises(ValueError, match="no live one"):
+        server.Provider(Mock(), Mock(), key)
+    settings = Mock(payments_provider="simulated", payments_url="http://x", payments_secret_key=key)
+    with pytest.raises(SettingsError, match="takes no live key"):
+        chosen.provider(settings)

@@ -5,6 +5,7 @@ import hashlib
 import hmac
 import json
 import os
+import random
 import re
 import sys
 import time
@@ -20,6 +21,8 @@ from joserfc.jwk import KeySet
 
 from benchmarks.measuring.http_client import connections, request
 from client import Client, Person, eventually
+from services.kit.storage.mongo import Mongo
+from services.ticketing.__main__ import statement
 
 ROOT = Path(__file__).parents[2]
 
@@ -289,21 +292,66 @@ async def test_a_misspelt_parameter_is_told_which_there_are(product: Client) -> 
     assert "types" not in answer.text
 
 
+async def webhook(product: Client, body: str, *, age: int = 0, key: str = "") -> int:
+    """Send a body that was signed `age` seconds ago, and return the status."""
+    key = key or product.servers.setup.site.secret("payments")["webhookSecret"]
+    at = int(time.time()) - age
+    signed = hmac.digest(key.encode(), f"{at}.{body}".encode(), hashlib.sha256).hex()
+    headers = {"stripe-signature": f"t={at},v1={signed}"}
+    answer = await product.ticketing("POST", "/webhooks/stripe", content=body, headers=headers)
+    return answer.status_code
+
+
+@pytest.mark.parametrize("seed", range(3))
+async def test_webhooks_five_times_shuffled_and_a_week_late_give_one_set_of_tickets(
+    product: Client, night: tuple[Person, str, str], seed: int
+) -> None:
+    _, event_id, type_id = night
+    buyer = await product.register()
+    begun = (await product.checkout(buyer, type_id, count=2)).json()
+    order_id = begun["orderId"]
+    session = {
+        "id": begun["sessionId"],
+        "status": "complete",
+        "amount_total": 3_000,
+        "payment_intent": f"pi_{order_id}",
+        "metadata": {"orderId": order_id},
+    }
+    events = [
+        {
+            "id": f"evt_{kind}_{order_id}",
+            "object": "event",
+            "type": f"checkout.session.{kind}",
+            "created": int(time.time()) - 7 * 86_400,
+            "data": {"object": session | {"payment_status": status}},
+        }
+        for kind, status in (("completed", "unpaid"), ("async_payment_succeeded", "paid"))
+    ]
+    bodies = random.Random(seed).sample([*map(json.dumps, events)] * 5, 10)  # noqa: S311 - no secret
+    assert set(await asyncio.gather(*(webhook(product, body) for body in bodies))) == {200}
+    url = product.servers.environment("ticketing")["MONGO_URL"]
+    database = Mongo(url, service="test")
+
+    async def is_taken_in() -> bool:
+        done = {"orderId": order_id, "dueAt": None}
+        return await database["payment_news"].count_documents(done) == len(events)
+
+    try:
+        await eventually(is_taken_in)
+        confirmed = {"key": order_id, "routingKey": "payments.order.confirmed"}
+        assert await database["outbox"].count_documents(confirmed) == 1
+    finally:
+        await database.close()
+    assert len((await product.order(buyer, order_id, "COMPLETED"))["ticketIds"]) == 2
+    assert (await statement(url, event_id)).problems == []
+
+
 async def test_news_is_taken_from_the_provider_only(product: Client) -> None:
-    secret = product.servers.setup.site.secret("payments")["webhookSecret"]
     event = {"id": "evt_x", "object": "event", "type": "payout.paid", "data": {"object": {}}}
-    body = json.dumps(event)
-
-    async def told(at: int, key: str) -> int:
-        signed = hmac.digest(key.encode(), f"{at}.{body}".encode(), hashlib.sha256).hex()
-        headers = {"stripe-signature": f"t={at},v1={signed}"}
-        answer = await product.ticketing("POST", "/webhooks/stripe", content=body, headers=headers)
-        return answer.status_code
-
-    now = int(time.time())
-    assert await told(now, secret) == 200
-    assert await told(now, "whsec_other") == 400
-    assert await told(now - 3_600, secret) == 400
+    body, now = json.dumps(event), int(time.time())
+    assert await webhook(product, body) == 200
+    assert await webhook(product, body, key="whsec_other") == 400
+    assert await webhook(product, body, age=3_600) == 400
     foreign = {"stripe-signature": f"t={now},v1=é".encode()}
     answer = await product.ticketing("POST", "/webhooks/stripe", content=body, headers=foreign)
     assert answer.status_code == 400

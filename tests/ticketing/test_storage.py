@@ -5,7 +5,7 @@ import contextvars
 import dataclasses
 from collections import Counter
 from collections.abc import AsyncIterator
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 from unittest.mock import patch
 
@@ -362,9 +362,48 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
     claims = [one.ports["orders"].claim_due("hold", later) for one in replicas * 5]
     found = [one for one in await asyncio.gather(*claims) if one is not None]
     assert [one.id for one in found] == [order.id]
-    for one in replicas:
-        await one.checkouts.cancel(order.id)
+    await asyncio.gather(*(one.checkouts.cancel(order.id) for one in replicas * 5))
     assert (await replicas[0].statement()).types[0].free == 50
+
+
+async def test_reapers_with_clocks_30_s_apart_free_each_unpaid_place_once(
+    replicas: list[Replica],
+) -> None:
+    sold, provider = await sell(replicas[0]), Unhurried()
+    orders = [await replicas[0].buy(sold.id, f"buyer-{number}") for number in range(12)]
+    for order in orders[:5]:
+        provider.pay(order)  # and its webhook is lost
+
+    async def reap(replica: Replica, now: datetime) -> None:
+        reaper = dataclasses.replace(replica.checkouts, provider=provider, clock=lambda: now)
+        while await reaper.look_after_next("hold"):
+            pass
+
+    for now, expected in (
+        (orders[0].checkout.ends_at, (38, 12, 0)),
+        (orders[-1].held_until, (45, 0, 5)),
+    ):
+        clocks = [now + timedelta(seconds=skew) for skew in (-30, 0, 30)]
+        await asyncio.gather(*map(reap, replicas, clocks))
+        statement = await replicas[0].statement()
+        (stock,) = statement.types
+        assert (statement.problems, (stock.free, stock.held, stock.sold)) == ([], expected)
+
+
+async def test_a_payment_that_meets_its_buyers_cancellation_has_its_ticket(
+    replicas: list[Replica],
+) -> None:
+    browser, webhook, other = replicas
+    sold = await sell(browser)
+    orders = [await browser.buy(sold.id, f"buyer-{number}") for number in range(20)]
+    for order in orders:
+        await asyncio.gather(
+            browser.checkouts.give_up(order),
+            webhook.checkouts.settle(order.id, Payment(id=order.id, received=order.total)),
+            other.checkouts.cancel(order.id),
+        )
+    statement = await browser.statement()
+    assert (statement.problems, statement.types[0].sold, statement.received) == ([], 20, 30_000)
 
 
 async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
