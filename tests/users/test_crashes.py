@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from client import PASSWORD, Client
+from fault_injection import cut_off
 from services.kit.runtime.settings import load
 from services.kit.service import Service
 from services.kit.storage.intents import Intents
@@ -20,10 +21,6 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.storage import MongoUsers
 
 DEVICE = Device("192.0.2.1")
-
-
-class CutOffError(Exception):
-    """The process ended here."""
 
 
 @pytest.fixture
@@ -48,18 +45,6 @@ def account_deletion(service: Service) -> AccountDeletion:
     return found
 
 
-def cut_after(target: object, name: str, monkeypatch: pytest.MonkeyPatch, *, first: bool) -> None:
-    """Let a step happen and end there, or end before it."""
-    original = getattr(target, name)
-
-    async def cut(*words: Any, **named: Any) -> Any:
-        if not first:
-            await original(*words, **named)
-        raise CutOffError(name)
-
-    monkeypatch.setattr(target, name, cut)
-
-
 STEPS = [
     ("accounts", "create"),
     ("accounts", "grant_role"),
@@ -69,8 +54,6 @@ STEPS = [
 
 
 def _wish() -> domain.Registration:
-    import uuid
-
     name = uuid.uuid4().hex[:12]
     return domain.registration(name, f"{name}@example.com", PASSWORD, "organization")
 
@@ -80,17 +63,14 @@ def _wish() -> domain.Registration:
 async def test_signing_in_repairs_a_registration_cut_off_anywhere(
     product: Client,
     users: SignInUseCases,
-    monkeypatch: pytest.MonkeyPatch,
     port: str,
     step: str,
     *,
     first: bool,
 ) -> None:
     wish = _wish()
-    with monkeypatch.context() as patch:
-        cut_after(getattr(users, port), step, patch, first=first)
-        with pytest.raises(CutOffError):
-            await users.register(wish, DEVICE)
+    with cut_off(getattr(users, port), step, before=first):
+        await users.register(wish, DEVICE)
     body = {"username": wish.username, "password": PASSWORD}
     answer = await product.users("POST", "/login", json=body)
     if step == "create" and first:
@@ -117,13 +97,12 @@ async def test_a_role_that_was_made_anew_is_given_all_the_same(
 
 
 async def test_registering_again_completes_what_was_cut_off(
-    product: Client, users: SignInUseCases, monkeypatch: pytest.MonkeyPatch
+    product: Client,
+    users: SignInUseCases,
 ) -> None:
     wish = _wish()
-    with monkeypatch.context() as patch:
-        cut_after(users.accounts, "create", patch, first=False)
-        with pytest.raises(CutOffError):
-            await users.register(wish, DEVICE)
+    with cut_off(users.accounts, "create", before=False):
+        await users.register(wish, DEVICE)
     body = {"username": wish.username, "email": wish.email, "role": wish.role}
     stranger = await product.users("POST", "/register", json={**body, "password": "other-Pass-1!"})
     assert stranger.status_code == 400
@@ -170,13 +149,11 @@ async def test_whoever_registers_over_an_account_that_is_being_deleted_is_told_t
 
 
 async def test_the_sweeper_completes_a_registration_nobody_returns_to(
-    users: SignInUseCases, monkeypatch: pytest.MonkeyPatch, product: Client
+    users: SignInUseCases, product: Client
 ) -> None:
     wish = _wish()
-    with monkeypatch.context() as patch:
-        cut_after(users.accounts, "create", patch, first=False)
-        with pytest.raises(CutOffError):
-            await users.register(wish, DEVICE)
+    with cut_off(users.accounts, "create", before=False):
+        await users.register(wish, DEVICE)
     database = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
     row = await database["intents"].find_one({"username": wish.username})
     assert row is not None
@@ -192,15 +169,12 @@ async def test_a_deletion_cut_off_is_finished_and_nobody_comes_back(
     product: Client,
     users: SignInUseCases,
     account_deletion: AccountDeletion,
-    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
-    with monkeypatch.context() as patch:
-        cut_after(users.accounts, "remove", patch, first=True)
-        with pytest.raises(CutOffError):
-            await account_deletion.delete(caller, person.id)
+    with cut_off(users.accounts, "remove", before=True):
+        await account_deletion.delete(caller, person.id)
     body = {"username": person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=body)).status_code == 401
     assert (await product.users("GET", f"/{person.id}")).status_code == 404
@@ -213,15 +187,12 @@ async def test_without_the_intent_a_removed_user_would_come_back(
     product: Client,
     users: SignInUseCases,
     account_deletion: AccountDeletion,
-    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
-    with monkeypatch.context() as patch:
-        cut_after(users.accounts, "remove", patch, first=True)
-        with pytest.raises(CutOffError):
-            await account_deletion.delete(caller, person.id)
+    with cut_off(users.accounts, "remove", before=True):
+        await account_deletion.delete(caller, person.id)
     await users.intents.close(REMOVAL, person.id)
     user, _ = await users.login(person.username, PASSWORD, DEVICE)
     assert user.id == person.id
