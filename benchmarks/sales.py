@@ -36,7 +36,7 @@ class Sale:
     """
 
     def __init__(self, env: Environment, event_id: str) -> None:
-        self._stand = env
+        self._env = env
         self._event_id = event_id
         self._names = itertools.count()
         self._buyers: list[Person] = []
@@ -45,11 +45,11 @@ class Sale:
         """Return the id of a new type."""
         name = f"Type {next(self._names)}"
         terms = {"type": name, "price": price, "quantity": quantity}
-        return await self._stand.client.sell(self._stand.organizer, self._event_id, **terms)
+        return await self._env.client.sell(self._env.organizer, self._event_id, **terms)
 
     async def invite(self, count: int = BUYERS) -> None:
         """Have new buyers from now on: tokens live for minutes, and unpaid tickets are limited."""
-        self._buyers = [await self._stand.client.register() for _ in range(count)]
+        self._buyers = [await self._env.client.register() for _ in range(count)]
 
     def purchases(self, type_id: str, count: int, *, keyed: bool = False) -> list[bytes]:
         """Return so many purchases, by all buyers in turn; `keyed`: with idempotency keys."""

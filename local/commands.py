@@ -272,18 +272,18 @@ def dead_letters(given: argparse.Namespace) -> int:
     place = f"127.0.0.1:{setup.site.ports['rabbitmq']}/{vhost}"
     address = f"amqp://{keys['username']}:{keys['password']}@{place}"
     words = [sys.executable, "-m", "services", "dlq", *given.words]
-    told = {**os.environ, "AMQP_URL": address}
-    done = subprocess.run(words, cwd=ROOT, env=told, timeout=LETTERS_SECONDS, check=False)
+    variables = {**os.environ, "AMQP_URL": address}
+    done = subprocess.run(words, cwd=ROOT, env=variables, timeout=LETTERS_SECONDS, check=False)
     return done.returncode
 
 
 def statement(given: argparse.Namespace) -> int:
     """Print what was sold for an event, and whether it adds up."""
     setup = _provisioned()
-    told = {**os.environ, "MONGO_URL": environment.of_service(setup, "ticketing")["MONGO_URL"]}
+    variables = {**os.environ, "MONGO_URL": environment.of_service(setup, "ticketing")["MONGO_URL"]}
     words = [sys.executable, "-m", "services", "statement", given.event]
     return subprocess.run(
-        words, cwd=ROOT, env=told, timeout=LETTERS_SECONDS, check=False
+        words, cwd=ROOT, env=variables, timeout=LETTERS_SECONDS, check=False
     ).returncode
 
 
@@ -412,13 +412,15 @@ def _seed_and_greet(setup: StackConfig, given: argparse.Namespace) -> int:
     base = f"http://{setup.site.host}"
     if not given.no_seed and not marker.exists():
         console.print("Filling in demo people and events ...")
-        told = {**os.environ, **environment.of_service(setup, "users")}
+        variables = {**os.environ, **environment.of_service(setup, "users")}
         for words in (
             ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
             tonight.GRANT,
         ):
             command = [sys.executable, "-m", *words]
-            done = subprocess.run(command, cwd=ROOT, env=told, timeout=SEED_SECONDS, check=False)
+            done = subprocess.run(
+                command, cwd=ROOT, env=variables, timeout=SEED_SECONDS, check=False
+            )
             if done.returncode != 0:
                 return done.returncode
         marker.touch()

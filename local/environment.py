@@ -13,8 +13,8 @@ def of_service(setup: StackConfig, name: str) -> dict[str, str]:
     # Nothing has a namespace here, which Prometheus is asked for, too.
     spec = setup.resource.spec
     variables = environment.variables_for(spec, name, address=_address, namespace="")
-    told = environment.resolve(variables, setup.site.secret)
-    return told | {key: text for key, text in os.environ.items() if key.startswith("OTEL_")}
+    resolved = environment.resolve(variables, setup.site.secret)
+    return resolved | {key: text for key, text in os.environ.items() if key.startswith("OTEL_")}
 
 
 def _address(service: ServiceSpec) -> str:

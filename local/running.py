@@ -67,8 +67,8 @@ def _supervisor(state: Path) -> dict[str, Any]:
             try:
                 fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
             except OSError:
-                told: dict[str, Any] = json.loads(file.read() or "{}")
-                return told
+                fields: dict[str, Any] = json.loads(file.read() or "{}")
+                return fields
     except (OSError, ValueError):
         return {}
     return {}

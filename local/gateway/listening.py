@@ -92,8 +92,8 @@ def hand_over(listener: socket.socket, name: str, program: Sequence[str]) -> Non
     os.dup2(listener.fileno(), FIRST_INHERITED)
     # It may have had that number before, and then it still closes itself.
     os.set_inheritable(FIRST_INHERITED, True)  # noqa: FBT003 - takes no keywords
-    told = {"LISTEN_PID": str(os.getpid()), "LISTEN_FDS": "1", "LISTEN_FDNAMES": name}
-    os.execve(program[0], list(program), {**os.environ, **told})  # noqa: S606 - arguments of our own
+    activation = {"LISTEN_PID": str(os.getpid()), "LISTEN_FDS": "1", "LISTEN_FDNAMES": name}
+    os.execve(program[0], list(program), {**os.environ, **activation})  # noqa: S606 - arguments of our own
 
 
 if __name__ == "__main__":

@@ -231,8 +231,8 @@ def happen(sessions: Sessions, session_id: str, choice: str) -> str:
 
 
 def _refused(_: AnyRequest, error: RefusedError) -> Response[Object]:
-    told = {"type": "invalid_request_error", "message": str(error), "code": error.code}
-    return Response({"error": told}, status_code=error.status)
+    body = {"type": "invalid_request_error", "message": str(error), "code": error.code}
+    return Response({"error": body}, status_code=error.status)
 
 
 def _key_used(_: AnyRequest, error: KeyUsedError) -> Response[Object]:

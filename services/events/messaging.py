@@ -66,16 +66,16 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, delivery: Del
 
 @subscriptions.on(TicketTypeCreated)
 async def _price_added(use_cases: UseCases, message: TicketTypeCreated, delivery: Delivery) -> None:
-    told = TicketType(message.price, message.event_id)
-    await use_cases.background.set_price(message.ticket_type_id, told, delivery.version)
+    ticket_type = TicketType(message.price, message.event_id)
+    await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
 
 @subscriptions.on(TicketTypeUpdated)
 async def _price_changed(
     use_cases: UseCases, message: TicketTypeUpdated, delivery: Delivery
 ) -> None:
-    told = TicketType(message.price)
-    await use_cases.background.set_price(message.ticket_type_id, told, delivery.version)
+    ticket_type = TicketType(message.price)
+    await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
 
 @subscriptions.on(TicketTypeDeleted)

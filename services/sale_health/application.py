@@ -50,7 +50,7 @@ class SaleNights:
     async def look(self) -> SaleNight:
         """Return how the sale goes now."""
         if self.watcher is None:
-            return self._told("notWatched")
+            return self._verdict("notWatched")
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 (alerts, is_judged), graphs = await asyncio.gather(
@@ -58,15 +58,15 @@ class SaleNights:
                 )
         except (TimeoutError, UnavailableError) as error:
             log.warning("nobody knows how the sale goes", error=repr(error))
-            return self._told("silent")
-        return self._told(domain.reason(alerts, graphs, is_judged=is_judged), alerts, graphs)
+            return self._verdict("silent")
+        return self._verdict(domain.reason(alerts, graphs, is_judged=is_judged), alerts, graphs)
 
     async def _graphs(self, watcher: Watcher) -> Mapping[str, Values]:
         until = int(self.clock().timestamp())
         asked = (watcher.graph(query, until) for query in domain.QUERIES.values())
         return dict(zip(domain.QUERIES, await asyncio.gather(*asked), strict=True))
 
-    def _told(
+    def _verdict(
         self,
         reason: Reason,
         alerts: Sequence[Alert] = (),

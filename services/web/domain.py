@@ -186,7 +186,7 @@ def _poster(url: str, sizes: str) -> Sequence[str]:
 def _lines(origin: str, where: Address, head: Head) -> Sequence[str]:
     title = f"{head.title} · {SITE}" if head.title else SITE
     own = _link(origin, where.language, where.path)
-    told = {
+    properties = {
         "og:site_name": SITE,
         "og:type": head.kind,
         "og:title": head.title or SITE,
@@ -199,7 +199,7 @@ def _lines(origin: str, where: Address, head: Head) -> Sequence[str]:
         f'<meta name="description" content="{escape(head.summary)}">',
         *(
             f'<meta property="{key}" content="{escape(text)}">'
-            for key, text in told.items()
+            for key, text in properties.items()
             if text
         ),
         f'<link rel="canonical" href="{escape(own)}">',

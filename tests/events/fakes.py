@@ -109,8 +109,8 @@ class Events:
         self._rows[event_id] = event.next(status=new)
         return self._rows[event_id]
 
-    async def set_price(self, ticket_type_id: str, told: TicketType, version: int) -> None:
-        await self._ticket_types.put(ticket_type_id, told, version)
+    async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
+        await self._ticket_types.put(ticket_type_id, ticket_type, version)
 
     async def drop_price(self, ticket_type_id: str) -> None:
         await self._ticket_types.delete(ticket_type_id)

@@ -126,8 +126,8 @@ def tonight(cluster: Cluster) -> int:
 
     The web app's pods ask Prometheus, so that this is what their page shows.
     """
-    told = cluster.call(*EXEC, "deployment/web", "--", *SALE, seconds=EXEC_SECONDS)
-    found = json.loads(told)
+    result = cluster.call(*EXEC, "deployment/web", "--", *SALE, seconds=EXEC_SECONDS)
+    found = json.loads(result)
     _print(render.of_tonight(found, **_screen()))
     return 0 if found["state"] == "green" else 1
 

@@ -23,7 +23,7 @@ KIND = "EvenToNight"
 # Events come in bursts; one look answers all of a burst.
 BURST_SECONDS = 0.2
 RELEASES = 5
-MAX_REST_SECONDS = 30.0
+MAX_DELAY_SECONDS = 30.0
 
 log = logs.get(__name__)
 Document = dict[str, Any]
@@ -106,7 +106,7 @@ class Reconciler:
             now, store = await self._read(document)
         except ResourceError as error:
             await self._unreadable(document, str(error))
-            return MAX_REST_SECONDS
+            return MAX_DELAY_SECONDS
         if now.resource.metadata.deletion_timestamp is not None:
             await self._runs.stop()
             await self._delete(now, store, document)
@@ -114,7 +114,7 @@ class Reconciler:
         if now.paused:
             await self._runs.invalidate()
             await self._reports.paused(now, store)
-            return MAX_REST_SECONDS
+            return MAX_DELAY_SECONDS
         await self._sync_finalizer(now, document)
         await self._rotate(now, store)
         await self._runs.run_due(now, store)
@@ -240,7 +240,7 @@ class Reconciler:
         """Rest until woken, until an attempt ends or something is due."""
         waking = asyncio.create_task(self._woken.wait())
         tasks = {waking, *self._runs.running}
-        timeout = min(seconds, MAX_REST_SECONDS)
+        timeout = min(seconds, MAX_DELAY_SECONDS)
         try:
             await asyncio.wait(tasks, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
         finally:

@@ -111,8 +111,8 @@ class Readings:
     ) -> Values:
         async def read() -> Values:
             if metric == external_metric_names.SOCKETS:
-                told = await self._pods.of(resource, service, external_metric_names.SOCKETS)
-                return [Value({**place, "pod": one.pod}, one.amount) for one in told]
+                samples = await self._pods.of(resource, service, external_metric_names.SOCKETS)
+                return [Value({**place, "pod": one.pod}, one.amount) for one in samples]
             if metric == external_metric_names.HOLDS:
                 return await self._holds(resource, service, place)
             depths = await self._depths(resource, service)
@@ -126,8 +126,10 @@ class Readings:
     async def _holds(
         self, resource: EvenToNight, service: ServiceSpec, place: Mapping[str, str]
     ) -> Values:
-        told, now = await self._pods.of(resource, service, HOLDS_TOTAL), self._clock()
-        rates = {one.pod: self._rates.of(one.pod, one.amount, now=now, age=one.age) for one in told}
+        samples, now = await self._pods.of(resource, service, HOLDS_TOTAL), self._clock()
+        rates = {
+            one.pod: self._rates.of(one.pod, one.amount, now=now, age=one.age) for one in samples
+        }
         unknown = [pod for pod, rate in rates.items() if rate is None]
         if unknown:
             words = f"rates take two looks, {MIN_SECONDS:g} s apart: {', '.join(unknown)}"

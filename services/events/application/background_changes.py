@@ -56,9 +56,9 @@ class BackgroundChanges:
 
         return await self.transaction(work)
 
-    async def set_price(self, ticket_type_id: str, told: TicketType, version: int) -> None:
+    async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
         """Keep the price of a ticket type."""
-        await self.events.set_price(ticket_type_id, told, version)
+        await self.events.set_price(ticket_type_id, ticket_type, version)
 
     async def drop_price(self, ticket_type_id: str) -> None:
         """Forget a ticket type."""

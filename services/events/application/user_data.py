@@ -88,8 +88,8 @@ class UserData:
         about = "Whom you follow or block, what you like and mute: your feed goes by it."
         yield Section(name="feed preferences", about=about)
         async for tie in self.feed.tastes.ties(user_id):
-            told = {tie.kind.value: tie.target, "until": tie.until and instant_text(tie.until)}
-            yield Item({**told, "refunded": True} if tie.is_refunded else told)
+            fields = {tie.kind.value: tie.target, "until": tie.until and instant_text(tie.until)}
+            yield Item({**fields, "refunded": True} if tie.is_refunded else fields)
         muted = await self.feed.tastes.muted(user_id)
         if muted != Muted():
             yield Item({"muted": [*muted.organizations, *muted.tags]})

@@ -85,7 +85,7 @@ class EventController(Controller):
         return Response(body, status_code=status)
 
     @get("/", responses=documented(429, 503), summary="All published events, newest first")
-    async def everything(
+    async def list_all(
         self, events: NamedDependency[EventUseCases], media: NamedDependency[MediaAddress]
     ) -> EventPage:
         """Return at most a thousand."""
@@ -109,7 +109,7 @@ class EventController(Controller):
         responses=documented(404, 503),
         summary="An event",
     )
-    async def one(
+    async def get_event(
         self,
         event_id: FromPath[str],
         visitor: Visitor,

@@ -178,9 +178,9 @@ class MongoEvents:
         )
         return None if row is None else documents.event(row)
 
-    async def set_price(self, ticket_type_id: str, told: TicketType, version: int) -> None:
+    async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
         """Keep the price of a ticket type, unless a newer one is known or it was deleted."""
-        found = await self._ticket_types.put(ticket_type_id, told, version)
+        found = await self._ticket_types.put(ticket_type_id, ticket_type, version)
         if found is None:
             return
         query = {"prices.id": ticket_type_id} if found.event_id is None else {"_id": found.event_id}

@@ -40,7 +40,7 @@ class MongoTastes:
 
     def __init__(self, database: Mongo) -> None:
         self._ties = database[TIES]
-        self._told = MongoReplica(database, TIES, Tie)
+        self._replica = MongoReplica(database, TIES, Tie)
         self._muted = database[MUTED]
 
     async def put(self, tie: Tie, version: int) -> None:
@@ -50,7 +50,9 @@ class MongoTastes:
 
     async def replace_many(self, ties: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
         """Store ties with their versions, unless newer ones are known; return what that changed."""
-        return await self._told.replace_many([(_key(tie), tie, version) for tie, version in ties])
+        return await self._replica.replace_many(
+            [(_key(tie), tie, version) for tie, version in ties]
+        )
 
     async def end(self, event_id: str, at: datetime | None) -> None:
         """Have those who go to an event go there until then, within the `write_budget`."""

@@ -70,14 +70,14 @@ class AttendanceUseCases(Ports):
             return
         if event is None or event.status != "PUBLISHED":  # others can still go there, too
             return
-        told = AttendanceCreated(
+        message = AttendanceCreated(
             event_id=event_id,
             event_name=event.name or "",
             user_id=user_id,
             user_name=user.name,
             user_avatar=user.avatar,
         )
-        await self.outbox.append(told, key=event_id, version=revision)
+        await self.outbox.append(message, key=event_id, version=revision)
 
     async def refunded(self, event_id: str, user_id: str, at: str) -> None:
         """Note that somebody has no ticket any more, unless a later order has overtaken this."""

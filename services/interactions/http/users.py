@@ -309,10 +309,10 @@ class UserController(Controller):
     ) -> NightList:
         """Return events that a user has or had a ticket for, newest ticket first."""
         asked = window(limit, offset)
-        told = choice("reviewed", reviewed, ("true", "false"))
+        flag = choice("reviewed", reviewed, ("true", "false"))
         wanted = NightFilter(
             organization_id=organization_id or None,
-            reviewed=None if told is None else told == "true",
+            reviewed=None if flag is None else flag == "true",
             status=choice("eventStatus", event_status, STATUSES),
             title=title.strip() or None,
         )

@@ -67,7 +67,7 @@ class MongoReplica(Generic[T]):
         """
         fields = msgspec.to_builtins(value, builtin_types=(datetime,))
         versions = dict.fromkeys(fields, version) if value.__struct_config__.omit_defaults else {}
-        change = {name: _merged(name, name, told, version) for name, told in fields.items()}
+        change = {name: _merged(name, name, incoming, version) for name, incoming in fields.items()}
         change |= {
             f"versions.{name}": _merged(name, f"versions.{name}", version, version)
             for name in versions

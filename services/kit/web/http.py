@@ -319,10 +319,10 @@ CALLERS = {"caller": Provide(provide_caller), "visitor": Provide(provide_visitor
 def _health_route(service: str, api: "Api") -> Any:
     @get("/health", summary="Whether the service is alive", tags=["health"], sync_to_thread=False)
     def health() -> dict[str, str]:
-        told = {"status": api.status}
+        body = {"status": api.status}
         if api.signs_health:
-            told |= {"service": service, "timestamp": instant_text(utc_now())}
-        return told
+            body |= {"service": service, "timestamp": instant_text(utc_now())}
+        return body
 
     return health
 

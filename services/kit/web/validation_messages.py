@@ -27,7 +27,7 @@ _BOUND = re.compile(r"`(int|float)` (<=|>=|<|>) (\S+)")
 _KIND = re.compile(r"`([^`]+)`")
 _PATH = re.compile(r"(?P<words>.*) - at `\$\.?(?P<path>[^`]*)`", re.DOTALL)
 _LIMITS = {"<=": "at most", ">=": "at least", "<": "less than", ">": "more than"}
-_LONGEST_NAME = 100
+_MAX_NAME_LENGTH = 100
 _MISSING = re.compile(r"Object missing required field `(.+)`")
 
 
@@ -38,7 +38,7 @@ def megabytes(size: int) -> str:
 
 def shortened(name: str) -> str:
     """Return what a client called something, cut where an answer would repeat too much of it."""
-    return name if len(name) <= _LONGEST_NAME else f"{name[:_LONGEST_NAME]}..."
+    return name if len(name) <= _MAX_NAME_LENGTH else f"{name[:_MAX_NAME_LENGTH]}..."
 
 
 def expectation(words: str) -> str:
@@ -75,7 +75,7 @@ def invalid_error(error: msgspec.DecodeError, whole: str) -> InvalidError:
 
 def _without_middle(words: str) -> str:
     """Return a decoder's words without most of a long name or value that they quote."""
-    kept = 2 * _LONGEST_NAME
+    kept = 2 * _MAX_NAME_LENGTH
     return words if len(words) <= 2 * kept else f"{words[:kept]}...{words[-kept:]}"
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 from services.media import domain
 from services.media.application.ports import Store
 
-REST_SECONDS = 30.0
+POLL_INTERVAL_SECONDS = 30.0
 # Each under its key. To draw them here would keep Pillow in a process that decodes nothing.
 FOLDER = Path(__file__).with_name("defaults")
 
@@ -15,7 +15,7 @@ async def keep_defaults(store: Store) -> None:
     """See to it for ever that the default pictures are in the store."""
     while True:
         await store_defaults(store)
-        await asyncio.sleep(REST_SECONDS)
+        await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
 
 async def store_defaults(store: Store) -> None:

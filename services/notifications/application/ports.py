@@ -367,8 +367,10 @@ class Ports:
         if any(one in gone for one in about):
             return
         at = self.clock()
-        told = [one for one in user_ids if one not in gone and one != NOBODY]
-        await self.deliver([notification(kind, one, metadata, about, at, key) for one in told])
+        recipients = [one for one in user_ids if one not in gone and one != NOBODY]
+        await self.deliver(
+            [notification(kind, one, metadata, about, at, key) for one in recipients]
+        )
 
     async def deliver(self, news: Sequence[Notification]) -> None:
         """Store what users are told, in the caller's transaction, and have them hear of it."""

@@ -73,11 +73,11 @@ class WebPushUseCases(Deliveries):
             for one, number in devices.items()
             if number < recipient.number
         ]
-        told = await asyncio.gather(*pushes, return_exceptions=True)
-        failures = [one for one in told if isinstance(one, BaseException)]
+        outcomes = await asyncio.gather(*pushes, return_exceptions=True)
+        failures = [one for one in outcomes if isinstance(one, BaseException)]
         if failures:  # the others have it, and get it no second time
             raise failures[0]
-        return any(told)
+        return any(outcomes)
 
     async def _push(self, device: Subscription, recipient: Recipient) -> bool:
         """Push to a device, or forget one whose subscription has ended; ``False`` without news."""

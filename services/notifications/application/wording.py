@@ -211,8 +211,8 @@ MESSAGE: Final = "{senderName}: {message}"
 def line(item: Item, language: str) -> str:
     """Return what happened in one line."""
     event = item.event or Event()
-    told = item.metadata.items()
-    names = {key: " ".join(value.split()) for key, value in told if isinstance(value, str)}
+    fields = item.metadata.items()
+    names = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
     names.setdefault("eventName", event.name or "EvenToNight")
     names["when"] = _when(event, language)
     place = event.location_name, event.location_address

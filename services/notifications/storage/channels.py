@@ -93,12 +93,14 @@ class MongoRecipients:
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
         """Note that news was sent, or that there was none."""
-        told: Document = {f"{self._channel}.told": recipient.number}
+        progress: Document = {f"{self._channel}.told": recipient.number}
         if is_sent:
-            told[f"{self._channel}.sentAt"] = self._clock()
+            progress[f"{self._channel}.sentAt"] = self._clock()
         fields = ("retryAt", "tries", "claimedUntil", "priority")
         over = {f"{self._channel}.{field}": "" for field in fields}
-        await self._readers.update_one({"_id": recipient.user_id}, {"$set": told, "$unset": over})
+        await self._readers.update_one(
+            {"_id": recipient.user_id}, {"$set": progress, "$unset": over}
+        )
 
 
 def preferences(reader: Document) -> Preferences:

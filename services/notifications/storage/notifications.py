@@ -290,10 +290,10 @@ class MongoNotifications:
 
     async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         """Remove what was told of a kind about all of these, to a user or to everybody."""
-        told: Document = {"about": list(about), "type": kind}
+        query: Document = {"about": list(about), "type": kind}
         if user_id is not None:
-            told["userId"] = user_id
-        await self.remove(told)
+            query["userId"] = user_id
+        await self.remove(query)
 
     async def remove_rest(self) -> None:
         """Finish what `remove` began, until cancelled."""

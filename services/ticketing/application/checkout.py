@@ -263,8 +263,8 @@ class CheckoutUseCases(PaymentUseCases):
             refusal = await self.over_limit(order, types.values())
             if refusal is not None:
                 return refusal
-            told = outgoing_messages.order_changed(None, order, creator_id=creator_id)
-            stored = await self.store(None, order, *told, seen=types.values(), at_once=limited)
+            messages = outgoing_messages.order_changed(None, order, creator_id=creator_id)
+            stored = await self.store(None, order, *messages, seen=types.values(), at_once=limited)
             return order if stored else None
 
         held = await self.transaction(work)

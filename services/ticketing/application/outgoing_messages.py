@@ -35,26 +35,26 @@ def order_changed(
         "event_id": changed.event_id,
         "event_name": changed.checkout.title,
     }
-    told: list[Message] = [
+    messages: list[Message] = [
         OrderDisputed(**ids, creator_id=creator_id, outcome=dispute.outcome, dispute_id=dispute.id)
         for dispute in changed.payment.disputes
         if before is not None and dispute not in before.payment.disputes
     ]
     if changed.status == "COMPLETED" and (before is None or before.status != "COMPLETED"):
-        return [OrderConfirmed(**ids, creator_id=creator_id), *told]
+        return [OrderConfirmed(**ids, creator_id=creator_id), *messages]
     if before is None:
         return []
     if changed.status == "CANCELLED" and before.status == "PENDING":
         has_failed = changed.payment.is_processing and not changed.payment.received
-        told.append(OrderRejected(**ids, payment_failed=has_failed))
+        messages.append(OrderRejected(**ids, payment_failed=has_failed))
     if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
         is_whole = not changed.has_tickets(*SOLD)
         keeps = has_others or not is_whole
         unaware = creator_id if _is_refunded_unasked(before, changed) else None
-        told.append(
+        messages.append(
             OrderRefunded(**ids, keeps_tickets=keeps, is_whole=is_whole, creator_id=unaware)
         )
-    return told
+    return messages
 
 
 def _is_taken_back(before: Order, changed: Order) -> bool:

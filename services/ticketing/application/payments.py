@@ -115,7 +115,7 @@ class PaymentUseCases(Ports):
             UNMATCHED.inc()
             log.error("money came for an unknown order", order=order_id, payment=news.payment.id)
 
-    async def settle(self, order_id: str, told: Payment, news_id: str = "") -> Order | None:
+    async def settle(self, order_id: str, payment: Payment, news_id: str = "") -> Order | None:
         """Do what follows for an order from what is told of its money; once, however often told.
 
         Returns:
@@ -128,7 +128,7 @@ class PaymentUseCases(Ports):
             order = await self.orders.get(order_id)
             if order is None:
                 return None
-            informed = replace(order, payment=order.payment.with_news(told))
+            informed = replace(order, payment=order.payment.with_news(payment))
             return await self.advance(order, informed)
 
         return await self.transaction(work)
@@ -155,10 +155,10 @@ class PaymentUseCases(Ports):
             # Only a refund tells of it, and most changes are sales.
             may_refund = order.has_tickets(*SOLD) or outcome.refund_due > order.refund_due
             has_others = may_refund and await self.orders.has_others(order)
-            told = outgoing_messages.order_changed(
+            messages = outgoing_messages.order_changed(
                 order, numbered, creator_id=creator_id, has_others=has_others
             )
-            if await self.store(order, numbered, *told):
+            if await self.store(order, numbered, *messages):
                 return numbered
         raise AssertionError("an order that takes no more places can always be stored")
 

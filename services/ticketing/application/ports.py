@@ -421,5 +421,5 @@ class Ports:
         version = ticket_type.version + 1
         gone = replace(ticket_type, is_open=False, is_withdrawn=True, version=version)
         await self.types.save(gone)
-        told = TicketTypeDeleted(ticket_type_id=gone.id)
-        await self.outbox.append(told, key=gone.id, version=version)
+        message = TicketTypeDeleted(ticket_type_id=gone.id)
+        await self.outbox.append(message, key=gone.id, version=version)

@@ -48,10 +48,10 @@ class RefundUseCases(Ports):
         changed = orders.refunded(order, ticket_ids, status)
         numbered = replace(changed, version=order.version + 1)
         has_others = await self.orders.has_others(order)
-        told = outgoing_messages.order_changed(
+        messages = outgoing_messages.order_changed(
             order, numbered, creator_id=None, has_others=has_others
         )
-        await self.store(order, numbered, *told)
+        await self.store(order, numbered, *messages)
         return numbered
 
     async def run(self) -> None:

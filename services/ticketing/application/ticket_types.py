@@ -98,8 +98,8 @@ class TicketTypeUseCases(Ports):
             )
             made = await self._with_terms(new, terms, others, is_new=True)
             await self.types.insert(made)
-            told = outgoing_messages.type_created(made, self.clock())
-            await self.outbox.append(told, key=made.id, version=made.version)
+            message = outgoing_messages.type_created(made, self.clock())
+            await self.outbox.append(message, key=made.id, version=made.version)
             return made
 
         return await self.transaction(work)
@@ -132,8 +132,8 @@ class TicketTypeUseCases(Ports):
         """Store a changed type and tell of it; in the caller's transaction."""
         changed = replace(ticket_type, version=ticket_type.version + 1)
         await self.types.save(changed)
-        told = outgoing_messages.type_updated(changed, self.clock())
-        await self.outbox.append(told, key=changed.id, version=changed.version)
+        message = outgoing_messages.type_updated(changed, self.clock())
+        await self.outbox.append(message, key=changed.id, version=changed.version)
         return changed
 
     async def run(self) -> None:
@@ -168,7 +168,7 @@ class TicketTypeUseCases(Ports):
         has_limit = is_new and currency == money.DEFAULT_CURRENCY
         least = 0 if self.provider is None else self.provider.min_charge(currency)
         limits = {"least": least, "maximum": MAX_PRICE if has_limit else money.MAX_AMOUNT}
-        told: dict[str, Any] = {
+        fields: dict[str, Any] = {
             "description": terms.description
             if terms.description is UNSET
             else ticket_types.description(terms.description),
@@ -179,7 +179,7 @@ class TicketTypeUseCases(Ports):
             if terms.phases is UNSET
             else ticket_types.phases([_phase(one, currency, limits) for one in terms.phases]),
         }
-        given = {name: value for name, value in told.items() if value is not UNSET}
+        given = {name: value for name, value in fields.items() if value is not UNSET}
         changed = replace(before.resized(terms.quantity), currency=currency, **given)
         price = money.minor("price", terms.price, currency, **limits)
         ticket_types.check_period(changed.sale_start, changed.sale_end)

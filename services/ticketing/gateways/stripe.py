@@ -298,20 +298,22 @@ def _session(order: Order, cancel_url: str) -> Any:
 
 
 def _news(event: Any) -> News | None:
-    kind, told = event["type"], event["data"]["object"]
+    kind, resource = event["type"], event["data"]["object"]
     if kind in SESSIONS:
-        payment = _payment(told)
+        payment = _payment(resource)
         if kind == "checkout.session.async_payment_failed":
             payment = replace(payment, has_ended=True)
-        return News(id=event["id"], order_id=_order_id(told), payment=payment)
+        return News(id=event["id"], order_id=_order_id(resource), payment=payment)
     if kind == "charge.refunded":
-        refunded = Payment(id=told["payment_intent"] or "", refunded=told["amount_refunded"])
-        return News(id=event["id"], order_id=_order_id(told), payment=refunded)
+        refunded = Payment(
+            id=resource["payment_intent"] or "", refunded=resource["amount_refunded"]
+        )
+        return News(id=event["id"], order_id=_order_id(resource), payment=refunded)
     if kind in DISPUTES:
-        disputed = Payment(id=told["payment_intent"] or "", disputes=(_dispute(told),))
+        disputed = Payment(id=resource["payment_intent"] or "", disputes=(_dispute(resource),))
         return News(id=event["id"], payment=disputed)
-    if kind == "refund.failed" and _order_id(told):
-        _report_failed_refund(_order_id(told), told.get("failure_reason"))
+    if kind == "refund.failed" and _order_id(resource):
+        _report_failed_refund(_order_id(resource), resource.get("failure_reason"))
     return None
 
 
@@ -327,13 +329,15 @@ def _payment(session: Mapping[str, Any]) -> Payment:
     )
 
 
-def _dispute(told: Mapping[str, Any]) -> Dispute:
-    state: Any = {"won": "won", "warning_closed": "won", "lost": "lost"}.get(told["status"], "open")
-    if told["status"] == "prevented":  # resolved by giving the money back, or else blocked
-        card = (told.get("payment_method_details") or {}).get("card") or {}
+def _dispute(dispute: Mapping[str, Any]) -> Dispute:
+    state: Any = {"won": "won", "warning_closed": "won", "lost": "lost"}.get(
+        dispute["status"], "open"
+    )
+    if dispute["status"] == "prevented":  # resolved by giving the money back, or else blocked
+        card = (dispute.get("payment_method_details") or {}).get("card") or {}
         state = "lost" if card.get("case_type") == "resolution" else "won"
-    return Dispute(id=told["id"], amount=told["amount"], state=state)
+    return Dispute(id=dispute["id"], amount=dispute["amount"], state=state)
 
 
-def _order_id(told: Mapping[str, Any]) -> str:
-    return str((told.get("metadata") or {}).get("orderId", ""))
+def _order_id(resource: Mapping[str, Any]) -> str:
+    return str((resource.get("metadata") or {}).get("orderId", ""))

@@ -42,8 +42,8 @@ class Receipt(msgspec.Struct, frozen=True, rename="camel"):
     @property
     def waiting_for(self) -> list[str]:
         """The services that have not reported."""
-        told = {report.service for report in self.reports}
-        return [name for name in self.expected if name not in told]
+        reported = {report.service for report in self.reports}
+        return [name for name in self.expected if name not in reported]
 
 
 class StoredReceipts(Protocol):

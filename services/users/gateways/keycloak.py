@@ -420,9 +420,9 @@ async def _checked_input(call: Awaitable[object]) -> Any:
     except KeycloakError as error:
         if error.response_code == httpx.codes.CONFLICT:
             raise AlreadyRegisteredError("the username or the e-mail address is taken") from error
-        told = _error_body(error)
-        field, words = told.get("field"), _words(error)
-        if str(told.get("error", "")).startswith(WEAK):
+        body = _error_body(error)
+        field, words = body.get("field"), _words(error)
+        if str(body.get("error", "")).startswith(WEAK):
             field, words = "password", words.removeprefix("Invalid password: ")
         if " " not in words:  # one of Keycloak's inner codes, which say nothing to people
             words = REFUSED.get(str(field), "this value is not allowed")
@@ -473,15 +473,15 @@ def _credential(row: dict[str, Any]) -> Credential:
 
 def _error_body(error: KeycloakError) -> dict[str, Any]:
     try:
-        told: dict[str, Any] = msgspec.json.decode(error.response_body or b"")
+        body: dict[str, Any] = msgspec.json.decode(error.response_body or b"")
     except ValueError:
         return {}
-    return told
+    return body
 
 
 def _words(error: KeycloakError) -> str:
-    told = _error_body(error)
-    words = str(told.get("errorMessage") or told.get("error_description") or "")
-    for index, value in enumerate(told.get("params") or []):
+    body = _error_body(error)
+    words = str(body.get("errorMessage") or body.get("error_description") or "")
+    for index, value in enumerate(body.get("params") or []):
         words = words.replace(f"{{{index}}}", str(value))
     return words

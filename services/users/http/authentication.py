@@ -119,7 +119,7 @@ class SessionController(Controller):
         exception_handlers={Exception: exception_handler(problem)},
         summary="Mail a link for a new password",
     )
-    async def forgotten(
+    async def forgot_password(
         self,
         data: JSONBody[ForgottenRequest],
         passwords: NamedDependency[PasswordUseCases],

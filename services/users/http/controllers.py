@@ -60,7 +60,7 @@ class UserController(Controller):
         return SearchPage.of(page, lambda user: user_view(accounts, user))
 
     @get("/{user_id:str}", middleware=[cacheable], responses=documented(404, 503), summary="A user")
-    async def one(
+    async def get_user(
         self, user_id: FromPath[str], visitor: Visitor, accounts: NamedDependency[AccountUseCases]
     ) -> UserView:
         """Return the public view, or the whole account to its owner."""

@@ -123,8 +123,8 @@ class Keycloak:
         gone = [key for key in _made(observed, owned) if key not in desired]
         removed = [Action(NAME, "delete", *key, revokes=key in extra) for key in [*extra, *gone]]
         undeclared = removals(desired, observed)
-        told = [*notices(observed), *role_holders.notices(observed)]
-        return [*steps, *removed, *undeclared, *_rotations(observed), *told]
+        remarks = [*notices(observed), *role_holders.notices(observed)]
+        return [*steps, *removed, *undeclared, *_rotations(observed), *remarks]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps that remove the realm, or what we made in one that stays; pure.

@@ -129,19 +129,19 @@ class Connection(KeycloakOpenIDConnection):
     def _fault(self, method: str, path: str, status: int, content: bytes) -> SystemFaultError:
         """Return an error; what Keycloak will always refuse is an invalid reference."""
         request, words = f"{method} {path}", words_of(content)
-        told = f"{self._address}: {request}: {status} {words}"
+        message = f"{self._address}: {request}: {status} {words}"
         if status in {401, 403}:
             words = f"{self._address} refuses the administrator {request}: {words}"
             return SystemFaultError("KeycloakUnauthorized", words)
         if status >= httpx.codes.INTERNAL_SERVER_ERROR:
-            return SystemFaultError("KeycloakUnreachable", told)
+            return SystemFaultError("KeycloakUnreachable", message)
         if status == httpx.codes.BAD_REQUEST:
             words = f"{self._address} refuses {request}: {words}"
             return SystemFaultError("InvalidReference", words)
         if status == httpx.codes.CONFLICT:
-            return ExistsError("Progressing", told)
+            return ExistsError("Progressing", message)
         if status == httpx.codes.NOT_FOUND and path != LOGIN:
-            return MissingError("Progressing", told)
+            return MissingError("Progressing", message)
         return self._stranger(path, f"status {status}")
 
 

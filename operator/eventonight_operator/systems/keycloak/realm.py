@@ -307,11 +307,11 @@ class MailLogin:
             login = await self.fields()
         except ObjectRefusedError:
             login = {}  # The step that this leads to is refused, and says why.
-        told = {
+        masked = {
             name: AS_IN_SECRET if realm[name] == login.get(name) else "other"
             for name in (MAIL_USER, MAIL_DIGEST)
         }
-        return {**realm, **told}
+        return {**realm, **masked}
 
 
 def declared_entries(wanted: Identity) -> frozenset[str]:

@@ -450,8 +450,8 @@ async def _writes_blocked_by(client: Connection) -> str:
 
     Migrations block them, and backups, which forget to end it where they are cut off.
     """
-    told = await client.admin.command("serverStatus", repl=1, metrics=0, wiredTiger=0)
-    if told["repl"].get("userWriteBlockMode") == WRITES_BLOCKED:
+    status = await client.admin.command("serverStatus", repl=1, metrics=0, wiredTiger=0)
+    if status["repl"].get("userWriteBlockMode") == WRITES_BLOCKED:
         return "setUserWriteBlockMode"
     # The lock is told beside the operations, of which none is asked for.
     running = await client.admin.command("currentOp", opid=-1)

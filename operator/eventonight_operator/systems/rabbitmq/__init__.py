@@ -368,9 +368,9 @@ class RabbitMQ:
         """Note since when declared queues have been silent of which nothing else shows a life."""
         queues = [("queue", name) for name in topology.group_sizes(self._wanted)]
         doubtful = [key for key in queues if planning.is_doubtful(found, key)]
-        told = await asyncio.gather(*(self._works(client, key, found[key]) for key in doubtful))
+        verdicts = await asyncio.gather(*(self._works(client, key, found[key]) for key in doubtful))
         now = self._clock()
-        silent = [key for key, works in zip(doubtful, told, strict=True) if not works]
+        silent = [key for key, works in zip(doubtful, verdicts, strict=True) if not works]
         self._silent = {key: before.get(key, now) for key in silent}
         for key, since in self._silent.items():
             found[key] = {**found[key], "silent": now - since}

@@ -56,7 +56,7 @@ def plan(
     kept = [_careful(action, unsafe, sizes, observed) for action in steps]
     kept = with_rotations(_grant_last(wanted, kept, desired, observed, owned), observed)
     surplus = list(_surplus(wanted, unsafe, outranking, observed, owned))
-    told = [
+    notices = [
         *accounts.notices(observed, wanted.vhost, surplus),
         *policies.notices(desired, observed),
         *_missing_nodes(sizes, unsafe, observed),
@@ -64,7 +64,7 @@ def plan(
         *_foreign_bindings(desired, observed, surplus),
     ]
     # Limits go first: they may forbid what is to be made. Growth fails while a group elects.
-    return [*_undeclared(observed), *kept, *surplus, *_growth(sizes, observed), *told]
+    return [*_undeclared(observed), *kept, *surplus, *_growth(sizes, observed), *notices]
 
 
 def _grant_last(
