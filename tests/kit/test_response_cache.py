@@ -9,7 +9,7 @@ from typing import Any
 
 import httpx
 import pytest
-from litestar import Litestar, Request, get
+from litestar import Litestar, Request, get, put
 from litestar.exceptions import NotFoundException
 from litestar.params import FromPath
 
@@ -55,8 +55,14 @@ class Notes:
         async def note(request: Request[Any, Any, Any], name: FromPath[str]) -> dict[str, str]:
             return await self._note(request.headers.get("authorization", ""), name)
 
+        @put("/{name:str}", middleware=[response_cache.invalidating])
+        async def rewrite(request: Request[Any, Any, Any], name: FromPath[str]) -> None:
+            if request.headers["authorization"] != OWNER["Authorization"]:
+                raise NotFoundException
+            self.texts[name] = "second"
+
         for_guests = get("/stock/{name:str}", middleware=[response_cache.cacheable_for_guests])
-        app = Litestar([note, for_guests(note.fn)], openapi_config=None)
+        app = Litestar([note, rewrite, for_guests(note.fn)], openapi_config=None)
         app.state.response_cache = self.cache
         transport = httpx.ASGITransport(app)  # type: ignore[arg-type]
         self.http = httpx.AsyncClient(transport=transport, base_url="http://notes")
@@ -103,6 +109,14 @@ async def test_an_answer_ends_with_a_change_of_what_it_is_made_from(notes: Notes
     notes.cache.changed(["another"])
     assert "first" in await notes.text()
     notes.cache.changed(["open"])
+    assert "second" in await notes.text()
+
+
+async def test_a_write_ends_an_answer_before_the_stream_does_unless_refused(notes: Notes) -> None:
+    await notes.text()
+    await notes.http.put("/open", headers=OTHER)
+    assert ("first" in await notes.text(), notes.asked) == (True, 1)
+    await notes.http.put("/open", headers=OWNER)
     assert "second" in await notes.text()
 
 

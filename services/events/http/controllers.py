@@ -24,7 +24,7 @@ from services.events.http.schemas import (
     PosterForm,
     TagCategory,
 )
-from services.kit.caching.response_cache import cacheable
+from services.kit.caching.response_cache import cacheable, invalidating
 from services.kit.runtime.clock import utc_now
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, IdempotencyKey, Visitor
@@ -53,6 +53,7 @@ class EventController(Controller):
 
     path = "/"
     tags = ("events",)
+    middleware = (invalidating,)
 
     @post(
         "/",

@@ -41,6 +41,7 @@ MEMORY_SECONDS: Final = 10.0
 EVERYTHING: Final = object()
 AUTHORIZATION: Final = b"authorization"
 IF_NONE_MATCH: Final = b"if-none-match"
+UNSAFE_METHODS: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 CREDENTIALS: Final = frozenset({AUTHORIZATION, b"cookie"})
 
 
@@ -115,6 +116,27 @@ def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., 
 
 
 cacheable_for_guests = cacheable_unless(lambda _: True)
+
+
+def invalidating(app: ASGIApp) -> ASGIApp:
+    """Middleware of routes that change what their path names (RFC 9111, 4.4).
+
+    Before a write's success is sent, this process forgets all lists and what is made from those
+    ids. Other replicas, and whatever else it changed, follow by the change stream.
+    """
+
+    async def serve(scope: Scope, receive: Receive, send: Send) -> None:
+        async def forget_first(message: Message) -> None:
+            if (
+                message["type"] == "http.response.start"
+                and message["status"] < HTTPStatus.BAD_REQUEST
+            ):
+                scope["litestar_app"].state.response_cache.changed(scope["path_params"].values())
+            await send(message)
+
+        await app(scope, receive, forget_first if scope.get("method") in UNSAFE_METHODS else send)
+
+    return serve
 
 
 def with_etag(app: ASGIApp) -> ASGIApp:

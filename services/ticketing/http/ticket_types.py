@@ -8,7 +8,12 @@ from litestar import Controller, Request, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
-from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
+from services.kit.caching.response_cache import (
+    Public,
+    cacheable_for_guests,
+    invalidating,
+    mark_public,
+)
 from services.kit.runtime.clock import utc_now
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor, check_names
@@ -52,6 +57,7 @@ class TicketTypeController(Controller):
 
     path = "/ticket-types"
     tags = ("ticket types",)
+    middleware = (invalidating,)
     guards = (check_names,)
 
     @get("/values", summary="Usual names", sync_to_thread=False)
@@ -99,6 +105,7 @@ class EventController(Controller):
 
     path = "/events"
     tags = ("events",)
+    middleware = (invalidating,)
     guards = (check_names,)
 
     @get("/", responses=documented(400, 503), summary="Events with tickets")

@@ -7,7 +7,7 @@ from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, FromQuery, JSONBody, MultipartBody, QueryParameter
 
 from services.contracts.pictures import MAX_PICTURE_BYTES
-from services.kit.caching.response_cache import Public, cacheable, mark_public
+from services.kit.caching.response_cache import Public, cacheable, invalidating, mark_public
 from services.kit.web import paging
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.client_address import ClientAddress, provide_client_address
@@ -43,6 +43,7 @@ class UserController(Controller):
 
     path = "/"
     tags = ("users",)
+    middleware = (invalidating,)
     dependencies = CLIENT_ADDRESS
 
     @get("/search", responses=documented(400, 503), summary="Find users by the start of a name")
