@@ -335,49 +335,49 @@ spec:
     - name: users
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(users_queue)\.dlq)$
         read: ^(users_queue)(\.\d+)?$
       secretRef:
         name: users-rabbitmq
     - name: events
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(events\-service\-queue|events_likes_queue)\.dlq)$
         read: ^(events\-service\-queue|events_likes_queue)(\.\d+)?$
       secretRef:
         name: events-rabbitmq
     - name: media
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(media_queue)\.dlq)$
         read: ^(media_queue)(\.\d+)?$
       secretRef:
         name: media-rabbitmq
     - name: interactions
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(interactions_queue)\.dlq)$
         read: ^(interactions_queue)(\.\d+)?$
       secretRef:
         name: interactions-rabbitmq
     - name: chat
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(chat_queue)\.dlq)$
         read: ^(chat_queue)(\.\d+)?$
       secretRef:
         name: chat-rabbitmq
     - name: ticketing
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(ticketing_queue)\.dlq)$
         read: ^(ticketing_queue)(\.\d+)?$
       secretRef:
         name: ticketing-rabbitmq
     - name: notifications
       permissions:
         configure: ^$
-        write: ^eventonight$
+        write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
         read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
       secretRef:
         name: notifications-rabbitmq

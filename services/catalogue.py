@@ -127,13 +127,15 @@ def _queue(queue: Queue) -> dict[str, object]:
 
 
 def _account(name: str, declared: Sequence[Queue]) -> dict[str, object]:
-    own = [re.escape(queue.name) for queue in declared if queue.owner == name]
+    own = "|".join(re.escape(queue.name) for queue in declared if queue.owner == name)
     return {
         "name": name,
         "permissions": {
             "configure": "^$",
-            "write": f"^{EXCHANGE}$",
-            "read": rf"^({'|'.join(own)})(\.\d+)?$",
+            # To count its dead letters it needs some right on them (RabbitMQ 4.2.7); by this one
+            # it can neither read nor purge them.
+            "write": rf"^({EXCHANGE}|({own})\.dlq)$",
+            "read": rf"^({own})(\.\d+)?$",
         },
         "secretRef": {"name": f"{name}-rabbitmq"},
     }

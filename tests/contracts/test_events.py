@@ -1,12 +1,14 @@
 """The bytes of every event, kept as golden files: a changed one breaks who reads it today."""
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
 import hypothesis
 import msgspec
 import pytest
+import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -97,3 +99,15 @@ def test_any_bytes_are_refused_as_a_decode_error(body: bytes) -> None:
 def test_the_broker_document_names_every_event() -> None:
     document = json.loads(catalogue.asyncapi_document())
     assert set(document["channels"]) == {kind.routing_key for kind in MESSAGES}
+
+
+def test_only_its_owner_has_a_right_on_a_queues_dead_letters_and_not_that_to_read() -> None:
+    users = yaml.safe_load(catalogue.topology())["users"]
+    for queue in catalogue.queues():
+        rights = [
+            (user["name"], right)
+            for user in users
+            for right, pattern in user["permissions"].items()
+            if re.search(pattern, f"{queue.name}.dlq")
+        ]
+        assert rights == [(queue.owner, "write")]
