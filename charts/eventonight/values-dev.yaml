@@ -46,6 +46,7 @@ rabbitmq:
 
 keycloak:
   replicas: 1
+  # The quick compiler only, to start sooner. Where it stays up, sign-ins are cheaper without that flag.
   heap: -Xms128m -Xmx400m -XX:TieredStopAtLevel=1
   resources:
     requests: {cpu: 100m, memory: 512Mi}

@@ -87,7 +87,7 @@ data:
     cluster_formation.k8s.hostname_suffix = .{{ $domain }}
     cluster_formation.target_cluster_size_hint = {{ $v.nodes }}
     cluster_partition_handling = pause_minority
-    queue_master_locator = min-masters
+    queue_leader_locator = balanced
     collect_statistics_interval = 5000
     log.console.level = warning
     vm_memory_high_watermark.absolute = {{ $v.memoryMB }}MB
