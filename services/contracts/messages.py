@@ -195,8 +195,9 @@ class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     """Tickets of an order were taken back, or its money came too late; it is paid back.
 
-    `keeps_tickets` says whether the buyer has others for the event. `creator_id` is whose event it
-    is for, and only there where the refund was made at the provider: they know nothing of it yet.
+    `keeps_tickets` says whether the buyer has others for the event, or was let in. `creator_id` is
+    whose event it is for, and only there where the refund was made at the provider: they know
+    nothing of it yet.
     `is_whole` says that no ticket of this order is left; earlier versions did not tell.
     """
 

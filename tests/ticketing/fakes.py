@@ -227,7 +227,9 @@ class Orders:
 
     async def has_others(self, order: Order) -> bool:
         return any(
-            row.id != order.id and row.event_id == order.event_id and row.has_tickets(*SOLD)
+            row.id != order.id
+            and row.event_id == order.event_id
+            and any(ticket.keeps_place for ticket in row.tickets)
             for row in self.rows.values()
             if row.user_id == order.user_id
         )

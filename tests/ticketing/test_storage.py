@@ -347,6 +347,22 @@ async def test_of_a_buyers_orders_refunded_at_once_the_last_leaves_no_tickets(
     assert sum('"keepsTickets":true' in row for row in told) == 2
 
 
+@pytest.mark.parametrize("used", [0, 1])
+async def test_who_was_let_in_has_attended_whatever_is_paid_back(
+    replicas: list[Replica], used: int
+) -> None:
+    """Else an organization could keep a guest from reviewing, by taking a free ticket back."""
+    first, sold = replicas[0], await sell(replicas[0], price=0.0)
+    orders = [await first.buy(sold.id, "anna") for _ in range(2)]
+    assert await first.ports["orders"].admit(orders[used].tickets[0].id, utc_now(), None)
+    for order in orders:
+        await RefundUseCases(**first.ports).refund(
+            as_caller("club"), order.id, [order.tickets[0].id]
+        )
+    rows = first.database["outbox"].find({"routingKey": "payments.order.refunded"})
+    assert ['"keepsTickets":true' in str(row) async for row in rows] == [True] * 2
+
+
 async def test_fifty_doors_let_one_in(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0], price=0.0)
     ticket = (await replicas[0].buy(sold.id, "anna")).tickets[0].id

@@ -27,7 +27,7 @@ def order_changed(
         before: the order as it was, ``None`` for a new one.
         changed: the order as it is.
         creator_id: whose event it is for.
-        has_others: whether the buyer has good tickets for the event by other orders.
+        has_others: whether the buyer has good or used tickets for the event by other orders.
     """
     ids: dict[str, Any] = {
         "order_id": changed.id,
@@ -49,7 +49,7 @@ def order_changed(
         messages.append(OrderRejected(**ids, payment_failed=has_failed))
     if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
         is_whole = not changed.has_tickets(*SOLD)
-        keeps = has_others or not is_whole
+        keeps = has_others or any(ticket.keeps_place for ticket in changed.tickets)
         unaware = creator_id if _is_refunded_unasked(before, changed) else None
         messages.append(
             OrderRefunded(**ids, keeps_tickets=keeps, is_whole=is_whole, creator_id=unaware)

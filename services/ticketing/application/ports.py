@@ -197,7 +197,7 @@ class Orders(Protocol):
         ...
 
     async def has_others(self, order: Order) -> bool:
-        """Tell whether a buyer has good tickets for the same event by other orders."""
+        """Tell whether a buyer has good or used tickets for the same event by other orders."""
         ...
 
     async def event_ids(self, user_id: str) -> Collection[str]:

@@ -192,9 +192,11 @@ class MongoOrders:
         return next((int(row["count"]) for row in await rows.to_list()), 0)
 
     async def has_others(self, order: Order) -> bool:
-        """Tell whether a buyer has good tickets for the same event by other orders."""
+        """Tell whether a buyer has good or used tickets for the same event by other orders."""
         others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
-        sold = {"tickets.status": {"$in": [*SOLD]}}
+        sold = {
+            "$or": [{"tickets.status": {"$in": [*SOLD]}}, {"tickets.usedAt": {"$type": "date"}}]
+        }
         # Written, not only read: two refunds at once would each count on the other's tickets.
         done = await self._rows.update_one(others | sold, mongo.LOCK, session=mongo.session())
         if not done.matched_count:  # and one that is paid just now would be missed
