@@ -285,6 +285,29 @@ async def test_a_week_of_news_is_one_digest_a_day_on_any_number_of_replicas(post
     assert sent == [sent[0] + timedelta(days=day) for day in range(7)]
 
 
+@pytest.mark.parametrize("kind", ["friend-goes", "order-confirmed"])
+async def test_no_mail_invites_to_a_cancelled_night(post: Post, kind: ListedKind) -> None:
+    await post.stored.prefer("anna", Preferences(mailed=frozenset({kind})))
+    await post.tell(kind, "first", "e")
+    assert len(await post.send(minutes=6)) == 1
+    await post.tell(kind, "second", "e")
+    await stores(post.database)["events"].put("e", Event(status="CANCELLED"), 2)
+    assert len(await post.send(hours=1)) == 1
+
+
+async def test_a_cancellation_has_the_date_of_a_night_that_was_deleted_since(post: Post) -> None:
+    await post.tell("event-cancelled", "gone", timeZone="Europe/Rome")
+    (mail,) = await post.send(minutes=6)
+    assert "Notte, 2 maggio 2026, 22:00 CEST, è annullato" in mail.text
+
+
+async def test_a_change_names_the_end_too(post: Post) -> None:
+    await stores(post.database)["events"].put("e", Event(end_date="2026-05-03T02:00:00"), 2)
+    await post.tell("event-changed", "e")
+    (mail,) = await post.send(minutes=6)
+    assert "22:00 CEST - 3 maggio 2026, 04:00 CEST" in mail.text
+
+
 async def test_a_crowd_of_sales_hides_no_dispute_before_it(post: Post) -> None:
     mailed: frozenset[ListedKind] = frozenset({"payment-disputed", "tickets-sold"})
     await post.stored.prefer("anna", Preferences(mailed=mailed))

@@ -152,4 +152,9 @@ class AnnouncementUseCases(Ports):
 
 
 def _cancellation(event_id: str, event: Event) -> Mapping[str, Any]:
-    return {"eventId": event_id, "eventName": event.name, "date": event.date}
+    return {
+        "eventId": event_id,
+        "eventName": event.name,
+        "date": event.date,
+        "timeZone": event.time_zone,
+    }

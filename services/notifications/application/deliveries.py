@@ -149,6 +149,8 @@ def _is_news(one: Notification, event: Event | None) -> bool:
     """Tell whether something is still as it was told, and somebody else's doing."""
     if one.type == "reminder" and event is not None and one.metadata["date"] != event.date:
         return False  # another one comes before the new date
-    if one.type in {"reminder", "event-changed", "new_event"}:
+    if one.type in {"reminder", "event-changed", "new_event", "friend-goes"}:
         return event is not None and event.is_public
+    if one.type == "order-confirmed":
+        return event is None or event.status != "CANCELLED"
     return one.metadata.get("senderId") != one.user_id

@@ -87,11 +87,11 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Tes billets pour {eventName} sont prêts : {when}{where}",
     },
     "order-refunded": {
-        "en": "What you paid for {eventName} is refunded",
-        "it": "Quanto hai pagato per {eventName} viene rimborsato",
-        "de": "Was du für {eventName} bezahlt hast, wird erstattet",
-        "es": "Se te devuelve lo que pagaste por {eventName}",
-        "fr": "Ce que tu as payé pour {eventName} est remboursé",
+        "en": "Tickets for {eventName} are void: you get back what you paid for them",
+        "it": "Biglietti annullati per {eventName}: ti viene rimborsato il loro prezzo",
+        "de": "Tickets für {eventName} sind storniert: Du bekommst ihren Preis zurück",
+        "es": "Se han anulado entradas de {eventName}: se te devuelve su precio",
+        "fr": "Des billets pour {eventName} sont annulés : leur prix te sera remboursé",
     },
     "payment-failed": {
         "en": "Your payment for {eventName} failed: the order is cancelled",
@@ -210,11 +210,16 @@ MESSAGE: Final = "{senderName}: {message}"
 
 def line(item: Item, language: str) -> str:
     """Return what happened in one line."""
-    event = item.event or Event()
+    # Of a night that was deleted since, only the notification knows.
+    event = item.event or Event(
+        date=item.metadata.get("date"), time_zone=item.metadata.get("timeZone")
+    )
     fields = item.metadata.items()
     names = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
     names.setdefault("eventName", event.name or "EvenToNight")
-    names["when"] = _when(event, language)
+    names["when"] = _when(event.date, event.time_zone, language)
+    if item.kind == "event-changed" and event.end_date:  # which may be all that changed
+        names["when"] += f" - {_when(event.end_date, event.time_zone, language)}"
     place = event.location_name, event.location_address
     names["where"] = "".join(f", {part}" for part in place if part)
     words = OUTCOMES.get(names.get("outcome", "")) or LINES.get(item.kind, {FALLBACK: MESSAGE})
@@ -254,12 +259,11 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
     )
 
 
-def _when(event: Event, language: str) -> str:
-    """Return when an event begins by the clocks of its place: ``2 May 2026, 22:00 CEST``."""
-    if event.date is None:
+def _when(date: str | None, zone: str | None, language: str) -> str:
+    """Return a date in UTC by the clocks of a place: ``2 May 2026, 22:00 CEST``."""
+    if date is None:
         return ""
-    begins = datetime.fromisoformat(event.date).replace(tzinfo=UTC)
-    there = begins.astimezone(ZoneInfo(event.time_zone or "UTC"))
+    there = datetime.fromisoformat(date).replace(tzinfo=UTC).astimezone(ZoneInfo(zone or "UTC"))
     locale = _known(language).replace("en", "en_GB")
     return f"{format_date(there.date(), 'long', locale=locale)}, {there:%H:%M %Z}"
 
