@@ -2,6 +2,7 @@
 
 import ast
 import re
+import statistics
 import subprocess
 from collections import Counter
 from collections.abc import Iterator
@@ -16,6 +17,7 @@ MAX_MODULE_LINES = 500
 MAX_WIRING_LINES = 65
 MAX_FOLDER_FILES = 15
 MAX_KIT_MODULES = 12
+MAX_COMPONENT_LINES, MAX_MEDIAN_COMPONENT_LINES = 250, 60
 
 
 def tracked(*patterns: str) -> list[Path]:
@@ -38,6 +40,13 @@ def longer_than(lines: int, paths: list[Path]) -> list[str]:
     return [
         str(path.relative_to(ROOT)) for path in paths if len(path.read_text().splitlines()) > lines
     ]
+
+
+def test_web_components_are_short() -> None:
+    components = tracked("web/src/*.vue")
+    assert longer_than(MAX_COMPONENT_LINES, components) == []
+    lengths = [len(path.read_text().splitlines()) for path in components]
+    assert statistics.median(lengths) <= MAX_MEDIAN_COMPONENT_LINES
 
 
 def test_the_operator_folder_is_no_package() -> None:
