@@ -11,7 +11,7 @@ import msgspec
 
 from benchmarks.floors import listener
 from benchmarks.measuring.raw_driver import raw_driver
-from services.events.domain import times
+from services.contracts import nights
 from services.events.storage.search.index_scan import DERIVED
 from services.kit.storage.mongo import Document, Mongo
 
@@ -59,7 +59,7 @@ def _view(row: Document) -> Document:
         "poster": row["poster"],
         "tags": row["tags"],
         "date": date.isoformat(),
-        "nightOf": str(times.night_of(date, row["timeZone"])),
+        "nightOf": str(nights.night_of(date, row["timeZone"])),
         "timeZone": row["timeZone"],
         "location": place,
     }

@@ -6,7 +6,7 @@ import pytest
 from msgspec.structs import asdict
 
 from error_assertions import refusal
-from services.contracts import texts
+from services.contracts import nights, texts
 from services.events.domain import times
 from services.events.domain.event import Draft, Event, Location, Status
 from services.events.domain.search import facets
@@ -97,7 +97,7 @@ def test_what_is_on_counts_as_completed_as_before() -> None:
     ],
 )
 def test_a_night_past_midnight_belongs_to_the_day_it_began(moment: str, day: str) -> None:
-    assert times.night_of(at(moment), ROME).isoformat() == day
+    assert nights.night_of(at(moment), ROME).isoformat() == day
 
 
 @pytest.mark.parametrize(

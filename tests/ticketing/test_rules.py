@@ -80,6 +80,13 @@ def test_a_night_begins_at_its_date_unless_it_is_cancelled() -> None:
     assert not replace(night, status="CANCELLED").has_begun(LATER)
 
 
+def test_money_buys_nothing_from_the_morning_after_a_night_without_an_end() -> None:
+    night = Event(status="COMPLETED", date="2026-05-01T20:00:00", time_zone="Europe/Rome")
+    morning = NOW + timedelta(hours=8)
+    assert [night.honours(NOW, at) for at in (morning - SECOND, morning)] == [True, False]
+    assert replace(night, end_date="2026-05-02T10:00:00").honours(NOW, morning)
+
+
 def test_a_refund_at_the_provider_takes_back_no_used_ticket() -> None:
     order = told(order_of(1_000, 2_000), PAID).moved({"ACTIVE"}, "USED", [FIRST])
     assert told(order, Payment(refunded=1_000)).tickets == order.tickets

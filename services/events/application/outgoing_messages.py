@@ -10,8 +10,8 @@ from services.contracts.messages import (
     EventUpdated,
     Message,
 )
+from services.contracts.nights import night_of
 from services.events.domain.event import Event, Location, Status
-from services.events.domain.times import night_of
 from services.kit.runtime.clock import local_text
 
 

@@ -10,7 +10,7 @@ from typing import Any, Final
 import msgspec
 from msgspec.structs import asdict, replace
 
-from services.contracts import texts
+from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
 from services.events.domain import times
 
@@ -103,7 +103,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def ends_at(self) -> datetime | None:
         """When it is over: at its end, else in the morning after it began."""
         date = self.date
-        return None if date is None else times.end_of(date, self.end_date, self.time_zone)
+        return None if date is None else nights.end_of(date, self.end_date, self.time_zone)
 
     def with_current_status(self, now: datetime) -> "Event":
         """Return the event as it is to be shown: completed once it began, ongoing until its end."""

@@ -1,20 +1,17 @@
-"""When a night is: how long it lasts, and which stretch of time people mean by tonight; no I/O.
+"""When a night is: how long it may be, and which stretch of time people mean by tonight; no I/O.
 
-Instants are naive UTC, as events hold them. A night belongs to the day on which it began: until six
-in the morning it is still yesterday's.
+Instants are naive UTC, as events hold them.
 """
 
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import datetime, time, timedelta
 from typing import Final
-from zoneinfo import ZoneInfo
 
 from services.contracts.errors import InvalidError
+from services.contracts.nights import instant, morning_after, night_of
 
 WHENS: Final = ("now", "tonight", "weekend")
-MORNING: Final = time(6)
 EVENING: Final = time(18)
-MIN_LENGTH: Final = timedelta(hours=4)
 MAX_LENGTH: Final = timedelta(days=14)
 LAST_MOMENT: Final = timedelta(milliseconds=1)
 FRIDAY: Final = 4
@@ -28,35 +25,6 @@ class Stretch:
 
     start: datetime
     end: datetime
-
-
-def local(moment: datetime, zone: str | None) -> datetime:
-    """Return the wall clock's time of an instant, without zone."""
-    return moment.replace(tzinfo=UTC).astimezone(_zone(zone)).replace(tzinfo=None)
-
-
-def instant(wall: datetime, zone: str | None) -> datetime:
-    """Return the instant at which a wall clock shows a time, the first if it does so twice."""
-    return wall.replace(tzinfo=_zone(zone)).astimezone(UTC).replace(tzinfo=None)
-
-
-def _zone(name: str | None) -> ZoneInfo:
-    return ZoneInfo(name or "UTC")
-
-
-def night_of(moment: datetime, zone: str | None) -> date:
-    """Return the day that the night of an instant began on."""
-    return (local(moment, zone) - timedelta(hours=MORNING.hour)).date()
-
-
-def morning_after(day: date, zone: str | None) -> datetime:
-    """Return when the night of a day is over."""
-    return instant(datetime.combine(day + timedelta(days=1), MORNING), zone)
-
-
-def end_of(start: datetime, end: datetime | None, zone: str | None) -> datetime:
-    """Return when something ends that may not say so itself."""
-    return end or max(morning_after(night_of(start, zone), zone), start + MIN_LENGTH)
 
 
 def when(name: str | None) -> str | None:

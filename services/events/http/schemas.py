@@ -9,7 +9,7 @@ import msgspec
 from litestar.datastructures import UploadFile
 from msgspec import Meta
 
-from services.contracts import texts
+from services.contracts import nights, texts
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import address_now
 from services.events.domain import event as domain
@@ -268,7 +268,7 @@ def view(event: Event, media: str) -> EventView:
         tags=list(event.tags) or None,
         date=None if event.date is None else local_text(event.date),
         end_date=None if event.end_date is None else local_text(event.end_date),
-        night_of=None if event.date is None else str(times.night_of(event.date, event.time_zone)),
+        night_of=None if event.date is None else str(nights.night_of(event.date, event.time_zone)),
         time_zone=event.time_zone,
         ongoing=event.ongoing or None,
         location=event.location,

@@ -5,10 +5,11 @@ from datetime import datetime, timedelta
 
 import msgspec
 
+from services.contracts import nights
 from services.contracts.errors import ForbiddenError
 from services.contracts.messages import NOBODY, EventCreated, EventDetails, EventStatus
 
-# One without an end of its own is over in the morning after it began.
+# For so long the door admits to one without an end of its own, which may go on past its morning.
 MAX_DURATION = timedelta(days=1)
 
 
@@ -75,7 +76,9 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def honours(self, ordered_at: datetime, now: datetime) -> bool:
         """Tell whether money that comes now still buys the tickets of an order."""
         is_called_off = self.refunded_at is not None and ordered_at <= self.refunded_at
-        return self.status != "CANCELLED" and not is_called_off and not self.has_ended(now)
+        start, end = begins(self), datetime.fromisoformat(self.end_date) if self.end_date else None
+        is_past = start and nights.end_of(start, end, self.time_zone) <= now.replace(tzinfo=None)
+        return self.status != "CANCELLED" and not is_called_off and not is_past
 
     def check_visible(self, visitor_id: str | None) -> None:
         """Check that somebody may see what is sold: anybody, while it is.

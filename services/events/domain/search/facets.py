@@ -6,6 +6,7 @@ from datetime import date, datetime, time, timedelta
 from math import inf
 from typing import Final
 
+from services.contracts import nights
 from services.contracts.errors import InvalidError
 from services.events.domain import times
 
@@ -68,7 +69,7 @@ def date_ranges(now: datetime, zone: str | None) -> list[DateRange]:
         now: naive UTC.
         zone: its IANA name, ``None`` for UTC.
     """
-    today, second = times.local(now, zone).date(), now.replace(microsecond=0)
+    today, second = nights.local(now, zone).date(), now.replace(microsecond=0)
     weekend = times.stretch("weekend", second, zone)
     return [
         _days("today", today, 1, zone),
@@ -83,7 +84,7 @@ def date_ranges(now: datetime, zone: str | None) -> list[DateRange]:
 
 def _days(name: str, first: date, count: int, zone: str | None) -> DateRange:
     midnight, end = (
-        times.instant(datetime.combine(day, time()), zone)
+        nights.instant(datetime.combine(day, time()), zone)
         for day in (first, first + timedelta(days=count))
     )
     return DateRange(name, midnight, end - timedelta(seconds=1))
