@@ -24,6 +24,8 @@ from services.ticketing.domain.ticket_types import TicketType
 COLLECTION = "orders"
 # When to try again what a provider did not answer, or a process did not end.
 PAUSE = timedelta(seconds=30)
+# So that a place is free a minute after its hold, though three tries fail.
+HOLD_PAUSE = timedelta(seconds=15)
 AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 # More events than anybody has tickets of.
 MAX_EVENTS = 5_000
@@ -227,17 +229,19 @@ class MongoOrders:
         Holds go by their time. Refunds go round robin by event: those of a large night take hours.
         """
         if due == "hold":
-            return await self._claim({"status": "PENDING"}, now)
+            return await self._claim({"status": "PENDING"}, now, HOLD_PAUSE)
         for after in dict.fromkeys((self._last_refunded_event, "")):
             owing = {**OWING, "eventId": {"$gt": after}}
-            order = await self._claim(owing, now, "eventId")
+            order = await self._claim(owing, now, PAUSE, "eventId")
             self._last_refunded_event = order.event_id if order else ""
             if order:
                 return order
         return None
 
-    async def _claim(self, query: Document, now: datetime, *first_by: str) -> Order | None:
-        row = await mongo.claim_due(self._rows, query, now, until=now + PAUSE, first_by=first_by)
+    async def _claim(
+        self, query: Document, now: datetime, pause: timedelta, *first_by: str
+    ) -> Order | None:
+        row = await mongo.claim_due(self._rows, query, now, until=now + pause, first_by=first_by)
         return None if row is None else from_document(row, Order)
 
     async def overdue(self, since: datetime) -> int:
