@@ -292,6 +292,23 @@ async def test_a_misspelt_parameter_is_told_which_there_are(product: Client) -> 
     assert "types" not in answer.text
 
 
+async def test_a_disputed_ticket_is_told_from_one_that_was_paid_back(
+    product: Client, night: tuple[Person, str, str]
+) -> None:
+    buyer = await product.register()
+    begun = (await product.checkout(buyer, night[2])).json()
+    await product.choose(begun["redirectUrl"], "pay")
+    await product.order(buyer, begun["orderId"], "COMPLETED")
+
+    async def disputed() -> list[str]:
+        answer = await product.ticketing("GET", f"/users/{buyer.id}/tickets", headers=buyer.auth)
+        return [one["status"]["value"] for one in answer.json()["items"] if one.get("isDisputed")]
+
+    assert await disputed() == []
+    await product.choose(begun["redirectUrl"], "dispute")
+    assert await eventually(disputed) == ["CANCELLED"]
+
+
 async def webhook(product: Client, body: str, *, age: int = 0, key: str = "") -> int:
     """Send a body that was signed `age` seconds ago, and return the status."""
     key = key or product.servers.setup.site.secret("payments")["webhookSecret"]

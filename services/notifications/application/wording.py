@@ -87,11 +87,11 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Tes billets pour {eventName} sont prêts : {when}{where}",
     },
     "order-refunded": {
-        "en": "Tickets for {eventName} are void: you get back what you paid for them",
-        "it": "Biglietti annullati per {eventName}: ti viene rimborsato il loro prezzo",
-        "de": "Tickets für {eventName} sind storniert: Du bekommst ihren Preis zurück",
-        "es": "Se han anulado entradas de {eventName}: se te devuelve su precio",
-        "fr": "Des billets pour {eventName} sont annulés : leur prix te sera remboursé",
+        "en": "A refund for {eventName}: your tickets show what is still valid",
+        "it": "Un rimborso per {eventName}: nei tuoi biglietti vedi quali restano validi",
+        "de": "Eine Erstattung für {eventName}: Unter deinen Tickets siehst du, was noch gilt",
+        "es": "Un reembolso de {eventName}: en tus entradas ves cuáles siguen siendo válidas",
+        "fr": "Un remboursement pour {eventName} : tes billets indiquent ce qui reste valable",
     },
     "payment-failed": {
         "en": "Your payment for {eventName} failed: the order is cancelled",

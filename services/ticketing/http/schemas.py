@@ -152,7 +152,7 @@ class StatusView(View, frozen=True):
 
 
 class TicketView(View, frozen=True, kw_only=True):
-    """A ticket."""
+    """A ticket; one that is disputed is CANCELLED only until the buyer's bank decides."""
 
     id: str
     order_id: str
@@ -164,6 +164,7 @@ class TicketView(View, frozen=True, kw_only=True):
     price: MoneyView
     purchase_date: str
     status: StatusView
+    is_disputed: bool | None = None
     used_at: str | None = None
     code: Annotated[
         str | None,
@@ -367,6 +368,7 @@ def ticket(found: tuple[Order, Ticket], codes: Mapping[str, str] | None = None) 
         price=money(own.price, one.currency),
         purchase_date=instant_text(one.created_at),
         status=StatusView("CANCELLED" if own.status == "DISPUTED" else own.status),
+        is_disputed=own.status == "DISPUTED" or None,
         used_at=_text(own.used_at),
         code=(codes or {}).get(own.id),
     )

@@ -23,6 +23,7 @@ export function changesTickets({ data }: Push): boolean {
     "order-confirmed",
     "order-refunded",
     "payment-failed",
+    "payment-disputed",
   ];
   return types.includes(data.type ?? "");
 }

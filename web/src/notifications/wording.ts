@@ -26,7 +26,7 @@ const PLACES: Record<Kind, Place> = {
   "follow-suggestion": "person",
   "friend-goes": "event",
   "order-confirmed": "tickets",
-  "order-refunded": "event",
+  "order-refunded": "tickets",
   "payment-failed": "event",
   "payment-disputed": "event",
   "tickets-sold": "sales",

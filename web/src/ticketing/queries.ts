@@ -63,7 +63,8 @@ export function useReturnedNights() {
     key: () => ["ticketing", "returned", userId.value],
     query: async () => {
       const tickets = (await ticketsOf()).filter(isPaid);
-      const isBack = ({ status }: Ticket) => ["REFUNDED", "CANCELLED"].includes(status.value);
+      const isBack = ({ status, isDisputed }: Ticket) =>
+        !isDisputed && ["REFUNDED", "CANCELLED"].includes(status.value);
       const good = new Set(tickets.filter((one) => !isBack(one)).map(({ eventId }) => eventId));
       const back = tickets.filter(isBack).map(({ eventId }) => eventId);
       return [...new Set(back)].filter((id) => !good.has(id));

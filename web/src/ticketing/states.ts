@@ -14,7 +14,7 @@ export function isPaid({ status }: Ticket): boolean {
 }
 
 /** Returns what became of a ticket, an empty text for a good one. */
-export function state({ status }: Pick<Ticket, "status">): string {
-  const key = WORDS[status.value];
+export function state({ status, isDisputed }: Pick<Ticket, "status" | "isDisputed">): string {
+  const key = isDisputed ? "ticketing.suspended" : WORDS[status.value];
   return key ? t(key) : "";
 }
