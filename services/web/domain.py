@@ -13,6 +13,13 @@ from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
 
 SITE: Final = "EvenToNight"
 THEMES: Final = ("system", "dark", "light")
+CANCELLED: Final = {
+    "en": "Cancelled",
+    "it": "Annullato",
+    "de": "Abgesagt",
+    "es": "Cancelado",
+    "fr": "Annulé",
+}
 MAX_SUMMARY: Final = 200
 # What the built page has where ours goes.
 ROOT, TITLE = '<html lang="en" data-theme="system">', f"<title>{SITE}</title>"
@@ -68,6 +75,7 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
         data: what schema.org calls it.
         poster: address of the first poster that the app shows there, if any.
         answers: what the app asks services for first, as JSON by path.
+        is_cancelled: whether previews of links to it have to say so.
     """
 
     title: str = ""
@@ -77,6 +85,7 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
     data: Mapping[str, Any] | None = None
     poster: str = ""
     answers: Mapping[str, str] = {}
+    is_cancelled: bool = False
 
 
 class MapSource(msgspec.Struct, frozen=True):
@@ -186,10 +195,11 @@ def _poster(url: str, sizes: str) -> Sequence[str]:
 def _lines(origin: str, where: Address, head: Head) -> Sequence[str]:
     title = f"{head.title} · {SITE}" if head.title else SITE
     own = _link(origin, where.language, where.path)
+    prefix = f"{CANCELLED[where.language]} · " if head.is_cancelled else ""
     properties = {
         "og:site_name": SITE,
         "og:type": head.kind,
-        "og:title": head.title or SITE,
+        "og:title": prefix + (head.title or SITE),
         "og:description": head.summary,
         "og:url": own,
         "og:image": head.picture,

@@ -108,6 +108,7 @@ class HttpSubjects:
             picture=found.poster,
             data=_data(found, when),
             poster=found.poster,
+            is_cancelled=found.status == "CANCELLED",
             answers={f"{EVENTS_PATH}{path}": content.decode()},
         )
 

@@ -40,6 +40,8 @@ class Subjects:
         self.asked += 1
         if self.away:
             raise UnavailableError("away")
+        if event_id == "off":
+            return Head(title="Notte", is_cancelled=True)
         if event_id != "e1":
             raise NotFoundError("none")
         data = {"@type": "Event", "name": "</script><script>alert(1)"}
@@ -106,6 +108,12 @@ async def test_an_event_is_told_of_before_any_script_runs(site: httpx.AsyncClien
     assert f'<link rel="canonical" href="{ORIGIN}/it/events/e1">' in text
     for language in LANGUAGES:
         assert f'hreflang="{language}" href="{ORIGIN}/{language}/events/e1"' in text
+
+
+async def test_the_preview_of_a_cancelled_night_says_so(site: httpx.AsyncClient) -> None:
+    pages = {language: await site.get(f"/{language}/events/off") for language in LANGUAGES}
+    assert all(page.status_code == 200 for page in pages.values())
+    assert '<meta property="og:title" content="Annullato · Notte">' in pages["it"].text
 
 
 async def test_a_page_names_what_its_scripts_would_only_ask_for_later(
