@@ -286,10 +286,12 @@ class Seed:
             return False
         path, body = f"interactions/events/{event_id}/reviews", review._asdict()
         answer = body.pop("answer")
-        made = await self._once_known(
-            path, member, unknown={400, 404}, json={"userId": member.id, **body}
-        )
-        if answer and made.is_success:
+        own = f"interactions/users/{member.id}/reviews/{event_id}"
+        stored = await self._call("GET", own, expected={200, 404})
+        if not stored.is_success:
+            body["userId"] = member.id
+            await self._once_known(path, member, unknown={400, 404}, json=body)
+        if answer and not stored.json().get("answer"):
             path, headers = f"{path}/{member.id}/answer", organizer.headers
             await self._call("PUT", path, json={"text": answer}, headers=headers, expected={200})
         return True
