@@ -348,6 +348,16 @@ tests:
     eval_time: 10m
     exp_samples:
     - {labels: '{alertname="EvenToNightQuorumCritical"}', value: 1}
+- name: EvenToNightQuorumCritical fires through a change of the operator's leader
+  interval: 30s
+  input_series:
+  - {series: 'eventonight_operator_quorum_critical{namespace="n",name="etn",system="mongodb",instance="a"}', values: 1x5 stale}
+  - {series: 'eventonight_operator_quorum_critical{namespace="n",name="etn",system="mongodb",instance="b"}', values: _x8 1x10}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 6m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightQuorumCritical"}', value: 1}
 - name: EvenToNightQuorumCritical does not fire
   interval: 1m
   input_series:

@@ -130,7 +130,10 @@ groups:
       summary: "a member of {{ $labels.system }} is down or behind"
       runbook_url: docs/alerts/ahead.md#eventonightmembermissing
   - alert: EvenToNightQuorumCritical
-    expr: max by (namespace, name, system) (eventonight_operator_quorum_critical) > 0
+    # Between two leaders of the operator the last value counts, or the five minutes would begin anew.
+    expr: >-
+      (max by (namespace, name, system) (eventonight_operator_quorum_critical)
+      or max by (namespace, name, system) (last_over_time(eventonight_operator_quorum_critical[2m]))) > 0
     for: 5m
     labels: {severity: critical}
     annotations:
