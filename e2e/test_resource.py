@@ -2,10 +2,13 @@
 
 import json
 import os
+import statistics
 import subprocess
 import sys
 import time
+import timeit
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -54,7 +57,7 @@ def replicas(cluster: Cluster, name: str) -> tuple[int, int]:
     return found["spec"]["replicas"], found["status"].get("availableReplicas", 0)
 
 
-def test_the_line_that_people_see_first_is_full(etn: Installation) -> None:
+def test_the_line_that_people_see_first_is_full(etn: Installation, thresholds: Thresholds) -> None:
     found = etn.get()
     assert found["status"]["observedGeneration"] == found["metadata"]["generation"]
     header, row = etn.cluster.kubectl("get", "etn", etn.name).splitlines()
@@ -81,6 +84,12 @@ def test_the_line_that_people_see_first_is_full(etn: Installation) -> None:
     code, said = plugin(etn.cluster, "status")
     assert code == 0, said
     assert f"● {etn.name}" in said
+    status, diff = (
+        statistics.median(timeit.repeat(partial(plugin, etn.cluster, word), repeat=3, number=1))
+        for word in ("status", "diff")
+    )
+    what = f"kubectl etn status ({status:.1f} s; 1.5 are wanted) / diff"
+    thresholds.hold(what, status / diff, 0.7, "times")
 
 
 @pytest.mark.parametrize("seconds", [PASSES_SECONDS, pytest.param(600.0, marks=pytest.mark.long)])

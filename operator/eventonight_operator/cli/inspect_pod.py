@@ -11,9 +11,9 @@ from urllib.parse import quote
 import msgspec
 
 from eventonight_operator.controller.installation import Installation
+from eventonight_operator.controller.overview import Overview, overview_of
 from eventonight_operator.controller.system_runs import terms_of
 from eventonight_operator.engine.fencing import FENCE
-from eventonight_operator.engine.plan import Objects
 from eventonight_operator.engine.secretstore import authority, credentials
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.access import find
@@ -21,8 +21,6 @@ from eventonight_operator.kube.client import Kube
 from eventonight_operator.reconcile import Outcome, attempt
 from eventonight_operator.spec import decode
 from eventonight_operator.status.status_store import StatusStore
-from eventonight_operator.systems.mongodb import observed_set
-from eventonight_operator.systems.rabbitmq import topology
 
 KIND = "EvenToNight"
 # The plugin waits for the whole no longer than a minute.
@@ -38,22 +36,18 @@ class NoResourceError(Exception):
     """There is no such resource."""
 
 
-class Snapshot(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+class Snapshot(Overview, frozen=True, kw_only=True):
     """How an installation is.
 
     Args:
         plan: what a pass would do, a line each.
         told: what is only told of: what waits for time or a person.
         faults: systems that cannot be looked at, and why.
-        queues: per declared queue, its messages and its dead letters; ``None`` is unknown.
-        members: per replica set, the state of each member.
     """
 
     plan: list[str]
     told: list[str]
     faults: list[str]
-    queues: dict[str, tuple[int | None, int | None]]
-    members: dict[str, dict[str, str]]
 
 
 async def inspect(name: str) -> Snapshot:
@@ -66,18 +60,14 @@ async def inspect(name: str) -> Snapshot:
     async with Kube(await find()) as kube:
         now, store = await _installation(kube, name)
         systems = now.systems.values()
-        seen = await asyncio.gather(*(_looked(one, now, store) for one in systems))
-        outcomes = [outcome for outcome, _ in seen]
-        observed = {one.name: found for one, (_, found) in zip(systems, seen, strict=True)}
+        outcomes = await asyncio.gather(*(_dry_run(one, now, store) for one in systems))
+        overview = await overview_of(now)
         return Snapshot(
             plan=[str(one) for o in outcomes for one in o.left if one.doable],
             told=[str(one) for o in outcomes for one in o.left if not one.doable],
             faults=[f"{o.system}: {o.reason} {o.message}" for o in outcomes if o.fault],
-            queues=_queues(now, observed["rabbitmq"]),
-            members={
-                one.name: observed_set(observed["mongodb"], one.name).states
-                for one in now.resource.spec.mongodb.replica_sets
-            },
+            queues=overview.queues,
+            members=overview.members,
         )
 
 
@@ -121,25 +111,8 @@ async def _installation(kube: Kube, name: str) -> tuple[Installation, StatusStor
     return Installation(decode(document), kube), StatusStore(kube, name, document)
 
 
-async def _looked(system: System, now: Installation, store: StatusStore) -> tuple[Outcome, Objects]:
-    terms = terms_of(now, system, store)
-    outcome = await attempt(system, terms, apply=False, seconds=LOOK_SECONDS)
-    return outcome, {} if outcome.fault else await system.observe()
-
-
-def _queues(now: Installation, observed: Objects) -> dict[str, tuple[int | None, int | None]]:
-    declared = [one.name for one in now.resource.spec.messaging.queues]
-    found: dict[str, tuple[int | None, int | None]] = {}
-    for name in declared:
-        rows = {
-            queue: fields.get("messages")
-            for (kind, queue), fields in observed.items()
-            if kind == "queue" and topology.logical(queue, [name])
-        }
-        dead = rows.pop(f"{name}.dlq", None)
-        known = [count for count in rows.values() if count is not None]
-        found[name] = (sum(known) if known and len(known) == len(rows) else None, dead)
-    return found
+async def _dry_run(system: System, now: Installation, store: StatusStore) -> Outcome:
+    return await attempt(system, terms_of(now, system, store), apply=False, seconds=LOOK_SECONDS)
 
 
 def _refuse() -> None:

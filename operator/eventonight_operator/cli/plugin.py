@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +27,7 @@ EXEC_SECONDS = 60
 EXEC = ("exec", "--pod-running-timeout=5s")
 OPERATOR = "app.kubernetes.io/name=eventonight-operator"
 IN_POD = ("python", "-m", "eventonight_operator")
+OVERVIEW = ("python", "-m", "eventonight_operator.cli.fetch_overview")
 SALE = ("python", "-m", "services", "tonight")
 OURS = "app.kubernetes.io/part-of=eventonight"
 LOG_LINES = "2000"
@@ -120,6 +122,15 @@ class Cluster:
         found: Document = json.loads(self.in_operator("look", name))
         return found
 
+    def overview(self, name: str, operator: str) -> Document:
+        """Return the queues and members of a look, from the process that runs in a Deployment."""
+        words = (*EXEC, f"deployment/{operator}", "--", *OVERVIEW, name)
+        try:
+            found: Document = json.loads(self.call(*words, seconds=EXEC_SECONDS))
+        except PluginError:  # an older operator, or one that hangs
+            return self.look(name)
+        return found
+
 
 def tonight(cluster: Cluster) -> int:
     """Show how tonight's sale goes; the exit status is 0 only while all is well.
@@ -136,11 +147,13 @@ def status(cluster: Cluster, given: argparse.Namespace) -> int:
     """Show an installation; the exit status is 0 only while an operator keeps it Ready."""
     if given.tonight:
         return tonight(cluster)
-    resource = cluster.resource(given.name)
+    with ThreadPoolExecutor() as threads:
+        operator = threads.submit(cluster.operator)
+        resource = cluster.resource(given.name)
     look: Document | None = None
     running = True
     try:
-        look = cluster.look(resource["metadata"]["name"])
+        look = cluster.overview(resource["metadata"]["name"], operator.result())
     except NoOperatorError as error:
         running = False
         sys.stderr.write(f"{error}; this is what it wrote last\n")

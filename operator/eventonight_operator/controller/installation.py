@@ -46,15 +46,17 @@ class Installation:
         pods = PodCredentials(resource, kube, self.secrets)
         self.credentials = Credentials(spec, self.secrets, pods)
         self.workloads = Workloads(resource, kube, self.secrets)
+        self.database = Mongo(
+            spec.mongodb,
+            self.secrets,
+            namespace=resource.metadata.namespace,
+            scaler=KubeScaler(kube, resource.metadata.uid),
+            pods=pods,
+        )
+        self.broker = RabbitMQ(spec.messaging, spec.unsafe, self.secrets, pods=pods)
         self.outside: dict[str, System] = {
-            "mongodb": Mongo(
-                spec.mongodb,
-                self.secrets,
-                namespace=resource.metadata.namespace,
-                scaler=KubeScaler(kube, resource.metadata.uid),
-                pods=pods,
-            ),
-            "rabbitmq": RabbitMQ(spec.messaging, spec.unsafe, self.secrets, pods=pods),
+            "mongodb": self.database,
+            "rabbitmq": self.broker,
             "keycloak": Keycloak(
                 spec.identity, self.secrets, ClientSecrets(self.secrets, self.secrets, pods)
             ),

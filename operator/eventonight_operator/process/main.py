@@ -155,7 +155,7 @@ class Process:
             election = self._election = Election(kube, settings.lease_name, settings.pod_name)
             FENCE.set_fence(election.check)
             async with (
-                serving(settings.bind, settings.port, self.trouble),
+                serving(settings.bind, settings.port, self.trouble, kube),
                 serving_metrics(self._metrics_server(kube, election)),
             ):
                 while not self._stop.is_set():

@@ -9,6 +9,7 @@ import tarfile
 from pathlib import Path
 from typing import Any
 
+import httpx
 import pytest
 
 from cluster.installation import NAME, Installation
@@ -39,6 +40,7 @@ def plugin(installation: Installation, tmp: Path, *words: str) -> subprocess.Com
             "KUBECONFIG": str(installation.api.folder / f"kubeconfig-{installation.mark}"),
             "PYTHONPATH": f"{root}:{root / 'operator'}",
             "COLUMNS": "200",
+            "PORT": str(installation.operators[0].port) if installation.operators else "",
         },
         cwd=tmp,
         capture_output=True,
@@ -108,6 +110,29 @@ async def test_an_installation_is_looked_at_and_given_orders(
     assert done.returncode == 0, done.stderr
     await _is_free_of_secrets(installation, tmp_path / "report.tar.gz")
     operator.stop()
+
+
+@pytest.mark.apiserver
+async def test_the_overview_comes_from_the_running_process_and_only_to_its_pod(
+    installation: Installation, tmp_path: Path
+) -> None:
+    await installation.create()
+    operator = installation.operator()
+    await installation.holds("Ready", "True")
+    await play_operator(installation)
+
+    async def get(name: str, source: str) -> httpx.Response:
+        transport = httpx.AsyncHTTPTransport(local_address=source)
+        async with httpx.AsyncClient(transport=transport, timeout=30) as http:
+            return await http.get(f"http://127.0.0.1:{operator.port}/overview/{name}")
+
+    (states,) = (await get(NAME, "127.0.0.1")).json()["members"].values()
+    assert [*states.values()] == ["PRIMARY"]
+    assert (await get("nobody", "127.0.0.1")).status_code == 404
+    assert (await get(NAME, "127.0.0.6")).status_code == 403
+    operator.stop()
+    by_a_look = await asyncio.to_thread(plugin, installation, tmp_path, "status")
+    assert "primary" in by_a_look.stdout, by_a_look.stderr
 
 
 async def _is_free_of_secrets(installation: Installation, path: Path) -> None:

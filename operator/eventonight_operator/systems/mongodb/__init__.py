@@ -82,6 +82,11 @@ class Mongo:
                     found["user", user] = {**found["user", user], "used": used}
         return found
 
+    async def member_states(self, name: str) -> dict[str, str]:
+        """Return the state of each member of a set, by host; raises as `observe`."""
+        with faults():
+            return await self._sets[name].member_states()
+
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
         steps = with_rotations(diff(NAME, desired, observed), observed)

@@ -155,6 +155,19 @@ class ReplicaSetClient:
         needed = self._pods_needed({*seen.states, *heard[best].get("hosts", ())})
         return found | {("view", name): {"view": msgspec.structs.replace(seen, pods_needed=needed)}}
 
+    async def member_states(self) -> dict[str, str]:
+        """Return the state of each member, without the cost of checking every account."""
+        pods = await self._pods()
+        heard = await self._ask(self.hosts(pods), pods)
+        inside = [host for host, answer in heard.items() if answer.get("setName")]
+        if not inside:
+            return {}
+        best = max(inside, key=lambda host: _usefulness(heard[host]))
+        login, _ = await self._accounts.administrator(best)
+        async with self._connector.one(best, login) as client:
+            status = await client.admin.command("replSetGetStatus")
+            return _membership(status, await _config(client)).states
+
     async def _without_members(self, hosts: tuple[str, ...], pods: Pods | None) -> ReplicaSetView:
         """Tell new servers from stranded members, whose ``hello`` is the same."""
         stored = {host: config for host in hosts if (config := await self._stored_config(host))}

@@ -119,6 +119,12 @@ class RabbitMQ:
             await self._record_unresponsive(client, found, silent)
         return found
 
+    async def depths(self) -> dict[str, int | None]:
+        """Return how many messages each queue has, ``None`` if uncounted; raises as `observe`."""
+        async with await self._client() as client:
+            queues = await rows(client, f"queues/{self._vhost}?columns=name,messages")
+        return {queue["name"]: queue.get("messages") for queue in queues}
+
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the steps from observed to desired; pure."""
         words = ("is called like the broker's administrator: expected another name",)
