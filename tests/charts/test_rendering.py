@@ -531,6 +531,20 @@ def test_members_never_share_a_node_unless_there_is_only_one(name: str) -> None:
     assert preferred == [{"weight": 100, "podAffinityTerm": term}]
 
 
+def test_only_redis_leaves_a_lost_node_at_once_whatever_else_is_tolerated() -> None:
+    own = {"operator": "Exists"}
+    objects = helm.render("ha", tolerations=[own])
+    redis, gateway = (
+        helm.one(objects, "Deployment", name)["spec"]["template"]["spec"]["tolerations"]
+        for name in ("redis", "gateway")
+    )
+    assert {taint["key"]: taint["tolerationSeconds"] for taint in redis[:2]} == {
+        "node.kubernetes.io/unreachable": 0,
+        "node.kubernetes.io/not-ready": 0,
+    }
+    assert redis[2:] == gateway == [own]
+
+
 def test_redis_is_run_and_told_of_only_where_it_is_asked_for() -> None:
     for profile in PROFILES:
         objects = helm.render(profile)

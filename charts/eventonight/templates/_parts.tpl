@@ -65,13 +65,22 @@ affinity:
 nodeSelector:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with $root.Values.tolerations }}
+{{- with concat (include "etn.failover" . | fromYamlArray) ($root.Values.tolerations | default list) }}
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with $root.Values.imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Redis has nothing to wait for on a lost node, so it leaves at once, not after five minutes (ADR 49).
+These come first: of several tolerations of a taint, that one counts. */}}
+{{- define "etn.failover" -}}
+{{- if eq (index . 1) "redis" }}
+- {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 0}
+- {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 0}
 {{- end }}
 {{- end }}
 
