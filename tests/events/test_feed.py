@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from unittest.mock import AsyncMock
 
 import msgspec
 import pytest
@@ -288,6 +289,18 @@ async def test_pages_are_of_one_feed_without_what_was_cancelled(context: Context
     await context.feed.feeds.forget("anna")
     with pytest.raises(InvalidError, match="no longer kept"):
         await context.feed.page(ANNA, 2, here=None, cursor=first.cursor)
+
+
+async def test_the_first_page_of_a_new_feed_reads_only_its_own_events(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for _ in range(5):
+        await context.create()
+    get_many = AsyncMock(wraps=context.events.get_many)
+    monkeypatch.setattr(context.events, "get_many", get_many)
+    page = await context.feed.page(ANNA, 2, here=None, cursor=None)
+    assert (len(page.items), page.cursor is None) == (2, False)
+    assert [len(call.args[0]) for call in get_many.call_args_list] == [3]
 
 
 async def test_what_is_muted_is_left_out_at_once(context: Context) -> None:

@@ -61,20 +61,19 @@ class FeedUseCases(FeedPorts):
             InvalidError: a cursor of another feed, or of one that is no longer kept.
         """
         user_id = caller.as_user()
-        scope = repr((user_id, here)).encode()
+        scope, muted = repr((user_id, here)).encode(), await self._muted(user_id)
         if cursor:
             position = self.cursors.open(scope, cursor)
             feed_id, start = msgspec.json.decode(position, type=tuple[str, int])
             entries = await self.feeds.entries(feed_id, start, limit + 1)
         else:
             fresh = await self.feeds.latest(user_id, here, self.clock() - FRESH_FOR, limit + 1)
-            feed_id, entries = fresh or await self._make(user_id, here)
+            feed_id, entries = fresh or await self._make(user_id, here, muted, limit + 1)
             start = 0
         if entries is None:
             await self._check_present(user_id)
             words = "cursor: its feed is no longer kept; leave it out to start anew"
             raise InvalidError(words, field="cursor")
-        muted = await self._muted(user_id)
         items, onward = await self._read(feed_id, entries, start, limit, muted)
         profiles, items = await self._named(items, muted)
         position = msgspec.json.encode((feed_id, onward))
@@ -135,22 +134,23 @@ class FeedUseCases(FeedPorts):
         found = await self.privacy.get_many(user_ids)
         return {user_id for user_id, one in found.items() if one.hides_attendance}
 
-    async def _make(self, user_id: str, here: Position | None) -> tuple[str, Sequence[Entry]]:
-        """Make a feed and return its id, and all of it."""
+    async def _make(
+        self, user_id: str, here: Position | None, muted: Muted, limit: int
+    ) -> tuple[str, Sequence[Entry]]:
+        """Make and store a feed; return its id and its first `limit` entries."""
         await self._check_present(user_id)
         now = self.clock()
-        taste = await self._taste(user_id, here)
+        taste = await self._taste(user_id, here, muted)
         events, popular = await self.feeds.candidates(taste, now)
         if here is not None:
             near = await self.events.search(Criteria(near=here), MAX_NEAR, now)
             events = [*events, *near.items]
         entries = ranked(events, replace(taste, popular=popular), now)[:MAX_ENTRIES]
-        return await self.feeds.store(user_id, here, now, entries), entries
+        return await self.feeds.store(user_id, here, now, entries), entries[:limit]
 
-    async def _taste(self, user_id: str, here: Position | None) -> Taste:
-        profile, muted, followed, liked = await asyncio.gather(
+    async def _taste(self, user_id: str, here: Position | None, muted: Muted) -> Taste:
+        profile, followed, liked = await asyncio.gather(
             self.profiles.get(user_id),
-            self._muted(user_id),
             self.tastes.followed(user_id),
             self.tastes.liked_tags(user_id),
         )

@@ -85,7 +85,7 @@ class MongoTastes:
     async def _lasting(self, kind: TieKind, user_id: str, limit: int) -> list[Document]:
         query = {"userId": user_id, "kind": kind.value, "until": None}
         rows = self._ties.find(query, {"target": 1, "tags": 1}).sort("since", DESCENDING)
-        return await rows.limit(limit).to_list()
+        return await rows.batch_size(limit).limit(limit).to_list()
 
     async def going(self, user_ids: Sequence[str], now: datetime) -> Mapping[str, Sequence[str]]:
         """Return the events that some of these users go to, each with who does."""
