@@ -32,7 +32,7 @@ class PartFailedError(Exception):
 
 
 @dataclass
-class Standing:
+class ProcessState:
     """How a part is doing."""
 
     state: str = "waiting"
@@ -56,7 +56,7 @@ class Supervisor:
         self, parts: Sequence[ManagedProcess], *, logs: Path, mark: str, changed: Callable[[], None]
     ) -> None:
         self.parts = {part.name: part for part in parts}
-        self.states = {part.name: Standing() for part in parts}
+        self.states = {part.name: ProcessState() for part in parts}
         self._logs = logs
         self._mark = mark
         self._changed = changed
@@ -67,7 +67,7 @@ class Supervisor:
     def add(self, part: ManagedProcess) -> None:
         """Take one more part under supervision."""
         self.parts[part.name] = part
-        self.states[part.name] = Standing()
+        self.states[part.name] = ProcessState()
         self._healthy[part.name] = asyncio.Event()
 
     async def start(self, names: Sequence[str]) -> None:

@@ -134,7 +134,7 @@ class SystemRuns:
             except SystemFaultError as error:
                 return _fault(system, error), False
             except Exception as error:
-                log.exception("an attempt broke")
+                log.exception("reconcile crashed")
                 return _fault(system, SystemFaultError("Progressing", repr(error))), False
             finally:
                 metrics.DURATION.labels(system.name).observe(self._clock() - started)
@@ -261,4 +261,9 @@ def _log(outcome: Outcome, before: LastResult | None) -> None:
     if outcome.fault:
         log.warning("failed", system=outcome.system, reason=outcome.reason, error=outcome.message)
     elif (outcome.reason, outcome.message) != was:
-        log.info("fares", system=outcome.system, reason=outcome.reason, message=outcome.message)
+        log.info(
+            "system state changed",
+            system=outcome.system,
+            reason=outcome.reason,
+            message=outcome.message,
+        )

@@ -89,18 +89,6 @@ def diff(system: str, desired: Objects, observed: Objects) -> list[Action]:
     return actions
 
 
-def to_prune(
-    system: str, desired: Objects, observed: Objects, kinds: tuple[str, ...]
-) -> list[Action]:
-    """Return what deletes observed objects of these kinds that are not desired, kind by kind."""
-    return [
-        Action(system, "delete", kind, name)
-        for wanted in kinds
-        for kind, name in observed
-        if kind == wanted and (kind, name) not in desired
-    ]
-
-
 def _plain(value: Any) -> Any:
     """Return a value in which the order of lists of texts does not count."""
     if isinstance(value, list | tuple | set | frozenset):

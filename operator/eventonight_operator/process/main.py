@@ -159,7 +159,7 @@ class Process:
                 serving_metrics(self._metrics_server(kube, election)),
             ):
                 while not self._stop.is_set():
-                    log.info("standing by", identity=settings.pod_name)
+                    log.info("waiting for the lease", identity=settings.pod_name)
                     if await self._or_stop(election.acquire()):
                         log.info("leading", identity=settings.pod_name)
                         await self._lead(kube, election)
@@ -206,7 +206,7 @@ class Process:
             part.cancel()
         for result in await asyncio.gather(*parts, return_exceptions=True):
             if isinstance(result, Exception):
-                log.error("leading broke off", exc_info=result)
+                log.error("leadership lost with error", exc_info=result)
         self._leader = None
         if not self._stop.is_set():
             await election.release()

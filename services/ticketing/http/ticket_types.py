@@ -49,7 +49,6 @@ def _share(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
 
 
 Types = NamedDependency[TicketTypeUseCases]
-Events = NamedDependency[EventUseCases]
 
 
 class TicketTypeController(Controller):
@@ -178,7 +177,9 @@ class EventController(Controller):
         responses=documented(401, 403, 404, 409, 503),
         summary="Pay back an event",
     )
-    async def refund(self, event_id: FromPath[str], caller: Caller, events: Events) -> None:
+    async def refund(
+        self, event_id: FromPath[str], caller: Caller, events: NamedDependency[EventUseCases]
+    ) -> None:
         """Take all tickets back of an event that is cancelled, or has begun.
 
         The money follows by itself.
@@ -197,7 +198,7 @@ async def known_event(
     event_id: FromPath[str],
     data: JSONBody[EventInput],
     caller: Caller,
-    events: Events,
+    events: NamedDependency[EventUseCases],
 ) -> None:
     """Know an event before the message of it comes, as its maker sells tickets at once."""
     check_service(request, caller)

@@ -116,7 +116,7 @@ class FaultStack(Servers):
 
     async def release(self, name: str) -> float:
         """Let a held part return, and return when that was."""
-        self.supervisor.states[name] = supervisor.Standing()
+        self.supervisor.states[name] = supervisor.ProcessState()
         await self.supervisor.start([name])
         return time.monotonic()
 

@@ -12,7 +12,7 @@ PROJECTION: Final = {"spots": 1, "seenAt": 1}
 
 
 class KnownKeys:
-    """Keys of rows, each with what is known of it and when the row was last seen to be needed.
+    """An LRU cache of rows' keys, each with its `seenAt` and the fields of events that have it.
 
     Args:
         most: how many keys are kept; the least recently used make room.
@@ -22,23 +22,23 @@ class KnownKeys:
         self._rows: OrderedDict[str, tuple[datetime, frozenset[str]]] = OrderedDict()
         self._most = most
 
-    def add(self, key: str, seen_at: datetime, facts: Iterable[str] = ()) -> None:
+    def add(self, key: str, seen_at: datetime, fields: Iterable[str] = ()) -> None:
         """Remember a row as it is stored."""
-        self._rows[key] = (seen_at, frozenset(facts))
+        self._rows[key] = (seen_at, frozenset(fields))
         self._rows.move_to_end(key)
         if len(self._rows) > self._most:
             self._rows.popitem(last=False)
 
-    def has(self, key: str, since: datetime, facts: Iterable[str] = ()) -> bool:
-        """Tell whether a row with these facts was seen to be needed after a moment."""
+    def has(self, key: str, since: datetime, fields: Iterable[str] = ()) -> bool:
+        """Tell whether a key is cached with all these fields, and was used after a moment."""
         seen_at, known = self._rows.get(key, (since, frozenset()))
-        return seen_at > since and known.issuperset(facts)
+        return seen_at > since and known.issuperset(fields)
 
     async def missing(
         self, rows: Collection, wanted: Mapping[str, Iterable[str]], since: datetime
     ) -> list[str]:
-        """Return the keys of which no row, with these facts, was seen to be needed since then."""
-        asked = [key for key, facts in wanted.items() if not self.has(key, since, facts)]
+        """Return the keys that need writing: not stored, lacking a field, or unused since then."""
+        asked = [key for key, fields in wanted.items() if not self.has(key, since, fields)]
         if not asked:
             return []
         query = {"_id": {"$in": asked}, "seenAt": {"$gt": since}}
