@@ -19,12 +19,12 @@ from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.results import Bar, Figure
 from client import Person, eventually
 from services.contracts.messages import LikeCreated
-from services.interactions.application.ports import Scope
-from services.interactions.storage import relations, reviews
-from services.interactions.storage.relations import MongoRelation
-from services.interactions.storage.reviews import MongoReviews
+from services.interactions.application.likes import LikeUseCases
+from services.interactions.application.reviews import ReviewUseCases
+from services.interactions.storage.stores import INDEXES, stores
 from services.kit import database_context
 from services.kit.messaging import inbox
+from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
@@ -91,9 +91,7 @@ async def _like_once(env: Environment, database: Mongo, url: str, auth: dict[str
     await http_client.once(env.port("interactions"), request, 201)
     bare = Mongo(url, service="bench")
     try:
-        await bare.ensure_indexes(
-            {**database_context.INDEXES, **relations.INDEXES, **reviews.INDEXES}
-        )
+        await bare.ensure_indexes({**database_context.INDEXES, **INDEXES})
         message = await database["outbox"].find_one(LIKE, sort=[("_id", -1)]) or {}
         await bare["outbox"].insert_one(message)
         await bare["events"].insert_many(_events(COMMITS))
@@ -169,10 +167,10 @@ async def _heard_at(env: Environment, service: str, message_ids: list[str]) -> f
 
 
 async def _lists(database: Mongo) -> list[Figure]:
-    """Return how long lists and statistics take beside a find by id."""
+    """Return how long the use cases of lists and statistics take, beside one find of 20."""
     await _fill(database)
-    likes = MongoRelation(database, "likes", of="events", counter="likes")
-    stored, makers = MongoReviews(database), Scope("creatorId", "maker")
+    ports = stores(database, Outbox(database), "http://media.example")
+    likes, reviewing = LikeUseCases(**ports), ReviewUseCases(**ports)
     rows = database["likes"]
 
     async def find() -> Any:
@@ -181,9 +179,9 @@ async def _lists(database: Mongo) -> list[Figure]:
 
     sides: dict[str, Ask] = {
         "find": find,
-        "likes of an event": partial(likes.users, "e7", PAGE),
-        "likes of a user": partial(likes.ties, "u7", PAGE),
-        "statistics of an organization": partial(stored.ratings, makers),
+        "likes of an event": partial(likes.of_event, "e7", PAGE),
+        "likes of a user": partial(likes.of_user, None, "u7", PAGE),
+        "statistics of an organization": partial(reviewing.statistics, "maker"),
     }
     found = await interleave.interleaved({name: partial(_turn, ask) for name, ask in sides.items()})
     return [
@@ -203,8 +201,12 @@ async def _fill(database: Mongo) -> None:
     while batch := list(itertools.islice(left, BATCH)):
         with pymongo.timeout(FILL_SECONDS):
             await database["likes"].insert_many(batch, ordered=False)
+    events = [{**one, "_id": f"e{number}"} for number, one in enumerate(_events(EVENTS))]
+    await database["events"].insert_many(events)
+    member = {"version": 1, "role": "member", "username": "ada", "name": "Ada"}
+    await database["users"].insert_many({**member, "_id": f"u{n}"} for n in range(LIKES // EVENTS))
     ratings = {str(rating): 20_000 for rating in range(1, 6)}
-    await database["users"].insert_one({"_id": "maker", "version": 1, "ratings": ratings})
+    await database["users"].insert_one({**member, "_id": "maker", "ratings": ratings})
 
 
 def _likes() -> Iterator[Document]:

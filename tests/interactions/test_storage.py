@@ -26,20 +26,14 @@ from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases, Words
 from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
-from services.interactions.storage import purchase_times, relations, reviews
-from services.interactions.storage.insights import MongoInsights
-from services.interactions.storage.privacy import MongoPrivacy
-from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
-from services.interactions.storage.reviews import MongoReviews
+from services.interactions.storage.stores import INDEXES, stores
 from services.kit import database_context
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.storage import mongo
-from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.replica import MongoPeople, MongoReplica
 from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
@@ -51,21 +45,7 @@ pymongo.monitoring.register(RECORDER)
 
 
 def ports(database: Mongo) -> dict[str, Any]:
-    return {
-        "events": MongoReplica(database, EVENTS, Event),
-        "users": MongoPeople(database, User, "http://media.here"),
-        "reviews": MongoReviews(database),
-        "insights": MongoInsights(database),
-        "privacy": MongoPrivacy(database),
-        "likes": MongoRelation(database, "likes", of=EVENTS, counter="likes"),
-        "attendance": MongoRelation(database, "attendance", of=EVENTS, counter="participants"),
-        "purchase_times": purchase_times.MongoPurchaseTimes(database),
-        "follows": MongoRelation(database, "follows", of=USERS, counter="followers"),
-        "blocks": MongoRelation(database, "blocks", of=USERS, counter="blockers"),
-        "outbox": Outbox(database),
-        "transaction": database.transaction,
-        "group_commit": GroupCommit(database),
-    }
+    return stores(database, Outbox(database), "http://media.here")
 
 
 def as_caller(user_id: str) -> Identity:
@@ -77,14 +57,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     """The ports of two processes on one database that knows an event and some people."""
     other = database.reopened()
     found = [ports(database), ports(other)]
-    await database.ensure_indexes(
-        {
-            **database_context.INDEXES,
-            **purchase_times.INDEXES,
-            **relations.INDEXES,
-            **reviews.INDEXES,
-        }
-    )
+    await database.ensure_indexes({**database_context.INDEXES, **INDEXES})
     for name in (*PEOPLE, "club", "band"):
         await found[0]["users"].put(name, User(role="member", name=name), 1)
     event = Event(creator_id="club", collaborator_ids=("band",), status="COMPLETED", name="Notte")
@@ -372,6 +345,23 @@ async def test_nothing_of_an_erased_buyers_orders_is_kept(
     await database.transaction(lambda: UserData(**replicas[0]).erase("u1"))
     await attendance.refunded("e", "u1", "2026-05-01T20:00:01Z")
     assert await database["orders"].count_documents({}) == 0
+
+
+async def test_statistics_read_at_most_three_documents_however_many_reviews(
+    replicas: list[dict[str, Any]], database: Mongo
+) -> None:
+    reviewing = ReviewUseCases(**replicas[0])
+    for user_id in PEOPLE[:5]:
+        await AttendanceUseCases(**replicas[0]).confirmed("e", user_id, instant_text(utc_now()))
+        await reviewing.create(as_caller(user_id), "e", user_id, Words(5, "Notte", None))
+    RECORDER.commands.clear()
+    RECORDER.on = True
+    ratings = await reviewing.statistics("club")
+    RECORDER.on = False
+    plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
+    assert ratings["5"] == 5
+    assert 0 < sum(plan.keys for plan in plans) <= 3
+    assert not any("COLLSCAN" in plan.stages for plan in plans)
 
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
