@@ -1,7 +1,9 @@
 """People write to each other while parts die: each socket hears what is stored, in order, once."""
 
 import asyncio
+import os
 import random
+import signal
 import time
 import uuid
 from collections.abc import AsyncIterator
@@ -10,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
+from redis.asyncio import Redis
 
 from client import Person, eventually
 from faults.harness import report
@@ -18,12 +21,18 @@ from faults.harness.load_clients import Crowd
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from phone import Phone, phone
+from services.notifications.application.announcements import BATCH
 
 SERVICE = "notifications"
 # Each message is pushed to both who write.
 MESSAGES, PAIRS = (200, 2) if SHORT else (5_000, 8)
 PARTS = (SERVICE, "redis", *(() if SHORT else (f"{SERVICE}-2", "chat", "rabbitmq", "mongod")))
 WITHOUT_REDIS_SECONDS, LATEST_SECONDS = (4.0 if SHORT else 30.0), 5.0
+FAN_OUT_BATCHES = 12
+FAN_OUT_WRITES = (
+    "mongodb insert notifications",
+    *(() if SHORT else ("mongodb update readers", "mongodb update announcements")),
+)
 
 pytestmark = pytest.mark.faults
 
@@ -128,6 +137,51 @@ async def test_sockets_hear_what_is_stored_when_parts_are_killed(
     )
 
 
+async def test_a_cut_subscription_and_a_rolling_restart_lose_and_double_nothing(
+    stack: FaultStack, crowd: Crowd, pairs: list[Pair]
+) -> None:
+    async def disturb() -> None:
+        async with Redis.from_url(stack.environment(SERVICE)["REDIS_URL"]) as cache:
+            subscribers = await eventually(lambda: cache.client_list("pubsub"))
+            assert await cache.client_kill_filter(subscribers[0]["id"]) == 1
+        # Heard before the restarts, whose new connections would catch up in any case.
+        await pairs[0].write(crowd)
+        await eventually(pairs[0].is_heard, seconds=LATEST_SECONDS)
+        for name in stack.replicas[SERVICE]:
+            before = stack.restarts(name)
+            os.kill(stack.pid(name), signal.SIGTERM)
+            await stack.returned(name, before)
+
+    disturbing = asyncio.create_task(disturb())
+    while not disturbing.done():
+        await asyncio.gather(asyncio.sleep(0.1), *(pair.write(crowd) for pair in pairs[1:]))
+    await disturbing
+    for pair in pairs:
+        await eventually(pair.is_heard, seconds=SETTLED_SECONDS)
+    assert [await pair.compare(stack) for pair in pairs] == [0] * PAIRS
+
+
+@pytest.mark.parametrize("write", FAN_OUT_WRITES)
+async def test_a_fan_out_that_is_killed_tells_each_follower_once(
+    stack: FaultStack, crowd: Crowd, write: str
+) -> None:
+    organizer, database = await crowd.organizer(), stack.database(SERVICE)
+    followers = sorted(uuid.uuid4().hex for _ in range(FAN_OUT_BATCHES * BATCH + 1))
+    follow = {"subjectId": organizer.id, "active": True, "version": 1}
+    await database["interests"].insert_many(
+        {"_id": f"{user_id}:{organizer.id}", "userId": user_id, **follow} for user_id in followers
+    )
+    rows = database["notifications"]
+    event_id = await crowd.publish(organizer)
+    # Once a batch is committed, so that there is a position to go on from.
+    await eventually(lambda: rows.find_one({"userId": followers[0]}), every=0.01)
+    async with stack.dying(SERVICE, write):
+        assert await rows.find_one({"userId": followers[-1]}) is None
+    await eventually(lambda: rows.find_one({"userId": followers[-1]}), seconds=SETTLED_SECONDS)
+    stored = [(row["userId"], row["number"]) async for row in rows.find({"about": event_id})]
+    assert sorted(stored) == [(user_id, 1) for user_id in followers]
+
+
 async def test_without_redis_each_message_is_heard_within_seconds(
     stack: FaultStack, crowd: Crowd, pairs: list[Pair]
 ) -> None:
@@ -144,6 +198,8 @@ async def test_without_redis_each_message_is_heard_within_seconds(
     try:
         until = time.monotonic() + WITHOUT_REDIS_SECONDS
         await asyncio.gather(*(write(pair, until) for pair in pairs))
+        for name in stack.replicas[SERVICE]:
+            assert "deaf" in (await crowd.http.get(f"{stack.address(name)}/health/ready")).text
     finally:
         await stack.release("redis")
     for seconds in waits:

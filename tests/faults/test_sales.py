@@ -6,6 +6,7 @@ import json
 import random
 import uuid
 from collections import Counter
+from datetime import datetime, timedelta
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -20,15 +21,18 @@ from faults.harness.load_clients import Crowd
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from local.payments.store import Store
+from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.ticketing.__main__ import statement
 from services.ticketing.application.statement import Statement
+from services.ticketing.storage.orders import MongoOrders
 
 SALES, WORKERS, BUYERS = (120 if SHORT else 500), 8, 12
 PARTS = ("ticketing", "mongod", "payments", "rabbitmq")
 SHORT_PARTS = ("ticketing", "mongod", "payments")
 RUSH, PLACES, RUNS = 1_000, 100, (3 if SHORT else 20)
 NOTIFIED_SECONDS = 15
+ABANDONED, MAX_OVERSTAY = 12, timedelta(seconds=60)
 DONE = {201, 409}
 
 pytestmark = pytest.mark.faults
@@ -86,10 +90,11 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
 ) -> None:
     buyers = [await crowd.register("member") for _ in range(BUYERS)]
     turns, left = itertools.cycle(buyers), iter(range(SALES))
-    type_id, served = await shop.sell(15, SALES), 0
+    type_id, served = await shop.sell(15, SALES + ABANDONED), 0
+    taken_before, database = _taken(stack), stack.database("ticketing")
     provider = f"http://127.0.0.1:{stack.setup.site.ports['payments']}"
 
-    async def buy(buyer: Person) -> None:
+    async def hold(buyer: Person) -> Any:
         headers = {**buyer.auth, "Idempotency-Key": uuid.uuid4().hex}
         body = purchase(buyer, type_id)
 
@@ -99,7 +104,10 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
             )
             return answer.json() if answer.status_code == 201 else answer
 
-        page = (await crowd.until_told(held))["redirectUrl"]
+        return await crowd.until_told(held)
+
+    async def buy(buyer: Person) -> None:
+        page = (await hold(buyer))["redirectUrl"]
 
         async def paid() -> Any:
             url = f"{provider}/pay{urlsplit(page).path}"
@@ -120,6 +128,8 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
             await buy(next(turns))
             served += 1
 
+    abandoned = [(await hold(next(turns)))["orderId"] for _ in range(ABANDONED)]
+    ends = await _run_out(database, abandoned)
     running = asyncio.gather(*(work() for _ in range(WORKERS)))
     for place, part in enumerate(parts):
         begun[place].set()
@@ -134,11 +144,33 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
         await stack.kill(part)
     await running
     found = await shop.accounts()
+    assert await _longest_overstay(database, ends) <= MAX_OVERSTAY
     assert found.problems == []
     assert (found.types[0].sold, found.received) == (SALES, SALES * 1_500)
-    assert _taken(stack) >= found.received
-    database = stack.database("ticketing")
+    assert _taken(stack) - taken_before == found.received
+    assert found.types[0].free == ABANDONED
     assert await _confirmed(database, shop.event_id) == SALES
+
+
+async def _run_out(database: Mongo, order_ids: list[str]) -> dict[str, datetime]:
+    """Have a hold end each second from now on, amid the kills; return when each does."""
+    ends = {key: utc_now() + timedelta(seconds=place) for place, key in enumerate(order_ids)}
+    for order_id, end in ends.items():
+        assert await MongoOrders(database).shorten_hold(order_id, end)
+    return ends
+
+
+async def _longest_overstay(database: Mongo, ends: dict[str, datetime]) -> timedelta:
+    """Return how long after its end the latest of some holds was told of as given up."""
+    rows = database["outbox"].find({"key": {"$in": list(ends)}})
+    late: dict[str, timedelta] = {
+        row["key"]: row["createdAt"] - ends[row["key"]] async for row in rows
+    }
+    assert late.keys() == ends.keys()
+    report.measure(
+        "from a hold's end to its release, amid kills", max(late.values()).total_seconds()
+    )
+    return max(late.values())
 
 
 def _taken(stack: FaultStack) -> int:
@@ -146,7 +178,7 @@ def _taken(stack: FaultStack) -> int:
     store = Store(stack.setup.site.folder("payments-data") / "payments.db")
     try:
         rows = store._rows.execute("SELECT body FROM objects WHERE id LIKE 'pi_%'").fetchall()
-        return len(rows) * 1_500
+        return sum(json.loads(body)["amount"] for (body,) in rows)
     finally:
         store.close()
 

@@ -37,7 +37,7 @@ class Renamed:
     ages: list[float] = field(default_factory=list)
 
     async def rename(self, crowd: Crowd) -> None:
-        """Change the name, always at one replica: the other one has to hear of it."""
+        """Change the name, always at one replica: its guests see it at once, the other's later."""
         body = {
             "accountDTO": {"darkMode": False, "language": "it"},
             "profileDTO": {"name": str(len(self.at))},
@@ -46,6 +46,8 @@ class Renamed:
         answer = await crowd.http.put(url, json=body, headers=self.person.auth)
         assert answer.status_code == 204, answer.text
         self.at.append(time.monotonic())
+        as_guest = await crowd.http.get(url)
+        assert as_guest.json()["profile"]["name"] == str(len(self.at) - 1)
 
     async def write(self, crowd: Crowd, until: float) -> None:
         """Change the name again and again, and read it as oneself."""
