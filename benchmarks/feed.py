@@ -1,7 +1,7 @@
 """A page of a feed among 100,000 events, beside the raw driver's find of 20.
 
 The member follows 500 and likes 1,000. A feed is made when its first page is asked for and kept for
-a minute; what that costs is told apart from reading a page of it.
+a minute; what that costs is told apart from reading a page of it, and both have the bar.
 """
 
 import time
@@ -111,6 +111,6 @@ def _figures(found: Mapping[str, Sequence[float]]) -> list[Figure]:
     made = results.ratios(found["made"], found["find"])
     return [
         Figure("feed, page of 20, p95, page / driver's find", ratio, bar=WAIT_BAR),
-        Figure("feed, p95, page of a feed that is made anew / driver's find", made),
+        Figure("feed, p95, page of a feed that is made anew / driver's find", made, bar=WAIT_BAR),
         *(Figure(f"feed, p95, {name}", values, "ms") for name, values in found.items()),
     ]

@@ -19,10 +19,12 @@ from services.kit.storage.mongo import Mongo
 
 MESSAGES, FOLLOWERS, BATCH = 60, 100_000, 10_000
 COMMITS, LINES = 320, 16
-LIKES, LIKE_SECONDS = 40, 0.25
+FOLLOW_SECONDS = 0.25
 STORED_SECONDS = 240.0
 TYPICAL_BAR, LATE_BAR, COMMITS_BAR = Bar("at most", 10), Bar("at most", 50), Bar("at least", 0.6)
 STORED_BAR, MEANWHILE_BAR = Bar("at most", 120), Bar("at most", 1_000)
+# A hundred bytes for each follower: less than a list of their ids would take.
+FLAT_BAR = Bar("at most", 10)
 
 
 async def measure(env: Environment) -> list[Figure]:
@@ -38,7 +40,7 @@ async def measure(env: Environment) -> list[Figure]:
         found = await _latency(env, members[0], paths[0], bare)
         found += await _commits(env, members, paths, bare)
     await env.calm()
-    return [*found, *await _publication(env, members[0])]
+    return [*found, *await _publication(env, members)]
 
 
 async def _copied(env: Environment) -> str:
@@ -58,15 +60,20 @@ async def _copied(env: Environment) -> str:
 async def _latency(env: Environment, member: Person, path: str, bare: Program) -> list[Figure]:
     """Measure it beside two of the driver's commits: one stores a message, one numbers its push."""
     typical, late, floor = [], [], []
-    await env.calm()
-    async with phone(env.servers.url("notifications"), token=await _token(env)) as theirs:
+    token = await _token(env)
+    async with (
+        env.process("notifications", 0) as (port, pid),
+        phone(env.servers.url("notifications"), token=token) as first,
+        phone(f"http://127.0.0.1:{port}", token=token) as second,
+    ):
+        await env.calm(pid)
         for _ in range(ROUNDS + 1):
-            found = [await _sent(env, member, path, theirs) for _ in range(MESSAGES)]
+            found = [await _sent(env, member, path, (first, second)) for _ in range(MESSAGES)]
             typical.append(results.quantile(found, 0.5))
             late.append(results.quantile(found, 0.99))
             pairs = [1_000 * float(await bare.ask("2 1")) for _ in range(MESSAGES)]
             floor.append(results.quantile(pairs, 0.5))
-    what = "from POST of a message to the other's socket"
+    what = "from POST of a message to sockets on two replicas"
     return [
         Figure(f"{what}, p50", typical[1:], "ms", TYPICAL_BAR),
         Figure(f"{what}, p99", late[1:], "ms", LATE_BAR),
@@ -75,14 +82,15 @@ async def _latency(env: Environment, member: Person, path: str, bare: Program) -
     ]
 
 
-async def _sent(env: Environment, member: Person, path: str, theirs: Phone) -> float:
-    """Return after how many milliseconds a message was heard."""
-    count = len(theirs.events("message")) + 1
+async def _sent(env: Environment, member: Person, path: str, phones: Sequence[Phone]) -> float:
+    """Return after how many milliseconds a message was heard on the last of some sockets."""
+    count = len(phones[0].events("message")) + 1
     started = time.perf_counter()
     answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=member.auth)
     answer.raise_for_status()
-    await theirs.has_heard("message", count)
-    return 1_000 * (theirs.heard_at - started)
+    for socket in phones:
+        await socket.has_heard("message", count)
+    return 1_000 * (max(socket.heard_at for socket in phones) - started)
 
 
 async def _commits(
@@ -112,10 +120,11 @@ async def _commits(
     ]
 
 
-async def _publication(env: Environment, member: Person) -> list[Figure]:
-    """Tell 100,000 followers of an event, while somebody likes other ones."""
+async def _publication(env: Environment, members: Sequence[Person]) -> list[Figure]:
+    """Tell 100,000 followers of an event, while follows come by the same queue."""
     organizer = dataclasses.replace(env.organizer, access=await _token(env))
-    others = [await env.client.create_event(organizer) for _ in range(LIKES)]
+    followed = await env.client.register("organization")
+    await env.client.known(followed)
     await env.calm()
     database = Mongo(env.url("notifications", "MONGO_URL"), service="bench")
     for start in range(0, FOLLOWERS, BATCH):
@@ -124,8 +133,8 @@ async def _publication(env: Environment, member: Person) -> list[Figure]:
     pid = env.pid("notifications")
     started, before = time.monotonic(), memory(pid)
     event_id = await env.client.create_event(organizer)
-    async with phone(env.servers.url("notifications"), token=organizer.access) as theirs:
-        waits = [await _liked(env, member, one, theirs) for one in others]
+    async with phone(env.servers.url("notifications"), token=followed.access) as theirs:
+        waits = [await _followed(env, member, followed, theirs) for member in members]
 
     async def stored() -> bool:
         return await database["notifications"].count_documents({"about": event_id}) == FOLLOWERS
@@ -137,21 +146,22 @@ async def _publication(env: Environment, member: Person) -> list[Figure]:
     return [
         Figure(what, [seconds], "s", STORED_BAR),
         Figure(
-            f"{what}: a like is heard, p95", [results.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
+            f"{what}: a follow is heard, p95", [results.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
         ),
-        Figure(f"{what}: more memory", [(memory(pid) - before) / 2**20], "MiB"),
+        Figure(f"{what}: more memory", [(memory(pid) - before) / 2**20], "MiB", FLAT_BAR),
     ]
 
 
-async def _liked(env: Environment, member: Person, event_id: str, theirs: Phone) -> float:
-    """Return after how many milliseconds a like was heard; the next one waits a moment."""
-    count = len(theirs.events("like")) + 1
+async def _followed(env: Environment, member: Person, followed: Person, theirs: Phone) -> float:
+    """Return after how many milliseconds a follow was heard; the next one waits a moment."""
+    count = len(theirs.events("follow")) + 1
     started = time.perf_counter()
-    request = http_client.request("POST", f"/events/{event_id}/likes", member.auth)
-    await http_client.once(env.port("interactions"), request, 201)
-    await theirs.has_heard("like", count)
+    path, body = f"/users/{member.id}/following", {"followedId": followed.id}
+    answer = await env.client.interactions("POST", path, json=body, headers=member.auth)
+    answer.raise_for_status()
+    await theirs.has_heard("follow", count)
     waited = 1_000 * (theirs.heard_at - started)
-    await asyncio.sleep(LIKE_SECONDS)
+    await asyncio.sleep(FOLLOW_SECONDS)
     return waited
 
 

@@ -1,6 +1,7 @@
 """An event read with a verified token, beside the same find without framework or token."""
 
 import json
+import uuid
 from functools import partial
 
 from benchmarks.measuring import http_client, interleave, processes, results
@@ -13,6 +14,8 @@ REQUESTS = 2_500
 LINES = 8
 CALM_ROUNDS = 3
 CPU_BAR = Bar("at most", 2.5)
+# 1.3 times what it cost before responses were kept: 668 µs, beside the bare server's 312.
+COLD_BAR = Bar("at most", 2.78)
 
 Place = tuple[int, int]
 
@@ -28,7 +31,8 @@ async def measure(env: Environment) -> list[Figure]:
         processes.pin(env.pid("events"), processes.SERVER_CORE)
         places = {"product": (env.port("events"), env.pid("events")), "bare": (port, bare.pid)}
         await _check_same_answer(asked, *(place[0] for place in places.values()))
-        return [*await _costs(places, asked), *await _waits(places, asked)]
+        cold = await _cold(places, event, (await env.client.register()).auth)
+        return [*await _costs(places, asked), cold, *await _waits(places, asked)]
 
 
 async def _check_same_answer(asked: bytes, *listeners: int) -> None:
@@ -48,6 +52,22 @@ async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
         Figure("GET event, processor time, product / bare", ratios, bar=CPU_BAR),
         *(Figure(f"GET event, processor time, {name}", cost, "µs") for name, cost in costs.items()),
     ]
+
+
+async def _cold(places: dict[str, Place], event_id: str, auth: dict[str, str]) -> Figure:
+    """Return what a member's read costs that is not kept yet: each has an address of its own."""
+
+    async def cost(port: int, pid: int) -> float:
+        paths = (f"/{event_id}?n={uuid.uuid4().hex}" for _ in range(REQUESTS))
+        requests = [http_client.request("GET", path, auth) for path in paths]
+        async with http_client.connections(port, LINES) as lines:
+            before = processes.cpu_seconds(pid)
+            await http_client.as_fast_as_it_goes(lines, requests, 200)
+            return processes.cpu_seconds(pid) - before
+
+    sides = {name: partial(cost, *place) for name, place in places.items()}
+    ratios = results.ratios(*(await interleave.interleaved(sides)).values())
+    return Figure("GET event, cold, processor time, product / bare", ratios, bar=COLD_BAR)
 
 
 async def _waits(places: dict[str, Place], asked: bytes) -> list[Figure]:

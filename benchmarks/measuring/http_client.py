@@ -12,6 +12,8 @@ from client import eventually
 
 ANSWER_SECONDS = 60.0
 CALM_LINES, CALM_PER_SECOND, CALM_SECONDS = 8, 100.0, 3.0
+# A timer of an idle process is 1 to 2.5 ms late: more than half of what a calm request may take.
+TIMER_SLACK_SECONDS = 0.003
 
 
 class WrongAnswerError(Exception):
@@ -122,12 +124,18 @@ async def as_fast_as_it_goes(
 
 
 async def at_a_rate(
-    lines: Sequence[Connection], one: bytes, expected: int, *, per_second: float, seconds: float
+    lines: Sequence[Connection],
+    one: bytes,
+    expected: int,
+    *,
+    per_second: float,
+    seconds: float,
+    spin_seconds: float = 0,
 ) -> list[float]:
     """Ask at fixed moments, whatever the answers do, and return each one's seconds.
 
     The time runs from the moment that was planned, so that a slow answer does not hide the wait of
-    the next one.
+    the next one. For the last `spin_seconds` before it, the clock is polled instead of a timer set.
     """
     loop = asyncio.get_running_loop()
     first = loop.time() + 0.05
@@ -136,7 +144,9 @@ async def at_a_rate(
     async def work(line: Connection, moments: list[float]) -> list[float]:
         found = []
         for moment in moments:
-            await asyncio.sleep(max(moment - loop.time(), 0))
+            await asyncio.sleep(max(moment - spin_seconds - loop.time(), 0))
+            while loop.time() < moment:  # noqa: ASYNC110 - it waits for the clock
+                await asyncio.sleep(0)
             await line.ask(one, expected)
             found.append(loop.time() - moment)
         return found
@@ -159,4 +169,5 @@ async def processor_time(
 async def calm_waits(port: int, one: bytes) -> list[float]:
     """Return the seconds that single requests take while there is little to do."""
     async with connections(port, CALM_LINES) as opened:
-        return await at_a_rate(opened, one, 200, per_second=CALM_PER_SECOND, seconds=CALM_SECONDS)
+        rate = {"per_second": CALM_PER_SECOND, "seconds": CALM_SECONDS}
+        return await at_a_rate(opened, one, 200, **rate, spin_seconds=TIMER_SLACK_SECONDS)

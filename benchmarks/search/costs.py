@@ -69,6 +69,8 @@ def _queries() -> dict[str, list[Query]]:
             for start, end in itertools.pairwise(days)
         ],
         "text": [{"query": typed} for typed, _ in TYPED],
+        **{order: [{"other": order}] for order in ("upcoming", "popular", "recently_added")},
+        "tag": [{"tags": "Party"}],
     }
 
 
@@ -114,8 +116,12 @@ def _request(query: Query) -> bytes:
 
 async def _product(served: Served, queries: Sequence[Query], database: int) -> float:
     async with http_client.connections(served.port, 1) as (line,):
-        asks = [partial(line.ask, _request(query), 200) for query in queries]
-        return await _cost(asks, [served.pid, database])
+
+        async def ask(query: Query) -> None:
+            # By an address of its own, under which nothing is kept.
+            await line.ask(_request({**query, "n": str(time.time_ns())}), 200)
+
+        return await _cost([partial(ask, query) for query in queries], [served.pid, database])
 
 
 async def _driver(floors: Sequence[Ask], database: int) -> float:
