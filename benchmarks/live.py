@@ -23,7 +23,7 @@ FOLLOW_SECONDS = 0.25
 STORED_SECONDS = 240.0
 TYPICAL_BAR, LATE_BAR, COMMITS_BAR = Bar("at most", 10), Bar("at most", 50), Bar("at least", 0.6)
 STORED_BAR, MEANWHILE_BAR = Bar("at most", 120), Bar("at most", 1_000)
-# A hundred bytes for each follower: less than a list of their ids would take.
+# A hundred bytes for each follower: less than their notifications would take together.
 FLAT_BAR = Bar("at most", 10)
 
 
