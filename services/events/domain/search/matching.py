@@ -50,7 +50,7 @@ def max_typos(word: str, *, unmatched: bool) -> int:
         word: folded.
         unmatched: whether no indexed word matches it without typos.
     """
-    if any(one.isdigit() or _is_wide(one) for one in word):
+    if any(map(str.isdigit, word)) or _has_wide(word):
         return 0
     one, two = (
         (UNMATCHED_ONE_FROM, UNMATCHED_TWO_FROM) if unmatched else (ONE_TYPO_FROM, TWO_TYPOS_FROM)
@@ -60,12 +60,12 @@ def max_typos(word: str, *, unmatched: bool) -> int:
 
 def stem(word: str) -> str:
     """Return what the forms of a word have in common: concert of concerto and concerti."""
-    inflected = len(word) >= INFLECTED_FROM and word.isalpha() and not any(map(_is_wide, word))
+    inflected = len(word) >= INFLECTED_FROM and word.isalpha() and not _has_wide(word)
     return word[:-1] if inflected else word
 
 
-def _is_wide(character: str) -> bool:
-    return unicodedata.east_asian_width(character) in {"W", "F"}
+def _has_wide(word: str) -> bool:
+    return not word.isascii() and not {"W", "F"}.isdisjoint(map(unicodedata.east_asian_width, word))
 
 
 def match_kind(word: str, indexed: str) -> MatchKind | None:
@@ -92,9 +92,9 @@ def edit_distance(one: str, other: str, most: int) -> int:
     Returns:
         ``most + 1`` for anything above ``most``.
     """
-    one, other = _core(one, other)
     if abs(len(one) - len(other)) > most:
         return most + 1
+    one, other = _core(one, other)
     before: list[int] = []
     row = list(range(len(other) + 1))
     for i, left in enumerate(one, 1):

@@ -81,11 +81,16 @@ class QueryTerm:
     _unlisted: dict[str, int] = field(default_factory=dict, compare=False)
 
     @cached_property
+    def stem(self) -> str:
+        """What the word's forms have in common."""
+        return matching.stem(self.word)
+
+    @cached_property
     def synonym_terms(self) -> dict[str, MatchKind]:
         """Terms of tags and cities that the word means, or is the beginning of a word for."""
-        root, found = matching.stem(self.word), dict[str, MatchKind]()
-        for known in SORTED_SYNONYMS[bisect_left(SORTED_SYNONYMS, root) :]:
-            if not known.startswith(root):
+        found = dict[str, MatchKind]()
+        for known in SORTED_SYNONYMS[bisect_left(SORTED_SYNONYMS, self.stem) :]:
+            if not known.startswith(self.stem):
                 break
             _keep_better(found, SYNONYMS[known], matching.match_kind(self.word, known))
         return found
@@ -99,6 +104,11 @@ class QueryTerm:
             kind = matching.typo_match_kind(self.word, word, self.max_typos)
             _keep_better(found, SYNONYMS[word], kind)
         return found
+
+    @property
+    def is_city(self) -> bool:
+        """Whether it is the name of a city that events are in."""
+        return self.matches.get(f"c:{self.word}", 0) > 0
 
     @property
     def max_typos(self) -> int:
@@ -125,8 +135,7 @@ class QueryTerm:
     def match_unindexed(self) -> None:
         """Match words that are not indexed, too: its forms, its synonyms, all that contain it."""
         self.too_many_matches, self.prefixes_listed = True, False
-        root = matching.stem(self.word)
-        for form in (self.word, root, *(root + ending for ending in USUAL_ENDINGS)):
+        for form in (self.word, self.stem, *(self.stem + ending for ending in USUAL_ENDINGS)):
             self.add_match(form, self.fields, 0)
         for term in self.synonym_terms:
             self.add_match(term[2:], term[0], 0)
@@ -144,12 +153,15 @@ class QueryTerm:
 
     def best_weight(self, terms: Sequence[str]) -> int:
         """Return the weight of the best of an event's terms, typos not counted."""
-        candidates = terms if self.too_many_matches else self.matches.keys() & terms
+        if not self.too_many_matches:
+            return _best(self.matches, terms)
+        # Whatever matches without being listed has the word's stem in it.
+        candidates = [term for term in terms if self.stem in term or term in self.matches]
         return max(map(self.weight, candidates), default=0)
 
     def best_typo_weight(self, terms: Sequence[str]) -> int:
         """Return the weight of the best of an event's terms that match but for typos."""
-        return max((self.typo_matches.get(term, 0) for term in terms), default=0)
+        return _best(self.typo_matches, terms)
 
     def _add(
         self,
@@ -168,6 +180,10 @@ class QueryTerm:
                 into[term] = weight
                 added = True
         return added
+
+
+def _best(weights: Mapping[str, int], terms: Iterable[str]) -> int:
+    return max(map(weights.__getitem__, weights.keys() & terms), default=0)
 
 
 def _keep_better(found: dict[str, MatchKind], terms: Iterable[str], kind: MatchKind | None) -> None:
