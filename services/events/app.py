@@ -16,7 +16,6 @@ from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
 from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
 from services.kit.database_context import PictureContext, PictureSettings
-from services.kit.runtime import time_zones
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.replica import MongoReplica
@@ -54,8 +53,8 @@ def build(settings: Settings) -> Service:
             ),
             "media": MediaAddress(settings.public_url("media")),
         },
-        prepare=[cursor_key.prepare, events.index_maintenance.prepare, time_zones.prepare],
-        jobs={"completion": background.run_completion, "keeper": events.index_maintenance.run},
+        prepare=[cursor_key.prepare, events.index_maintenance.prepare],
+        jobs={"completion": background.run_completion, **events.jobs},
         indexes={**INDEXES, **FEED_INDEXES, **TASTE_INDEXES, **CALENDAR_INDEXES},
         recovery_handlers={POSTER: use_cases.poster.recover},
         cached={COLLECTION: ""},

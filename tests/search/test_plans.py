@@ -176,7 +176,7 @@ async def test_typos_are_looked_for_without_reading_the_words_events_again(
 
     rows = stocked.database["events"]
     index = TermIndex(stocked.database, rows)
-    words = await index.query_terms(texts({"query": "karaoke night"}))
+    words = await index.reader(fresh=True).query_terms(texts({"query": "karaoke night"}))
     words[0].add_typo_match("karaoki", "t", 1)
     statistics = await index.statistics()
     assert await keys(buckets.matching_by_typos(words, statistics)) <= 1

@@ -36,7 +36,7 @@ async def stored(database: Mongo, title: str) -> Event:
 
 async def test_pairs_select_the_same_events_as_the_rarest_word(stocked: Stocked) -> None:
     rows, dice = stocked.database["events"], random.Random(44)  # noqa: S311 - no secret
-    index, by_pairs = TermIndex(stocked.database, rows), 0
+    index, by_pairs = TermIndex(stocked.database, rows).reader(fresh=True), 0
     queries = ["live music", "rock roc", "karoake roma", "notte notti"]
     for night in dice.sample(list(stocked.nights), 60):
         known = [word for _, word in documents.search_terms(night.event)]

@@ -7,6 +7,7 @@ from itertools import islice
 from typing import Final
 
 from services.contracts.errors import ForbiddenError, UnauthenticatedError
+from services.contracts.roles import ORGANIZATION
 from services.events.application.ports import Cursors, EventRepository
 from services.events.domain import times
 from services.events.domain.event import Event, Status, naive
@@ -149,6 +150,8 @@ def _seen(visitor: Identity | None, criteria: Criteria) -> Criteria:
         raise UnauthenticatedError("drafts are seen by their organization only")
     if Status.DRAFT in requested and not own:
         raise ForbiddenError("drafts are seen by their organization only")
+    if visitor is not None and ORGANIZATION in visitor.roles:
+        criteria = replace(criteria, is_fresh=True)
     if criteria.when is not None:
         return _held(criteria, requested)
     return replace(criteria, statuses=requested or (None if own else frozenset({Status.PUBLISHED})))

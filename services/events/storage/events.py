@@ -76,6 +76,10 @@ class MongoEvents:
         self.index_maintenance = IndexMaintenance(
             database, self._rows, self._term_index, self._places
         )
+        self.jobs = {
+            "keeper": self.index_maintenance.run,
+            "changes of words": self._term_index.lookups.changes.run,
+        }
 
     async def get(self, event_id: str) -> Event | None:
         """Return an event, ``None`` where there is none."""

@@ -50,6 +50,7 @@ class Criteria:
         near: latitude and longitude.
         price: least and most, in major units.
         other: upcoming, popular, recently_added or feed.
+        is_fresh: who asks may just have written an event, and must find it on any replica.
     """
 
     statuses: frozenset[Status] | None = frozenset({Status.PUBLISHED})
@@ -69,6 +70,7 @@ class Criteria:
     near: tuple[float, float] | None = None
     price: tuple[float, float] | None = None
     other: str | None = None
+    is_fresh: bool = False
 
     @property
     def is_common(self) -> bool:
@@ -84,7 +86,8 @@ class Criteria:
     def scope(self) -> bytes:
         """Return the search as bytes, the same for the same search in every process."""
         statuses = None if self.statuses is None else sorted(self.statuses)
-        return repr({**vars(self), "statuses": statuses}).encode()
+        asked = {name: one for name, one in vars(self).items() if name != "is_fresh"}
+        return repr({**asked, "statuses": statuses}).encode()
 
 
 def statuses(given: Sequence[str]) -> frozenset[Status]:

@@ -74,7 +74,7 @@ class DistanceScan:
         """Return hits at one distance, in the order of the search."""
         far, names = group
         hits = await self._scan({"spot": {"$in": names}}).read(after, 0, limit)
-        return [replace(hit, position=[far, *hit.position]) for hit in hits]
+        return [hit._replace(position=[far, *hit.position]) for hit in hits]
 
     async def _all(self, around: Sequence[Group]) -> list[Hit]:
         """Return all hits of several places in no order, or one too many."""

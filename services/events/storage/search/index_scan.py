@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from services.events.storage.search import filters
 from services.events.storage.search.sort_keys import SortKey
@@ -27,8 +27,7 @@ DERIVED = dict.fromkeys(
 MAX_MERGED_RANGES = 150
 
 
-@dataclass(frozen=True)
-class Hit:
+class Hit(NamedTuple):
     """An event that was found, where it stands in its stream, and its document if it was read."""
 
     id: str

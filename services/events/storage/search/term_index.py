@@ -11,16 +11,19 @@ Drafts have no part in it: which words there are decides what a query means, for
 import asyncio
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Final
 
+from bson import Regex
 from pymongo import ASCENDING, IndexModel, UpdateOne
 
 from services.events.domain.search import matching
 from services.events.domain.search.query_term import QueryTerm
 from services.events.storage.search import filters, term_pairs
 from services.events.storage.search.known_keys import KnownKeys
+from services.kit.caching.query_cache import QueryCache
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
@@ -55,6 +58,7 @@ class TermIndex:
         self._events = events
         self._clock = clock
         self._known_keys = KnownKeys()
+        self.lookups = QueryCache(self._words, PROJECTION)
         self._statistics = term_pairs.Statistics(0, 0)
         self._statistics_at = datetime.fromtimestamp(0, tz=UTC)
 
@@ -84,91 +88,11 @@ class TermIndex:
         if missing:
             changes = [_upsert(word, fields[word], now) for word in missing]
             await self._words.bulk_write(changes, ordered=False)
+            self.lookups.clear()
 
-    async def query_terms(self, texts: Sequence[tuple[str, str]]) -> list[QueryTerm]:
-        """Return a query term per word; one that matches nothing is also tried as two.
-
-        Args:
-            texts: folded words, each with the fields where it may stand.
-        """
-        found: list[QueryTerm] = []
-        for term in await self._looked_up(texts):
-            matched = term.matches or term.too_many_matches
-            halves = [] if matched else await self._halves(term.word)
-            split = await self._looked_up([(half, term.fields) for half in halves])
-            found += split if split and all(half.matches for half in split) else [term]
-        if found and all(term.too_many_matches for term in found):
-            longest = max(found, key=lambda term: len(term.word))
-            found[found.index(longest)] = await self._expanded(longest)
-        return found
-
-    async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
-        """Return a query term with its prefix matches listed, and then its infix matches, if rare.
-
-        What is not listed is compared with one event after the other. That fills a page soon where
-        matches are frequent, and reads all events where they are not: many words end in "ght", and
-        none begins with it.
-        """
-        term = QueryTerm(cut_off.word, cut_off.fields)
-        rows, term.prefixes_listed = await self._rare_words(_prefixed(term))
-        is_complete = False
-        if term.prefixes_listed:
-            inside, is_complete = await self._rare_words(_infixed(term))
-            rows += inside if is_complete else ()
-        term.too_many_matches = not is_complete
-        for row in rows:
-            term.add_match(row["_id"], row["spots"], row["events"])
-        return term
-
-    async def _rare_words(self, conditions: list[Document]) -> tuple[list[Document], bool]:
-        """Return words that fulfil any condition, and whether these are all."""
-        rows = await self._find(conditions, MAX_LISTED_WORDS + 1)
-        if len(rows) <= MAX_LISTED_WORDS or _are_frequent(rows):
-            return rows, len(rows) <= MAX_LISTED_WORDS
-        more = await self._find(conditions, MAX_RARE_WORDS + 1)
-        return (more, True) if len(more) <= MAX_RARE_WORDS else (rows, False)
-
-    async def _find(self, conditions: list[Document], limit: int) -> list[Document]:
-        rows = self._words.find({"$or": conditions}, PROJECTION, batch_size=limit)
-        return await rows.limit(limit).to_list()
-
-    async def _halves(self, word: str) -> list[str]:
-        """Return two indexed words that make up a word, the shorter as long as can be; or none."""
-        cuts = range(MIN_HALF, len(word) - MIN_HALF + 1)
-        pairs = [[word[:at], word[at:]] for at in cuts]
-        pairs.sort(key=lambda pair: -min(map(len, pair)))
-        asked = {half for pair in pairs for half in pair}
-        if not asked:
-            return []
-        rows = self._words.find({"_id": {"$in": sorted(asked)}}, {"_id": 1}).limit(len(asked))
-        known = {row["_id"] async for row in rows}
-        return next((pair for pair in pairs if known.issuperset(pair)), [])
-
-    async def _looked_up(self, texts: Sequence[tuple[str, str]]) -> list[QueryTerm]:
-        """Return query terms with what they match without typos."""
-        found = [QueryTerm(word, fields) for word, fields in texts]
-        # One command for all words, unless it is cut off: then it is not known for which of them.
-        matches = [await self._matches(*found)] * len(found) if found else []
-        if len(found) > 1 and len(matches[0]) > MAX_LISTED_WORDS:
-            matches = await asyncio.gather(*map(self._matches, found))
-        for term, rows in zip(found, matches, strict=True):
-            term.too_many_matches = len(rows) > MAX_LISTED_WORDS
-            for row in rows:
-                term.add_match(row["_id"], row["spots"], row["events"])
-        return found
-
-    async def _matches(self, *terms: QueryTerm) -> list[Document]:
-        """Return indexed words that match any; above ``MAX_LISTED_WORDS`` they are cut off."""
-        return await self._find([*_prefixed(*terms), *_infixed(*terms)], MAX_LISTED_WORDS + 1)
-
-    async def add_typo_matches(self, terms: Sequence[QueryTerm]) -> None:
-        """Add to query terms what they match but for typos."""
-        deletes = sorted({rest for term in terms for rest in term.deletes()})
-        synonyms = _named(name for term in terms for name in term.typo_synonym_terms)
-        rows = await self._find([{"rests": {"$in": deletes}}, *synonyms], MAX_TYPO_CANDIDATES)
-        for term in terms:
-            for row in rows if term.max_typos else ():
-                term.add_typo_match(row["_id"], row["spots"], row["events"])
+    def reader(self, *, fresh: bool) -> "TermReader":
+        """Return what looks words up; `fresh`: also those that another replica just stored."""
+        return TermReader(partial(self.lookups.find, fresh=fresh))
 
     async def recount(self, limit: int) -> int:
         """Count the events of the words that were counted longest ago; return how many words.
@@ -192,6 +116,95 @@ class TermIndex:
         return 1
 
 
+class TermReader:
+    """Makes query terms of a query's words.
+
+    Args:
+        find: returns up to so many indexed words that fulfil a condition.
+    """
+
+    def __init__(self, find: Callable[[Document, int], Awaitable[list[Document]]]) -> None:
+        self._find = find
+
+    async def query_terms(self, texts: Sequence[tuple[str, str]]) -> list[QueryTerm]:
+        """Return a query term per word; one that matches nothing is also tried as two.
+
+        Args:
+            texts: folded words, each with the fields where it may stand.
+        """
+        found: list[QueryTerm] = []
+        for term, halves in await self._looked_up(texts):
+            parts = [
+                one for one, _ in await self._looked_up([(one, term.fields) for one in halves])
+            ]
+            found += parts if parts and all(one.matches for one in parts) else [term]
+        if found and all(term.too_many_matches for term in found):
+            longest = max(found, key=lambda term: len(term.word))
+            found[found.index(longest)] = await self._expanded(longest)
+        return found
+
+    async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
+        """Return a query term with its prefix matches listed, and then its infix matches, if rare.
+
+        What is not listed is compared with one event after the other. That fills a page soon where
+        matches are frequent, and reads all events where they are not: many words end in "ght", and
+        none begins with it.
+        """
+        term = QueryTerm(cut_off.word, cut_off.fields)
+        rows, term.prefixes_listed = await self._rare_words(_prefixed([term]))
+        is_complete = False
+        if term.prefixes_listed:
+            inside, is_complete = await self._rare_words(_infixed([term]))
+            rows = [*rows, *inside] if is_complete else rows
+        term.too_many_matches = not is_complete
+        for row in rows:
+            term.add_match(row["_id"], row["spots"], row["events"])
+        return term
+
+    async def _rare_words(self, condition: Document) -> tuple[list[Document], bool]:
+        """Return words that fulfil a condition, and whether these are all."""
+        rows = await self._find(condition, MAX_LISTED_WORDS + 1)
+        if len(rows) <= MAX_LISTED_WORDS or _are_frequent(rows):
+            return rows, len(rows) <= MAX_LISTED_WORDS
+        more = await self._find(condition, MAX_RARE_WORDS + 1)
+        return (more, True) if len(more) <= MAX_RARE_WORDS else (rows, False)
+
+    async def _looked_up(
+        self, texts: Sequence[tuple[str, str]]
+    ) -> list[tuple[QueryTerm, Sequence[str]]]:
+        """Return query terms with what they match without typos.
+
+        Beside one that matches nothing are two indexed words that make it up, if there are such.
+        """
+        found = [QueryTerm(word, fields) for word, fields in texts]
+        # One command for all words, unless it is cut off: then it is not known for which of them.
+        matches = [await self._matches(*found)] * len(found) if found else []
+        if len(found) > 1 and len(matches[0]) > MAX_LISTED_WORDS:
+            matches = await asyncio.gather(*map(self._matches, found))
+        for term, rows in zip(found, matches, strict=True):
+            term.too_many_matches = len(rows) > MAX_LISTED_WORDS
+            for row in rows:
+                term.add_match(row["_id"], row["spots"], row["events"])
+        return [(term, _halves(term, rows)) for term, rows in zip(found, matches, strict=True)]
+
+    async def _matches(self, *terms: QueryTerm) -> list[Document]:
+        """Return indexed words that match any, or are its half; above a limit they are cut off."""
+        halves = {half for term in terms for pair in _splits(term.word) for half in pair}
+        either = {"$or": [_prefixed(terms, halves), _infixed(terms)]}
+        return await self._find(either, MAX_LISTED_WORDS + 1)
+
+    async def add_typo_matches(self, terms: Sequence[QueryTerm]) -> None:
+        """Add to query terms what they match but for typos."""
+        deletes = sorted({rest for term in terms for rest in term.deletes()})
+        named = sorted({name[2:] for term in terms for name in term.typo_synonym_terms})
+        synonyms = [{"_id": {"$in": named}}] if named else []
+        either = {"$or": [{"rests": {"$in": deletes}}, *synonyms]}
+        rows = await self._find(either, MAX_TYPO_CANDIDATES)
+        for term in terms:
+            for row in rows if term.max_typos else ():
+                term.add_typo_match(row["_id"], row["spots"], row["events"])
+
+
 def _upsert(word: str, fields: set[str], now: datetime) -> UpdateOne:
     change = {
         "$set": {
@@ -209,21 +222,30 @@ def _are_frequent(words: Iterable[Document]) -> bool:
     return sum(int(word["events"]) for word in words) >= FREQUENT
 
 
-def _prefixed(*terms: QueryTerm) -> list[Document]:
-    """Return conditions on words that begin like any of these, or mean the same."""
-    synonyms = _named(name for term in terms for name in term.synonym_terms)
-    return [*synonyms, *({"_id": _beginning(matching.stem(term.word))} for term in terms)]
+def _splits(word: str) -> list[tuple[str, str]]:
+    """Return the ways to cut a word in two, those with the longest shorter part first."""
+    cuts = range(MIN_HALF, len(word) - MIN_HALF + 1)
+    return [(word[:at], word[at:]) for at in sorted(cuts, key=lambda at: abs(len(word) - 2 * at))]
 
 
-def _infixed(*terms: QueryTerm) -> list[Document]:
-    """Return conditions on words that have any of these after their first letter."""
-    return [{"ends": _beginning(term.word)} for term in terms]
+def _halves(term: QueryTerm, words: Iterable[Document]) -> Sequence[str]:
+    if term.matches or term.too_many_matches:
+        return ()
+    indexed = {word["_id"] for word in words}
+    return next((pair for pair in _splits(term.word) if indexed.issuperset(pair)), ())
 
 
-def _beginning(text: str) -> Document:
-    return {"$regex": f"^{re.escape(text)}"}
+def _prefixed(terms: Sequence[QueryTerm], others: Iterable[str] = ()) -> Document:
+    """Select words that begin like any of these or mean the same, and some others."""
+    named = {*others, *(name[2:] for term in terms for name in term.synonym_terms)}
+    stems = (_beginning(term.stem) for term in terms)
+    return {"_id": {"$in": [*sorted(named), *stems]}}
 
 
-def _named(terms: Iterable[str]) -> list[Document]:
-    names = sorted({term[2:] for term in terms})
-    return [{"_id": {"$in": names}}] if names else []
+def _infixed(terms: Sequence[QueryTerm]) -> Document:
+    """Select words that have any of these after their first letter."""
+    return {"ends": {"$in": [_beginning(term.word) for term in terms]}}
+
+
+def _beginning(text: str) -> Regex[str]:
+    return Regex(f"^{re.escape(text)}")

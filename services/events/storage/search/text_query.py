@@ -16,11 +16,11 @@ from services.events.domain.search import scoring, synonyms
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.query_term import MIN_MATCH_WEIGHT, QueryTerm
 from services.events.domain.search.scoring import Query
-from services.events.storage.search import buckets, filters, term_pairs
+from services.events.storage.search import buckets, filters
 from services.events.storage.search.buckets import TYPOS
-from services.events.storage.search.index_scan import Hit, IndexScan, ResultStream
+from services.events.storage.search.index_scan import DERIVED, Hit, IndexScan, ResultStream
 from services.events.storage.search.sort_keys import EARLIEST, SortKey
-from services.events.storage.search.term_index import MAX_COUNTED, TermIndex
+from services.events.storage.search.term_index import MAX_COUNTED, TermIndex, TermReader
 from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Collection, Document
 
@@ -36,6 +36,10 @@ MAX_SCORED_LATER = 2_000
 # With more matches than this among frequent words, a page fills soon enough bucket by bucket.
 MANY_EXPECTED = 200
 FILTERED_SHARE = 0.2
+# To read so many whole events, about half of which are past, costs what a second command does.
+MAX_READ_WHOLE = 150
+SCORED_BY: Final = {"terms": 1, "date": 1}
+WITH_TERMS: Final = {name: 0 for name in DERIVED if name != "terms"}
 
 StreamKey = tuple[int, ...]
 BY_DATE, LATEST_FIRST = SortKey("date"), SortKey("date", descending=True)
@@ -46,7 +50,7 @@ class TextQuery:
     """The words of a search as the database is asked for them."""
 
     rows: Collection
-    term_index: TermIndex
+    terms: TermReader
     statistics: Statistics
     query: Query
     criteria: Criteria
@@ -68,12 +72,13 @@ class TextQuery:
         """Look a search's words up."""
         must = synonyms.required_words(criteria.texts)
         asked = [one for one in criteria.texts if one in must]
-        required = await term_index.query_terms(asked[:MAX_LOOKED_UP])
+        terms = term_index.reader(fresh=criteria.is_fresh)
+        required = await terms.query_terms(asked[:MAX_LOOKED_UP])
         required += [_as_it_is(*one) for one in asked[MAX_LOOKED_UP:]]
         optional = [_as_it_is(*one) for one in criteria.texts if one not in must]
         idf_weights = tuple(scoring.idf_weight(word.events) for word in required)
         query = Query(required, optional, idf_weights)
-        return cls(rows, term_index, await term_index.statistics(), query, criteria, now, as_of)
+        return cls(rows, terms, await term_index.statistics(), query, criteria, now, as_of)
 
     async def allows_typos(self) -> bool:
         """Tell whether typos count: only where hardly any event matches the words as they are.
@@ -84,7 +89,7 @@ class TextQuery:
             self.with_typos = await self._few_match()
         if self.with_typos and not self._are_typos_listed:
             self._are_typos_listed = True
-            await self.term_index.add_typo_matches(self.query.required[:MAX_LOOKED_UP])
+            await self.terms.add_typo_matches(self.query.required[:MAX_LOOKED_UP])
         return self.with_typos
 
     async def extend_to_drafts(self) -> None:
@@ -104,10 +109,13 @@ class TextQuery:
         if any(not one.too_many_matches and one.events < TYPOS_BELOW for one in required):
             return True
         exact = self.matching(MIN_MATCH_WEIGHT)
-        if buckets.index_of(exact) is None:  # each is a part of hundreds of words
+        index = buckets.index_of(exact)
+        if index is None:  # each is a part of hundreds of words
             return False
         public = filters.every([exact, filters.NO_DRAFT])
-        return await self.rows.count_documents(public, limit=TYPOS_BELOW) < TYPOS_BELOW
+        # A count is an aggregation, and without the hint the planner would race other indexes.
+        last = self.rows.find_one(public, {"_id": 1}, skip=TYPOS_BELOW - 1, hint=index)
+        return await last is None
 
     async def filter(self) -> Document:
         """Return the words as a condition, for a search that has another order."""
@@ -190,10 +198,17 @@ class ScoredScan:
     _hits: list[Hit] = field(default_factory=list)
     _found: list[Document] | None = None
 
-    @property
+    @cached_property
     def reads_documents(self) -> bool:
-        """Whether so few are likely that their documents are read at once."""
-        return min(word.events for word in self.text.query.required) <= TYPOS_BELOW
+        """Whether so few are likely that their documents are read at once.
+
+        Words of titles may always come together, as "silent disco" does; a city has its share.
+        """
+        words, total = self.text.query.required, max(self.text.statistics.events, 1)
+        expected: float = min((one.events for one in words if not one.is_city), default=total)
+        for city in (one for one in words if one.is_city):
+            expected *= min(city.events / total, 1)
+        return expected <= MAX_READ_WHOLE
 
     async def overflows(self) -> bool:
         """Tell whether there are too many."""
@@ -218,7 +233,7 @@ class ScoredScan:
                 else text.matching(MIN_MATCH_WEIGHT)
             )
             conditions = [words, filters.some(text.alternatives), *text.conditions]
-            fields = {term_pairs.FIELD: 0} if self.reads_documents else {"terms": 1, "date": 1}
+            fields = WITH_TERMS if self.reads_documents else SCORED_BY
             rows = text.rows.find(filters.every(conditions), fields)
             if not text.conditions:
                 # The planner would race every index that begins with the status against it.
