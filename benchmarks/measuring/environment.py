@@ -6,6 +6,7 @@ import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
+from pathlib import Path
 
 from benchmarks import ROOT
 from benchmarks.measuring import http_client, processes
@@ -54,14 +55,14 @@ class Environment:
 
     @asynccontextmanager
     async def process(
-        self, service: str, port: int, **settings: str
+        self, service: str, port: int, home: Path = ROOT, /, **settings: str
     ) -> AsyncIterator[tuple[int, int]]:
-        """As `replica`, with other settings; yield its port and its process."""
+        """As `replica`, from another folder or with other settings; yield port and process."""
         part, port = self.servers.supervisor.parts[service], port or free_port()
         with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
             environment = {**os.environ, **part.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
-                *part.command, cwd=ROOT, env=environment, stdout=log
+                *part.command, cwd=home, env=environment, stdout=log
             )
         try:
             processes.pin(process.pid, processes.SERVER_CORE, processes.other_core())

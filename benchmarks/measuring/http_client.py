@@ -67,7 +67,7 @@ def request(method: str, path: str, headers: dict[str, str], body: bytes = b"") 
     return "\r\n".join([*lines, "", ""]).encode() + body
 
 
-async def until_open(port: int) -> None:
+async def until_open(port: int, seconds: float = 30) -> None:
     """Wait until something listens on a port."""
 
     async def opens() -> bool:
@@ -77,7 +77,7 @@ async def until_open(port: int) -> None:
             return False
         return True
 
-    await eventually(opens)
+    await eventually(opens, seconds=seconds)
 
 
 async def until_ready(port: int) -> None:

@@ -2,6 +2,10 @@
 
 It is that of service and database together, for whole requests. The floor is that of the raw driver
 and the database: their own nearest 20, or else the page's events, found by their ids.
+
+The plain page of a text is that of one word. All kinds of text together, with typos, several words
+and suggestions, are compared with the baseline: as a guest asks, whose words the replica has looked
+up before, and as an organization does, for which it looks them up each time.
 """
 
 import itertools
@@ -19,7 +23,7 @@ import pymongo
 
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus
-from benchmarks.measuring import http_client, interleave, processes, results
+from benchmarks.measuring import baseline, http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
 from benchmarks.measuring.raw_driver import raw_driver
@@ -31,7 +35,9 @@ from services.kit.storage.mongo import Collection, Document, Mongo
 
 FEW, MANY = 20_000, 200_000
 TURN_SECONDS, ROUNDS = 0.6, 5
-FLOOR_BAR, GROWTH_BAR = Bar("at most", 2), Bar("at most", 1.5)
+FLOOR_BAR, GROWTH_BAR, BASELINE_BAR = Bar("at most", 2), Bar("at most", 1.5), Bar("at most", 0.6)
+WORDS = ("techno", "jazz", "notte", "bologna", "karaoke")
+ANY_TEXT = "any text"
 CITIES = ("Bologna", "Milano", "Roma", "Berlin", "Cesena")
 
 Query = dict[str, str]
@@ -41,6 +47,7 @@ Ask = Callable[[], Awaitable[Any]]
 class Served(NamedTuple):
     """Events in a database of their own, and the replica that has them."""
 
+    url: str
     rows: Collection
     port: int
     pid: int
@@ -51,11 +58,13 @@ async def measure(env: Environment) -> list[Figure]:
     async with _served(env, FEW) as few, _served(env, MANY) as many:
         await env.calm(few.pid, many.pid)
         database = env.pid("mongod")
-        return [
+        figures = [
             figure
             for kind, queries in _queries().items()
             for figure in await _figures(kind, queries, (few, many), database)
         ]
+        # Last, as the baseline looks after the same collections in its own way.
+        return [*figures, *await _beside_baseline(env, few), *await _beside_baseline(env, many)]
 
 
 def _queries() -> dict[str, list[Query]]:
@@ -68,7 +77,8 @@ def _queries() -> dict[str, list[Query]]:
             {"startDate": f"{start}T00:00:00", "endDate": f"{end}T00:00:00"}
             for start, end in itertools.pairwise(days)
         ],
-        "text": [{"query": typed} for typed, _ in TYPED],
+        "one word": [{"query": word} for word in WORDS],
+        ANY_TEXT: [{"query": typed} for typed, _ in TYPED],
         **{order: [{"other": order}] for order in ("upcoming", "popular", "recently_added")},
         "tag": [{"tags": "Party"}],
     }
@@ -84,7 +94,7 @@ async def _served(env: Environment, count: int) -> AsyncIterator[Served]:
         await database.ensure_indexes({"events": [by_place]})
         async with env.process("events", 0, MONGO_URL=url) as (port, pid):
             processes.pin(pid, processes.SERVER_CORE)
-            yield Served(database["events"], port, pid)
+            yield Served(url, database["events"], port, pid)
     finally:
         await database.close()
 
@@ -99,27 +109,46 @@ async def _figures(
         sides[f"{count:,}, floor"] = partial(_driver, floors, database)
     costs = await interleave.interleaved(sides, ROUNDS)
     few, under_few, many, under_many = costs.values()
+    bar = None if kind == ANY_TEXT else FLOOR_BAR
     return [
-        Figure(f"{kind}, {FEW:,}, product / floor", results.ratios(few, under_few), bar=FLOOR_BAR),
-        Figure(
-            f"{kind}, {MANY:,}, product / floor", results.ratios(many, under_many), bar=FLOOR_BAR
-        ),
+        Figure(f"{kind}, {FEW:,}, product / floor", results.ratios(few, under_few), bar=bar),
+        Figure(f"{kind}, {MANY:,}, product / floor", results.ratios(many, under_many), bar=bar),
         Figure(f"{kind}, {MANY:,} / {FEW:,}", results.ratios(many, few), bar=GROWTH_BAR),
         *(Figure(f"{kind}, {side}", cost, "µs") for side, cost in costs.items()),
     ]
 
 
-def _request(query: Query) -> bytes:
+async def _beside_baseline(env: Environment, served: Served) -> list[Figure]:
+    queries, database = _queries()[ANY_TEXT], env.pid("mongod")
+    async with env.process("events", 0, baseline.home(), MONGO_URL=served.url) as (port, pid):
+        processes.pin(pid, processes.SERVER_CORE)
+        await env.calm(pid)
+        sides = {
+            "guest": partial(_product, served, queries, database),
+            "organization": partial(_product, served, queries, database, await env.sign_in()),
+            "baseline": partial(_product, served._replace(port=port, pid=pid), queries, database),
+        }
+        guest, organization, before = (await interleave.interleaved(sides, ROUNDS)).values()
+    what = f"{ANY_TEXT}, {await served.rows.estimated_document_count():,}"
+    return [
+        Figure(f"{what}, product / baseline", results.ratios(guest, before), bar=BASELINE_BAR),
+        Figure(f"{what}, for an organization / baseline", results.ratios(organization, before)),
+    ]
+
+
+def _request(query: Query, headers: Query | None = None) -> bytes:
     asked = urllib.parse.urlencode({"limit": PAGE.limit, **query})
-    return http_client.request("GET", f"/search?{asked}", {})
+    return http_client.request("GET", f"/search?{asked}", headers or {})
 
 
-async def _product(served: Served, queries: Sequence[Query], database: int) -> float:
+async def _product(
+    served: Served, queries: Sequence[Query], database: int, headers: Query | None = None
+) -> float:
     async with http_client.connections(served.port, 1) as (line,):
 
         async def ask(query: Query) -> None:
             # By an address of its own, under which nothing is kept.
-            await line.ask(_request({**query, "n": str(time.time_ns())}), 200)
+            await line.ask(_request({**query, "n": str(time.time_ns())}, headers), 200)
 
         return await _cost([partial(ask, query) for query in queries], [served.pid, database])
 
