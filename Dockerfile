@@ -18,11 +18,13 @@ COPY operator operator
 RUN /build/bin/pip wheel --quiet --no-deps --no-build-isolation --wheel-dir /wheels . \
  && /build/bin/pip --python /app/bin/python install --no-cache-dir --no-compile --no-index --no-deps /wheels/*.whl
 # The root filesystem is read-only where it runs, so the byte code has to be there already.
-RUN /app/bin/python -m compileall -q -j 0 /app/lib
+# Services run with -OO, which has byte code of its own; they import none of the operator's packages.
+RUN /app/bin/python -m compileall -q -j 0 /app/lib \
+ && /app/bin/python -m compileall -q -j 0 -o 2 -x '/site-packages/(kubernetes|kopf|rich|pygments)/' /app/lib
 
 FROM ${BASE_IMAGE}
 # Python's own images come without that of the standard library, which costs each process a second.
-RUN python3 -m compileall -q -j 0 -x '/(site-packages|tests?)/' \
+RUN python3 -m compileall -q -j 0 -o 0 -o 2 -x '/(site-packages|tests?)/' \
     "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
 COPY --from=build /app /app
 # Some libraries ask for the name of the user they run as.

@@ -215,7 +215,7 @@ def services(setup: StackConfig) -> list[ManagedProcess]:
     found = [
         ManagedProcess(
             name=one.name,
-            command=(sys.executable, "-m", "services", "run", one.name),
+            command=(sys.executable, "-OO", "-m", "services", "run", one.name),
             environment=environment.of_service(setup, one.name),
             ready=probes.http(f"http://{LOOPBACK}:{one.port}/health/ready"),
             port=one.port,

@@ -5,12 +5,12 @@ import importlib
 import json
 import os
 import sys
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 
 if __name__ == "__main__":
-    # Libraries import these wherever they are installed, and do without them where they are not.
-    # No service runs them: coloured tracebacks, httpx's command line, Litestar's other models.
-    sys.modules.update(dict.fromkeys(("rich", "httpx._main", "pydantic", "attrs")))  # type: ignore[arg-type]
+    from services import unused_packages
+
+    unused_packages.leave_out(sys.argv[-1])
 
 import msgspec
 import uvloop
@@ -193,20 +193,9 @@ def main(arguments: list[str] | None = None) -> int:
     return 0
 
 
-def _import_without(service: str, packages: Sequence[str]) -> None:
-    """Import a service as if packages were not installed; tracing may import them afterwards."""
-    hidden = [name for name in packages if name not in sys.modules]
-    sys.modules.update(dict.fromkeys(hidden))  # type: ignore[arg-type]
-    catalogue.app_module(service)
-    for name in hidden:
-        del sys.modules[name]
-
-
 async def _await(work: Awaitable[None]) -> None:
     await work
 
 
 if __name__ == "__main__":
-    if sys.argv[-1] in catalogue.UNUSED_PACKAGES:
-        _import_without(sys.argv[-1], catalogue.UNUSED_PACKAGES[sys.argv[-1]])
     sys.exit(main())

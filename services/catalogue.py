@@ -19,11 +19,6 @@ CONTEXTS = ("users", "events", "media", "interactions", "chat", "ticketing", "no
 # Serves the web app; it has no data, so it is no context.
 WEB = "web"
 SERVICES = (*CONTEXTS, WEB)
-# What a service's libraries import wherever it is installed, and that service never runs.
-UNUSED_PACKAGES = {
-    "notifications": ("aiohttp", "requests", "websocket", "opentelemetry"),
-    "ticketing": ("requests",),
-}
 
 # Documents are generated from the built application; nothing of this is ever connected to.
 EXAMPLE_ENVIRONMENT = {

@@ -23,7 +23,7 @@ async def service(
     """Run one more process of a service, from another folder or told otherwise; yield its URL."""
     port = free_port()
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "services", "run", name),
+        *(sys.executable, "-OO", "-m", "services", "run", name),
         cwd=folder,
         env={
             "PATH": os.environ["PATH"],

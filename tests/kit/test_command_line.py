@@ -3,8 +3,11 @@
 import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
+
+ROOT = Path(__file__).parents[2]
 
 
 def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
@@ -21,13 +24,18 @@ def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
     ("context", "unused"),
     [
         ("notifications", {"aiohttp", "requests", "websocket", "granian"}),
-        ("ticketing", {"PIL", "requests"}),
+        ("ticketing", {"PIL", "requests", "typst", "aiohttp"}),
+        ("users", {"charset_normalizer", "attr"}),
+        ("events", {"tzfpy", "icalendar"}),
         ("media", {"PIL", "pymongo"}),
     ],
 )
 def test_a_service_imports_no_library_that_it_does_not_run(context: str, unused: set[str]) -> None:
-    command = [sys.executable, "-v", "-m", "services", "openapi", context]
-    said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
+    command = [sys.executable, "-OO", "-v", "-m", "services", "openapi", context]
+    done = subprocess.run(command, capture_output=True, text=True, check=True)
+    said = done.stderr
     imported = set(re.findall(r"^import '(\w+)", said, re.MULTILINE))
     assert "litestar" in imported
-    assert not imported & {"rich", "pygments", "pydantic", *unused}
+    assert not imported & {"rich", "pygments", "pydantic", "yaml", "pdb", *unused}
+    # Nor does it miss its docstrings.
+    assert done.stdout == (ROOT / "docs" / "api" / f"{context}.openapi.json").read_text()

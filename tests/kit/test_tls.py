@@ -5,6 +5,7 @@ import contextlib
 import json
 import re
 from collections.abc import AsyncIterator
+from functools import cache
 from pathlib import Path
 
 import msgspec
@@ -98,6 +99,20 @@ async def test_keys_come_from_a_keycloak_that_its_authority_vouches_for(right: T
         tls_front(plain, right.certificate) as port,
         http_client.new_client("test", right.ca_file) as client,
     ):
+        assert list(await SigningKeys(f"https://127.0.0.1:{port}", client).all()) == ["k"]
+
+
+async def test_publicly_known_authorities_are_read_for_the_first_handshake(
+    right: Trust, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("SSL_CERT_FILE", right.ca_file)
+    monkeypatch.setattr(http_client, "public_trust", cache(http_client.public_trust.__wrapped__))
+    async with (
+        key_server() as plain,
+        tls_front(plain, right.certificate) as port,
+        http_client.new_client("test") as client,
+    ):
+        assert not http_client.public_trust().get_ca_certs()
         assert list(await SigningKeys(f"https://127.0.0.1:{port}", client).all()) == ["k"]
 
 

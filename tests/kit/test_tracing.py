@@ -71,7 +71,7 @@ class Traced:
         self.urls[name] = f"http://127.0.0.1:{environment['PORT']}"
         with (self.folder / name).open("wb") as out:
             process = await asyncio.create_subprocess_exec(
-                *(sys.executable, "-m", "services", "run", name),
+                *(sys.executable, "-OO", "-m", "services", "run", name),
                 cwd=ROOT,
                 env={**os.environ, **environment},
                 stdout=out,

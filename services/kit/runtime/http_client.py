@@ -6,12 +6,14 @@ also takes processor time by the square of its length.
 """
 
 import asyncio
+import os
 import ssl
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
-from typing import cast
+from functools import cache, partial
+from typing import Any, cast
 
+import certifi
 import httpx
 
 from services.kit import tracing
@@ -31,7 +33,7 @@ def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
         service: who calls.
         ca_file: the authorities that vouch for servers; without it, those that are publicly known.
     """
-    verify = ssl.create_default_context(cafile=ca_file) if ca_file else httpx.create_ssl_context()
+    verify = ssl.create_default_context(cafile=ca_file) if ca_file else public_trust()
     tracer = tracing.tracer_of(service)
     if tracer is None:
         client = httpx.AsyncClient(verify=verify)
@@ -41,6 +43,32 @@ def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
         client = TracedClient(tracer, verify=verify)
     client._transport = ConnectionPool(verify)  # noqa: SLF001 - as an argument it turns HTTPS_PROXY off
     return client
+
+
+@cache
+def public_trust() -> ssl.SSLContext:
+    """Return the process' TLS context for servers that publicly known authorities vouch for."""
+    return _PublicTrust(ssl.PROTOCOL_TLS_CLIENT)
+
+
+class _PublicTrust(ssl.SSLContext):
+    """Reads the authorities, 2 MiB, for its first handshake: most services never make one.
+
+    Until then it trusts nobody. They are those of httpx: ``SSL_CERT_FILE``, else
+    ``SSL_CERT_DIR``, else certifi's.
+    """
+
+    _is_loaded = False
+
+    def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
+        if not self._is_loaded:
+            file, folder = os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")
+            if folder and not file:
+                self.load_verify_locations(capath=folder)
+            else:
+                self.load_verify_locations(file or certifi.where())
+            self._is_loaded = True
+        return super().wrap_bio(*args, **options)
 
 
 class ConnectionPool(httpx.AsyncBaseTransport):

@@ -1,10 +1,7 @@
 """The time zone of a place, by coordinates or country; packages know both, as of their release."""
 
-import asyncio
 from functools import cache
 from importlib import resources
-
-import tzfpy
 
 # Of these countries, zone.tab names a zone at their edge first.
 MOST_POPULOUS = {
@@ -17,7 +14,12 @@ MOST_POPULOUS = {
 
 
 def zone_at(lat: float, lon: float) -> str | None:
-    """Return the IANA name of the zone at a position in degrees, ``None`` where there is none."""
+    """Return the IANA name of the zone at a position in degrees, ``None`` where there is none.
+
+    The first call of a process reads the borders: a tenth of a second, and 33 MiB that stay.
+    """
+    import tzfpy  # noqa: PLC0415
+
     return tzfpy.get_tz(lon, lat) or None
 
 
@@ -34,8 +36,3 @@ def _zones_by_country() -> dict[str, str]:
     table = resources.files("tzdata.zoneinfo").joinpath("zone.tab").read_text(encoding="utf-8")
     rows = [line.split() for line in table.splitlines() if not line.startswith("#")]
     return {code: zone for code, _, zone, *_ in reversed(rows)} | MOST_POPULOUS
-
-
-async def prepare() -> None:
-    """Read the borders, a tenth of a second and 33 MiB, before the first request needs them."""
-    await asyncio.to_thread(zone_at, 0.0, 0.0)

@@ -7,7 +7,7 @@ from functools import partial
 from http import HTTPStatus
 from importlib import metadata
 from types import MappingProxyType
-from typing import Annotated, Any, Protocol
+from typing import Annotated, Any, Protocol, cast
 
 import msgspec
 from litestar import Controller, Litestar, MediaType, Request, Response, get
@@ -265,7 +265,7 @@ def openapi_document(request: AnyRequest) -> dict[str, Any]:
 )
 def docs_page(request: AnyRequest) -> str:
     """Return the page on which people read and try the service's API."""
-    info = request.app.openapi_schema.info
+    info = cast("OpenAPIConfig", request.app.openapi_config)
     # The framework drops a slash at the end from the path; browsers count it.
     root = "../" if request.scope["raw_path"].endswith(b"/") else ""
     return swagger_ui.page(info.title, info.description or "", root)
@@ -393,7 +393,6 @@ def _openapi_config(service: str, summary: str) -> OpenAPIConfig:
         version=API_VERSION,
         description=summary,
         components=[Components(security_schemes={"bearer": scheme})],
-        use_handler_docstrings=True,
         # The framework's own page loads its scripts from elsewhere; ours is /docs.
         render_plugins=[JsonRenderPlugin()],
         openapi_router=Router("/schema", route_handlers=[], guards=[hide], include_in_schema=False),

@@ -1,12 +1,10 @@
 """Tickets as PDF, in the buyer's language: a page each, readable by screen readers (PDF/UA-1)."""
 
-import asyncio
 import json
 import unicodedata
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from threading import Lock
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
@@ -16,7 +14,6 @@ import weblate_fonts
 import zxingcpp
 from babel.dates import format_date
 
-from services.kit.runtime.bulkhead import Bulkhead
 from services.ticketing.application.tickets import Printed
 from services.ticketing.gateways.wording import (
     WORDS,
@@ -45,8 +42,8 @@ LAST_COMMON: Final = "\uffff"
 KEPT_COMPILATIONS, MAX_KEPT_PAGES = 10, 10
 
 
-class PdfPrinter:
-    """Prints tickets.
+class Typesetter:
+    """Sets tickets with typst; making one reads the fonts.
 
     Args:
         simulated: whether no real money is paid now; each page says so then, or if none was paid.
@@ -54,28 +51,15 @@ class PdfPrinter:
 
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
-        self._bulkhead = Bulkhead("documents", 1)
-        # A thread goes on when its caller has left.
-        self._lock = Lock()
-        self._compiler: typst.Compiler | None = None
+        self._compiler = _compiler()
 
-    async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
-        """Return a PDF with a page for each ticket.
-
-        Raises:
-            TooManyRequestsError: others are printed for longer than anybody waits.
-        """
-        async with self._bulkhead.turn():
-            return await asyncio.to_thread(self._pdf, tickets, language)
-
-    def _pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
+    def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
+        """Return a PDF with a page for each ticket; for one thread at a time."""
         data = json.dumps(self._data(tickets, known(language)), ensure_ascii=False)
-        with self._lock:
-            self._compiler = self._compiler or _compiler()
-            printed = _compile(self._compiler, data)
-            if len(tickets) > MAX_KEPT_PAGES:
-                _evict()
-            return printed
+        printed = _compile(self._compiler, data)
+        if len(tickets) > MAX_KEPT_PAGES:
+            _evict()
+        return printed
 
     def _data(self, tickets: Sequence[Printed], language: str) -> dict[str, Any]:
         words, is_simulated = WORDS[language], self._simulated or any(map(was_simulated, tickets))

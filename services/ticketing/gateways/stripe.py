@@ -7,11 +7,11 @@ import contextlib
 from collections import Counter
 from collections.abc import Mapping
 from datetime import timedelta
+from functools import cached_property
 from typing import Any, Final
 from urllib.parse import urlsplit
 from urllib.request import getproxies, proxy_bypass
 
-import aiohttp
 import msgspec
 import stripe
 from msgspec.structs import replace
@@ -66,19 +66,6 @@ FAILED_REFUNDS = Metric(
 log = logs.get(__name__)
 
 
-class _HttpClient(stripe.AIOHTTPClient):
-    """The library's client on aiohttp: with its client on httpx a hold took twice the time."""
-
-    async def request_async(
-        self, method: str, url: str, headers: Mapping[str, str], post_data: Any = None
-    ) -> tuple[bytes, int, Mapping[str, str]]:
-        """Return an answer; one that breaks off is a failed connection, too, and is asked again."""
-        try:
-            return await super().request_async(method, url, headers, post_data)
-        except (aiohttp.ClientError, TimeoutError) as error:
-            raise stripe.APIConnectionError(repr(error), should_retry=True) from error  # type: ignore[no-untyped-call]
-
-
 def proxy_to_stripe() -> str | None:
     """Return the proxy that ``HTTPS_PROXY`` or ``ALL_PROXY`` names, unless ``NO_PROXY`` forbids."""
     proxies = getproxies()
@@ -96,20 +83,26 @@ class StripePayments:
     """
 
     def __init__(self, secret_key: str, webhook_secret: str, url: str = "") -> None:
-        self._webhook_secret = webhook_secret
-        proxy = None if url else proxy_to_stripe()
-        self._http = _HttpClient(aiohttp.ClientTimeout(TIMEOUT_SECONDS), proxy=proxy)
-        self._client = stripe.StripeClient(
-            secret_key,
-            base_addresses={"api": url} if url else None,
-            http_client=self._http,
+        self._secret_key, self._webhook_secret, self._url = secret_key, webhook_secret, url
+        self._opened = contextlib.AsyncExitStack()
+        self._has_failed = False
+
+    @cached_property
+    def _client(self) -> "stripe.StripeClient":
+        from services.ticketing.gateways.stripe_http import HttpClient  # noqa: PLC0415 - 9 MiB
+
+        http = HttpClient(TIMEOUT_SECONDS, None if self._url else proxy_to_stripe())
+        self._opened.push_async_callback(http.close_async)
+        return stripe.StripeClient(
+            self._secret_key,
+            base_addresses={"api": self._url} if self._url else None,
+            http_client=http,
             max_network_retries=1,
         )
-        self._has_failed = False
 
     async def close(self) -> None:
         """Close the connections to the provider."""
-        await self._http.close_async()  # type: ignore[no-untyped-call]
+        await self._opened.aclose()
 
     async def ping(self) -> None:
         """Raise while the provider fails; as it rations reads, only a failed call has it asked."""

@@ -29,6 +29,7 @@ from services.contracts.roles import PLATFORM
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
+from services.kit.runtime.http_client import public_trust
 from services.users.application.ports import (
     PASSWORD_RESET_SECONDS,
     AlreadyRegisteredError,
@@ -79,12 +80,14 @@ class Keycloak:
         client: httpx.AsyncClient,
     ) -> None:
         url = f"{base.rstrip('/')}/"
-        self._open = KeycloakOpenID(url, realm, login.client_id, timeout=CALL_SECONDS)
+        # For the library's own clients, which are replaced: each would read all authorities.
+        options: dict[str, Any] = {"timeout": CALL_SECONDS, "verify": public_trust()}
+        self._open = KeycloakOpenID(url, realm, login.client_id, **options)
         self._open.connection.async_s = self._client = _authenticated(client, login)
         self._tokens_url = f"{url}realms/{realm}/protocol/openid-connect/token"
         self._keys_url = f"{url}realms/{realm}/protocol/openid-connect/certs"
         self._no_realm_url = f"{url}realms/{realm}-ping"
-        self._admin = KeycloakAdmin(url, realm_name=realm, timeout=CALL_SECONDS)
+        self._admin = KeycloakAdmin(url, realm_name=realm, **options)
         self._admin.connection.async_s = _authenticated(client, tokens)
         self._path = f"admin/realms/{realm}"
         self._account_page = f"{issuer.rstrip('/')}/account"

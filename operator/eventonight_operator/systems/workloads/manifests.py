@@ -274,7 +274,7 @@ def _container(resource: EvenToNight, service: ServiceSpec) -> Document:
         "name": service.name,
         "image": image_of(resource, service),
         "imagePullPolicy": defaults.image_pull_policy,
-        "command": ["python", "-m", "services"],
+        "command": ["python", "-OO", "-m", "services"],
         "args": ["run", service.name],
         "ports": [{"name": "http", "containerPort": service.port}],
         "env": [_variable(one) for one in environment(resource, service)],

@@ -1,12 +1,16 @@
 """A service's OpenAPI 3.1 document: what the framework tells, with the true bodies of errors."""
 
-from collections.abc import Mapping
+import ast
+import inspect
+import textwrap
+from collections.abc import Callable, Mapping
 from http import HTTPStatus
-from typing import Any
+from typing import Any, cast
 
 import msgspec
 from litestar import Litestar
 from litestar.openapi.datastructures import ResponseSpec
+from litestar.routes import HTTPRoute
 
 from services.contracts import idempotency
 from services.kit.web.error_responses import ErrorFormat, error_object, plain_text, status_object
@@ -76,7 +80,11 @@ def whole_number(least: int, most: int = MAX_OFFSET) -> dict[str, Any]:
 
 
 def document(app: Litestar) -> dict[str, Any]:
-    """Return an application's document."""
+    """Return an application's document; an operation is described by its handler's docstring."""
+    for route in app.routes:
+        for handler in route.route_handlers if isinstance(route, HTTPRoute) else ():
+            if handler.resolve_include_in_schema():
+                handler.description = handler.description or _docstring(handler.fn)
     found: dict[str, Any] = app.openapi_schema.to_schema()
     content = _content(app.state.error_format)
     for operations in found["paths"].values():
@@ -86,6 +94,12 @@ def document(app: Litestar) -> dict[str, Any]:
                 parameter.update(app.state.parameters.get(parameter["name"], {}))
             _tell_whether_a_body_is_needed(operation, found["components"]["schemas"])
     return found
+
+
+def _docstring(function: Callable[..., object]) -> str | None:
+    """Return a docstring as the source has it: services run with ``-OO``, which drops them."""
+    (definition,) = ast.parse(textwrap.dedent(inspect.getsource(function))).body
+    return ast.get_docstring(cast("ast.FunctionDef", definition))
 
 
 def _tell_whether_a_body_is_needed(operation: dict[str, Any], schemas: dict[str, Any]) -> None:
