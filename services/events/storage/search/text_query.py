@@ -30,11 +30,12 @@ MAX_LOOKED_UP: Final = 12
 SCORED, BUCKETS = 0, 1
 UPCOMING, PAST, UNDATED = 0, 1, 2
 TYPOS_BELOW: Final = 20
-FEW, MAX_SCORED = 300, 400
+# A word in so few events, past ones among them, has its matches scored one by one.
+FEW = 300
+# With more matches than this, a page fills soon enough bucket by bucket.
+MAX_SCORED = MANY_EXPECTED = 200
 # On later pages, which keep the order of the first, however many events have come since.
 MAX_SCORED_LATER = 2_000
-# With more matches than this among frequent words, a page fills soon enough bucket by bucket.
-MANY_EXPECTED = 200
 FILTERED_SHARE = 0.2
 # To read so many whole events, about half of which are past, costs what a second command does.
 MAX_READ_WHOLE = 150
