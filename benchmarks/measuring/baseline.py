@@ -23,7 +23,7 @@ def home() -> Path:
     """
     folder = ROOT / ".cache" / "benchmarks" / COMMIT
     words = ("git", "archive", COMMIT, "services")
-    packed = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout  # noqa: S603 - constants
+    packed = subprocess.check_output(words, cwd=ROOT, timeout=60)  # noqa: S603 - constants
     with tarfile.open(fileobj=io.BytesIO(packed)) as archive:
         archive.extractall(folder)  # noqa: S202 - our own history
     return folder
