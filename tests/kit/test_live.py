@@ -1039,3 +1039,18 @@ async def test_a_replica_stays_alive_while_it_tells_who_went_with_a_dead_one(
             signs_of_life = partial(redis.keys, "live:life:*")
             await redis.delete(*await eventually(signs_of_life))
             await eventually(signs_of_life, seconds=MAX_END_SECONDS)
+
+
+@pytest.mark.parametrize("sent", [b"", b"GET / HTTP/1.1\r\nHo"])
+async def test_a_head_that_never_ends_loses_its_connection_and_a_socket_keeps_its_own(
+    sent: bytes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.kit.live.server.IDLE_SECONDS", 0.5)
+    async with Replica(Journal(), None).running() as only, line(only) as opened:
+        reader, writer = await asyncio.open_connection("127.0.0.1", only.port)
+        writer.write(sent)
+        async with asyncio.timeout(10):
+            assert await reader.read() == b""
+        writer.close()
+        await opened.send_str('40{"token": "anna"}')
+        assert (await opened.receive_str(timeout=10)).startswith("40")

@@ -7,7 +7,9 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from functools import cached_property
 
+import h11
 import uvicorn
+from uvicorn.protocols.http.h11_impl import H11Protocol
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from websockets.frames import Frame
 
@@ -53,6 +55,7 @@ class SocketServer:
                 app,
                 host=address,
                 port=port,
+                http=_HttpProtocol,
                 ws=_Protocol,
                 ws_max_size=message_bytes,
                 # Every browser offers it. It doubles a socket's memory, and pushes are short.
@@ -94,6 +97,31 @@ async def collect_garbage() -> None:
             gc.collect()
     finally:
         gc.set_threshold(young, middle, old)
+
+
+class _HttpProtocol(H11Protocol):
+    """Limits the wait for a request's head: uvicorn does so only for silence after a response."""
+
+    _deadline: asyncio.TimerHandle | None = None
+
+    def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
+        super().connection_made(transport)
+        self._limit(awaits_head=True)
+
+    def data_received(self, data: bytes) -> None:
+        super().data_received(data)
+        self._limit(awaits_head=self.conn.their_state is h11.IDLE)
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self._limit(awaits_head=False)
+        super().connection_lost(exc)
+
+    def _limit(self, *, awaits_head: bool) -> None:
+        if awaits_head and self._deadline is None:
+            self._deadline = self.loop.call_later(self.timeout_keep_alive, self.transport.abort)
+        elif not awaits_head and self._deadline is not None:
+            self._deadline.cancel()
+            self._deadline = None
 
 
 class _Protocol(WebSocketsSansIOProtocol):
