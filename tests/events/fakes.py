@@ -92,8 +92,13 @@ class Events:
         zones = [event.time_zone for event in self._found(criteria, now) if event.time_zone]
         return max(zones, key=zones.count, default=None)
 
-    async def cities(self, keys: Sequence[str]) -> set[str]:
-        return {_city(event) for event in self._rows.values()} & set(keys)
+    async def cities(self, keys: Sequence[str], drafts_of: str | None) -> set[str]:
+        seen = (
+            event
+            for event in self._rows.values()
+            if event.status is not Status.DRAFT or event.may_edit(drafts_of)
+        )
+        return set(map(_city, seen)) & set(keys)
 
     async def finds_any(self, criteria: Criteria, now: datetime) -> bool:
         return bool(self._found(criteria, now))

@@ -109,7 +109,8 @@ class SearchEvents:
         if not seen.city_lists:
             return seen
         doubtful = lists.doubtful(seen.city_lists)
-        known = await self.events.cities(doubtful) if doubtful else ()
+        drafts_of = seen.organization_id if seen.includes_drafts else None
+        known = await self.events.cities(doubtful, drafts_of) if doubtful else ()
         cities = lists.values(seen.city_lists, known)
         unreadable = seen.unreadable if cities else (*seen.unreadable, "cities")
         return replace(seen, cities=cities, unreadable=unreadable)

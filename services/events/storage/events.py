@@ -152,10 +152,12 @@ class MongoEvents:
             found = await (await self._rows.aggregate(stages)).to_list()
             return str(found[0]["_id"]) if found else None
 
-    async def cities(self, keys: Sequence[str]) -> set[str]:
-        """Return which folded names are those of cities that events are in."""
+    async def cities(self, keys: Sequence[str], drafts_of: str | None) -> set[str]:
+        """Return which folded names are those of cities of public events, or somebody's drafts."""
+        own = [{"organizations": drafts_of}] if drafts_of else []
+        query = {"cityKey": {"$in": list(keys)}, "$or": [filters.NO_DRAFT, *own]}
         with pymongo.timeout(SEARCH_SECONDS):
-            return set(await self._rows.distinct("cityKey", {"cityKey": {"$in": list(keys)}}))
+            return set(await self._rows.distinct("cityKey", query))
 
     async def finds_any(self, criteria: Criteria, now: datetime) -> bool:
         """Tell whether a search finds anything."""

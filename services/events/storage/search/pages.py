@@ -1,7 +1,7 @@
 """Reads a search page by page: streams of results one after the other, and cursors within them."""
 
 from collections.abc import AsyncIterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Final
 
@@ -145,12 +145,14 @@ class Search:
         """Return the words of the search, as they weighed on its first page."""
         if self._criteria.texts and self._text is None:
             text = self._text = await TextQuery.read(
-                self._rows, self._term_index, self._criteria, self._now, start.as_of
+                self._rows,
+                self._term_index,
+                self._criteria,
+                self._now,
+                start.as_of,
+                start.idf_weights,
             )
             text.with_typos = start.with_typos
-            # A word that was taken for two may have become one since.
-            if len(start.idf_weights) == len(text.query.required):
-                text.query = replace(text.query, idf_weights=start.idf_weights)
             if self._criteria.includes_drafts:
                 await text.extend_to_drafts()
         return self._text

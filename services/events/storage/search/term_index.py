@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 from bson import Regex
 from pymongo import ASCENDING, IndexModel, UpdateOne
@@ -42,6 +42,8 @@ MAX_LISTED_WORDS: Final = 300
 FREQUENT, MAX_RARE_WORDS = 2_000, 5_000
 MAX_TYPO_CANDIDATES: Final = 1_000
 MIN_HALF: Final = 3
+# A word that was counted in more events is taken to be in one still.
+MAX_DOUBTED: Final = 20
 MAX_COUNTED: Final = 5_000
 # A save relies on words seen within the first, and none is deleted that was seen within the second.
 REFRESH_INTERVAL, RETENTION = timedelta(hours=6), timedelta(hours=12)
@@ -92,7 +94,7 @@ class TermIndex:
 
     def reader(self, *, fresh: bool) -> "TermReader":
         """Return what looks words up; `fresh`: also those that another replica just stored."""
-        return TermReader(partial(self.lookups.find, fresh=fresh))
+        return TermReader(partial(self.lookups.find, fresh=fresh), self._events)
 
     async def recount(self, limit: int) -> int:
         """Count the events of the words that were counted longest ago; return how many words.
@@ -116,32 +118,62 @@ class TermIndex:
         return 1
 
 
+class _Lookup(NamedTuple):
+    """A query term, and two indexed words that make up its word, if there are such."""
+
+    term: QueryTerm
+    halves: Sequence[str]
+
+
 class TermReader:
     """Makes query terms of a query's words.
 
     Args:
         find: returns up to so many indexed words that fulfil a condition.
+        events: those that the words are of.
     """
 
-    def __init__(self, find: Callable[[Document, int], Awaitable[list[Document]]]) -> None:
+    def __init__(
+        self, find: Callable[[Document, int], Awaitable[list[Document]]], events: Collection
+    ) -> None:
         self._find = find
+        self._events = events
 
-    async def query_terms(self, texts: Sequence[tuple[str, str]]) -> list[QueryTerm]:
-        """Return a query term per word; one that matches nothing is also tried as two.
+    async def query_terms(
+        self, texts: Sequence[tuple[str, str]], splits: int | None = None
+    ) -> list[QueryTerm]:
+        """Return a query term per word; one that no event has is also tried as two.
 
         Args:
             texts: folded words, each with the fields where it may stand.
+            splits: how many the first page took for two; the rarest are so again, come what may.
         """
-        found: list[QueryTerm] = []
-        for term, halves in await self._looked_up(texts):
-            parts = [
-                one for one, _ in await self._looked_up([(one, term.fields) for one in halves])
-            ]
-            found += parts if parts and all(one.matches for one in parts) else [term]
+        looked_up = await self._looked_up(texts)
+        parts: dict[int, list[QueryTerm]] = {}
+        for at in sorted(range(len(looked_up)), key=lambda at: looked_up[at].term.events):
+            term, halves = looked_up[at]
+            if not halves:
+                continue
+            is_due = await self._is_unused(term) if splits is None else len(parts) < splits
+            if is_due and (split := await self._split(halves, term.fields)):
+                parts[at] = split
+        found = [one for at, (term, _) in enumerate(looked_up) for one in parts.get(at, [term])]
         if found and all(term.too_many_matches for term in found):
             longest = max(found, key=lambda term: len(term.word))
             found[found.index(longest)] = await self._expanded(longest)
         return found
+
+    async def _split(self, halves: Sequence[str], fields: str) -> list[QueryTerm]:
+        """Return the query terms of a word's halves, or none unless both match in these fields."""
+        found = [one.term for one in await self._looked_up([(half, fields) for half in halves])]
+        return found if all(term.matches for term in found) else []
+
+    async def _is_unused(self, term: QueryTerm) -> bool:
+        """Tell whether no event matches: a word outlives its last event by hours."""
+        if not term.matches or term.events > MAX_DOUBTED:
+            return not term.matches
+        public = {"terms": {"$in": list(term.matches)}, **filters.NO_DRAFT}
+        return await self._events.find_one(public, {"_id": 1}) is None
 
     async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
         """Return a query term with its prefix matches listed, and then its infix matches, if rare.
@@ -169,13 +201,8 @@ class TermReader:
         more = await self._find(condition, MAX_RARE_WORDS + 1)
         return (more, True) if len(more) <= MAX_RARE_WORDS else (rows, False)
 
-    async def _looked_up(
-        self, texts: Sequence[tuple[str, str]]
-    ) -> list[tuple[QueryTerm, Sequence[str]]]:
-        """Return query terms with what they match without typos.
-
-        Beside one that matches nothing are two indexed words that make it up, if there are such.
-        """
+    async def _looked_up(self, texts: Sequence[tuple[str, str]]) -> list[_Lookup]:
+        """Return query terms with what they match without typos."""
         found = [QueryTerm(word, fields) for word, fields in texts]
         # One command for all words, unless it is cut off: then it is not known for which of them.
         matches = [await self._matches(*found)] * len(found) if found else []
@@ -185,7 +212,7 @@ class TermReader:
             term.too_many_matches = len(rows) > MAX_LISTED_WORDS
             for row in rows:
                 term.add_match(row["_id"], row["spots"], row["events"])
-        return [(term, _halves(term, rows)) for term, rows in zip(found, matches, strict=True)]
+        return list(map(_Lookup, found, map(_halves, found, matches)))
 
     async def _matches(self, *terms: QueryTerm) -> list[Document]:
         """Return indexed words that match any, or are its half; above a limit they are cut off."""
@@ -229,7 +256,7 @@ def _splits(word: str) -> list[tuple[str, str]]:
 
 
 def _halves(term: QueryTerm, words: Iterable[Document]) -> Sequence[str]:
-    if term.matches or term.too_many_matches:
+    if term.too_many_matches:
         return ()
     indexed = {word["_id"] for word in words}
     return next((pair for pair in _splits(term.word) if indexed.issuperset(pair)), ())

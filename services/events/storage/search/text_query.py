@@ -69,15 +69,18 @@ class TextQuery:
         criteria: Criteria,
         now: datetime,
         as_of: datetime,
+        idf_weights: Sequence[int] = (),
     ) -> Self:
-        """Look a search's words up."""
+        """Look a search's words up; ``idf_weights`` are those of its first page, one per term."""
         must = synonyms.required_words(criteria.texts)
         asked = [one for one in criteria.texts if one in must]
         terms = term_index.reader(fresh=criteria.is_fresh)
-        required = await terms.query_terms(asked[:MAX_LOOKED_UP])
+        splits = len(idf_weights) - len(asked) if idf_weights else None
+        required = await terms.query_terms(asked[:MAX_LOOKED_UP], splits)
         required += [_as_it_is(*one) for one in asked[MAX_LOOKED_UP:]]
         optional = [_as_it_is(*one) for one in criteria.texts if one not in must]
-        idf_weights = tuple(scoring.idf_weight(word.events) for word in required)
+        if len(idf_weights) != len(required):
+            idf_weights = tuple(scoring.idf_weight(word.events) for word in required)
         query = Query(required, optional, idf_weights)
         return cls(rows, terms, await term_index.statistics(), query, criteria, now, as_of)
 
