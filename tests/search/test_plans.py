@@ -133,7 +133,7 @@ async def test_no_facet_scans_the_collection(stocked: Stocked) -> None:
         for work in (
             partial(stocked.events.facets, criteria, NAMES, NOW),
             partial(stocked.events.usual_zone, criteria, NOW),
-            partial(stocked.events.cities, ["bologna, it", "cesena"]),
+            partial(stocked.events.cities, ["bologna, it", "cesena"], "club"),
         ):
             plans = await sent(stocked.database, work)
             assert not any("COLLSCAN" in plan.stages for plan in plans)
