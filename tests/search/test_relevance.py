@@ -82,7 +82,7 @@ async def test_words_side_by_side_come_before_the_same_words_apart(
 ) -> None:
     if many:  # so that they come in buckets, unscored
         monkeypatch.setattr(text_query, "FEW", 0)
-        monkeypatch.setattr(text_query, "MANY_EXPECTED", 0)
+        monkeypatch.setattr(text_query, "MAX_SCORED", 0)
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
     for number in range(30):

@@ -17,6 +17,7 @@ from services.events.domain.search.facets import Facets
 from services.events.domain.search.relaxation import relaxations
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.time_zones import zone_at
 from services.kit.web.paging import Page, Window
 
 MAX_RELAXATIONS: Final = 8
@@ -95,11 +96,11 @@ class SearchEvents:
     async def _zone(self, seen: Criteria, facets: Sequence[str], now: datetime) -> str | None:
         """Return the time zone whose days a search means, ``None`` where none are asked for.
 
-        It is the one that was named, else that of the place where most of what is found is.
+        It is the one that was named, else that of `near`, else where most of what is found is.
         """
         if seen.when is None and "date" not in facets:
             return None
-        zone = seen.time_zone
+        zone = seen.time_zone or (seen.near and zone_at(*seen.near))
         if zone is None and not seen.unreadable:
             zone = await self.events.usual_zone(seen, now)
         return zone or "UTC"
@@ -128,6 +129,11 @@ class SearchEvents:
         return None
 
 
+def may_have_written(caller: Identity) -> bool:
+    """Tell whether somebody may just have stored an event, which any search must find at once."""
+    return ORGANIZATION in caller.roles
+
+
 def _changes_at(seen: Criteria, items: Sequence[Event], now: datetime) -> datetime | None:
     """Return when time changes a page: an event on it does, or the night that was meant is over."""
     moments = [event.changes_at(now) for event in items]
@@ -151,7 +157,7 @@ def _seen(visitor: Identity | None, criteria: Criteria) -> Criteria:
         raise UnauthenticatedError("drafts are seen by their organization only")
     if Status.DRAFT in requested and not own:
         raise ForbiddenError("drafts are seen by their organization only")
-    if visitor is not None and ORGANIZATION in visitor.roles:
+    if visitor is not None and may_have_written(visitor):
         criteria = replace(criteria, is_fresh=True)
     if criteria.when is not None:
         return _held(criteria, requested)

@@ -2,10 +2,9 @@
 
 from datetime import UTC, datetime
 
-from services.contracts.roles import ORGANIZATION
+from services.events.application.search import may_have_written
 from services.events.domain.event import Event
 from services.kit.caching.response_cache import Public, mark_public
-from services.kit.identity.verifier import Identity
 
 
 def share_event(event: Event, asked_at: datetime) -> None:
@@ -21,11 +20,7 @@ def share_event(event: Event, asked_at: datetime) -> None:
 
 def share_list(changes_at: datetime | None) -> None:
     """Let guests share the present answer, a list that any event may enter."""
-    mark_public(Public(made_from=None, until=_instant(changes_at), is_writer=_makes_events))
-
-
-def _makes_events(caller: Identity) -> bool:
-    return ORGANIZATION in caller.roles
+    mark_public(Public(made_from=None, until=_instant(changes_at), is_writer=may_have_written))
 
 
 def _instant(moment: datetime | None) -> datetime | None:

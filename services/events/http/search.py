@@ -21,7 +21,6 @@ from services.events.http.public_responses import share_list
 from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
 from services.kit.runtime.clock import local_text
-from services.kit.runtime.time_zones import zone_at
 from services.kit.web import paging
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import Visitor
@@ -57,7 +56,7 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
     """Return what is searched for."""
     texts = {"title": title, "query": words, "city": city, "location_name": location_name}
     moments = {"startDate": startDate, "endDate": endDate}
-    liked, other, where = parse.tags(tags or ()), (other or "").strip() or None, parse.near(near)
+    liked, other = parse.tags(tags or ()), (other or "").strip() or None
     return Criteria(
         statuses=parse.statuses(status or ()) or None,
         texts=parse.texts(texts),
@@ -67,11 +66,11 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
         start=parse.moment(startDate),
         end=parse.moment(endDate, last=True),
         when=times.when(when),
-        time_zone=time_zone(timeZone) or (where and zone_at(*where)),
+        time_zone=time_zone(timeZone),
         organization_id=(organizationId or "").strip() or None,
         sort_by=sortBy if sortBy in parse.SORTS else None,
         descending=sortOrder == "desc",
-        near=where,
+        near=parse.near(near),
         price=parse.price(price),
         other=other,
     )

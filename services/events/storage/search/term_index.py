@@ -108,8 +108,7 @@ class TermIndex:
 
     async def _recount(self, row: Document, now: datetime) -> int:
         terms = [f"{field}:{row['_id']}" for field in row["spots"]]
-        public = {"terms": {"$in": terms}, **filters.NO_DRAFT}
-        count = await self._events.count_documents(public, limit=MAX_COUNTED)
+        count = await self._events.count_documents(_public_with(terms), limit=MAX_COUNTED)
         same = {"_id": row["_id"], "seenAt": row["seenAt"]}
         if count == 0 and row["seenAt"] < now - RETENTION:
             await self._words.delete_one(same)
@@ -172,8 +171,7 @@ class TermReader:
         """Tell whether no event matches: a word outlives its last event by hours."""
         if not term.matches or term.events > MAX_DOUBTED:
             return not term.matches
-        public = {"terms": {"$in": list(term.matches)}, **filters.NO_DRAFT}
-        return await self._events.find_one(public, {"_id": 1}) is None
+        return await self._events.find_one(_public_with(term.matches), {"_id": 1}) is None
 
     async def _expanded(self, cut_off: QueryTerm) -> QueryTerm:
         """Return a query term with its prefix matches listed, and then its infix matches, if rare.
@@ -230,6 +228,11 @@ class TermReader:
         for term in terms:
             for row in rows if term.max_typos else ():
                 term.add_typo_match(row["_id"], row["spots"], row["events"])
+
+
+def _public_with(terms: Iterable[str]) -> Document:
+    """Select events that have any of some terms and are no drafts."""
+    return {"terms": {"$in": list(terms)}, **filters.NO_DRAFT}
 
 
 def _upsert(word: str, fields: set[str], now: datetime) -> UpdateOne:

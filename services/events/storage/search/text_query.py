@@ -33,7 +33,7 @@ TYPOS_BELOW: Final = 20
 # A word in so few events, past ones among them, has its matches scored one by one.
 FEW = 300
 # With more matches than this, a page fills soon enough bucket by bucket.
-MAX_SCORED = MANY_EXPECTED = 200
+MAX_SCORED = 200
 # On later pages, which keep the order of the first, however many events have come since.
 MAX_SCORED_LATER = 2_000
 FILTERED_SHARE = 0.2
@@ -171,7 +171,7 @@ class TextQuery:
         expected = total * FILTERED_SHARE ** len(self.conditions)
         for count in counts:
             expected *= min(count / total, 1)
-        return expected < MANY_EXPECTED
+        return expected < MAX_SCORED
 
     def matching(self, least: int) -> Document:
         """Select events in which each required word matches with at least a weight."""
