@@ -973,6 +973,19 @@ async def test_a_flood_of_frames_that_are_no_messages_ends_its_connection(opcode
             assert client.close_code == websockets.CloseCode.ABNORMAL_CLOSURE
 
 
+async def test_text_that_is_no_utf_8_ends_its_connection_without_an_error_in_the_log(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    async with replicas(Journal(), "", 1) as (replica,):
+        url = f"ws://127.0.0.1:{replica.port}/socket.io/?EIO=4&transport=websocket"
+        async with websockets.connect(url, proxy=None) as client:
+            await client.recv()
+            await client.send(b"\xff", text=True)
+            await asyncio.wait_for(client.wait_closed(), 3)
+            assert client.close_code == websockets.CloseCode.INVALID_DATA
+    assert not [one for one in caplog.records if one.exc_info]
+
+
 async def test_nonsense_is_the_fault_of_the_client(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("services.kit.live.line.MAX_POST_SECONDS", 0.2)
     async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:

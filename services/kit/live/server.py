@@ -2,6 +2,7 @@
 
 import asyncio
 import gc
+import logging
 import socket
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -50,6 +51,7 @@ class SocketServer:
         connections: int,
         message_bytes: int,
     ) -> None:
+        logging.getLogger("uvicorn.error").addFilter(_is_worth_logging)
         self._server = _Server(
             uvicorn.Config(
                 app,
@@ -97,6 +99,11 @@ async def collect_garbage() -> None:
             gc.collect()
     finally:
         gc.set_threshold(young, middle, old)
+
+
+def _is_worth_logging(record: logging.LogRecord) -> bool:
+    """Leave out text that is no UTF-8: any stranger could fill the log with errors by it."""
+    return not str(record.msg).startswith("Invalid UTF-8")
 
 
 class _HttpProtocol(H11Protocol):

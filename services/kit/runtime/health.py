@@ -76,11 +76,17 @@ class Health:
                 await self._checks[name]()
         except TimeoutError:
             error: str | None = f"no answer within {CHECK_SECONDS:g} s"
-            log.warning("a dependency is not usable", dependency=name, error=error)
+            self._log(name, error)
         except Exception as failure:  # noqa: BLE001 - whatever a dependency raises, it is not usable
             error = failure.message if isinstance(failure, RefusedError) else UNUSABLE
-            log.warning("a dependency is not usable", dependency=name, error=repr(failure)[:500])
+            self._log(name, repr(failure)[:500])
         else:
             error = None
         metrics.DEPENDENCY_UP.labels(self._service, name).set(error is None)
         return error
+
+    def _log(self, name: str, error: object) -> None:
+        # A process that starts is still connecting, and does not wait for what is optional.
+        is_expected = name in self._optional and not self._has_been_ready
+        write = log.info if is_expected else log.warning
+        write("a dependency is not usable", dependency=name, error=error)

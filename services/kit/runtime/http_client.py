@@ -52,7 +52,7 @@ def public_trust() -> ssl.SSLContext:
 
 
 class _PublicTrust(ssl.SSLContext):
-    """Reads the authorities, 2 MiB, for its first handshake: most services never make one.
+    """Reads the authorities, 1 MiB, for its first handshake: most services never make one.
 
     Until then it trusts nobody. They are those of httpx: ``SSL_CERT_FILE``, else
     ``SSL_CERT_DIR``, else certifi's.

@@ -319,6 +319,7 @@ CALLERS = {"caller": Provide(provide_caller), "visitor": Provide(provide_visitor
 def _health_route(service: str, api: "Api") -> Any:
     @get("/health", summary="Whether the service is alive", tags=["health"], sync_to_thread=False)
     def health() -> dict[str, str]:
+        """Answers as long as the process runs; `/health/ready` also asks its dependencies."""
         body = {"status": api.status}
         if api.signs_health:
             body |= {"service": service, "timestamp": instant_text(utc_now())}

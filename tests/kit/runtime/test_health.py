@@ -1,3 +1,6 @@
+from unittest.mock import AsyncMock, Mock
+
+import pytest
 from prometheus_client import REGISTRY
 
 from services.contracts.errors import UnavailableError
@@ -24,6 +27,19 @@ async def test_a_process_joins_when_all_is_there_and_stays_when_something_goes()
     assert up == 0
     health.draining = True
     assert not await health.serving()
+
+
+async def test_what_is_optional_is_warned_of_only_after_the_start(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("services.kit.runtime.health.log", log := Mock())
+    health = Health("t", {"redis": AsyncMock(side_effect=OSError)}, optional=["redis"])
+    health.prepared = True
+    assert await health.serving()
+    log.warning.assert_not_called()
+    health._checked_at = float("-inf")
+    assert await health.serving()
+    log.warning.assert_called_once()
 
 
 async def test_health_names_each_part() -> None:
