@@ -11,6 +11,8 @@ BIN := $(VENV)/bin
 export PYTHONDONTWRITEBYTECODE :=
 # For the shell: the web app that APP names, else that of `make up`, on whatever ports that runs.
 FIND_APP = APP=$(or $(APP),$$($(BIN)/python -m local address)) && export APP
+# Large modules that a service imports not with its application, but as it starts to serve.
+IMPORTED_LATE := services.kit.web.server, httpcore, anyio._backends._asyncio
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
 up: ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
@@ -55,6 +57,8 @@ $(VENV)/.stamp: requirements-dev.lock requirements-uv.lock pyproject.toml
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements-uv.lock
 	@$(BIN)/uv pip sync --quiet --python $(BIN)/python --require-hashes requirements-dev.lock
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --editable .
+	@# A service that compiles its libraries itself keeps some 13 MiB of that for as long as it runs.
+	-@$(BIN)/python -OO -X pycache_prefix=$(VENV)/bytecode -c 'import $(IMPORTED_LATE), services.catalogue; services.catalogue.dependencies()'
 	@touch $@
 
 venv: $(VENV)/.stamp ## install the Python environment from the hashed lock

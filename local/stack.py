@@ -29,6 +29,9 @@ REWRITE_SECONDS = 1.0
 PROVISIONED = frozenset({"messaging", "identity", "mongodb"})
 # The phases of a stack whose parts have all ended, as told to or by itself.
 ENDED = frozenset({"stopped", "failed"})
+# A distribution has no byte code for -OO, and only root could store it beside the standard library.
+# `make venv` fills this folder.
+OPTIMIZED_PYTHON = (sys.executable, "-OO", "-X", f"pycache_prefix={sys.prefix}/bytecode")
 
 
 class Stack:
@@ -215,7 +218,7 @@ def services(setup: StackConfig) -> list[ManagedProcess]:
     found = [
         ManagedProcess(
             name=one.name,
-            command=(sys.executable, "-OO", "-m", "services", "run", one.name),
+            command=(*OPTIMIZED_PYTHON, "-m", "services", "run", one.name),
             environment=environment.of_service(setup, one.name),
             ready=probes.http(f"http://{LOOPBACK}:{one.port}/health/ready"),
             port=one.port,
