@@ -9,6 +9,7 @@ import time
 import uuid
 from collections.abc import Mapping
 from functools import partial
+from statistics import fmean
 
 from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
@@ -17,7 +18,8 @@ from client import Person, eventually
 from local import ports
 from local.processes import memory
 
-REQUESTS = 4_000
+# A round is several short turns: the machine's speed changes within a second.
+REQUESTS, TURNS, ROUNDS = 1_000, 6, 5
 LINES = 32
 EVENTS = 25
 TRIVIAL, EVENT, PAGE = Bar("at most", 2), Bar("at most", 2.5), Bar("at most", 3)
@@ -69,7 +71,8 @@ async def _figures(
         cost = partial(http_client.processor_time, count=REQUESTS, lines=LINES)
         product = partial(cost, env.port("events"), asked, [env.pid("events"), *asks])
         floor = partial(cost, port, http_client.request("GET", f"/{number}", {}), [plain])
-        costs = await interleave.interleaved({"product": product, "plain": floor}, 5)
+        turns = await interleave.interleaved({"product": product, "plain": floor}, ROUNDS * TURNS)
+        costs = {side: _per_round(measured) for side, measured in turns.items()}
         ratios = results.ratios(costs["product"], costs["plain"])
         found += [
             Figure(f"{name}, product / plain route", ratios, bar=bar),
@@ -78,13 +81,17 @@ async def _figures(
     path, headers, _ = reads["event by id, with a token"]
     product = partial(_late, env.port("events"), http_client.request("GET", path, headers))
     floor = partial(_late, port, http_client.request("GET", "/1", {}))
-    waits = await interleave.interleaved({"product": product, "plain": floor}, 5)
+    waits = await interleave.interleaved({"product": product, "plain": floor}, ROUNDS)
     name = f"event by id, p99 at {http_client.CALM_PER_SECOND:g}/s"
     return [
         *found,
         Figure(f"{name}, product", waits["product"], "ms", LATE),
         Figure(f"{name}, plain", waits["plain"], "ms"),
     ]
+
+
+def _per_round(turns: list[float]) -> list[float]:
+    return [fmean(turns[at : at + TURNS]) for at in range(0, len(turns), TURNS)]
 
 
 async def _late(port: int, asked: bytes) -> float:
@@ -96,7 +103,7 @@ async def _seen(env: Environment, member: Person) -> Figure:
     """Return how long after a profile's change was answered another replica still had the old."""
     look, late = http_client.request("GET", f"/{member.id}", {}), []
     async with env.replica("users") as port, http_client.connections(port, 1) as (guest,):
-        for _ in range(5):
+        for _ in range(ROUNDS):
             waits = []
             for _ in range(CHANGES):
                 name = await _renamed(env, member)
