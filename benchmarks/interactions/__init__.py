@@ -123,7 +123,7 @@ async def _storm(env: Environment, database: Mongo) -> list[Figure]:
         started, since = time.monotonic(), datetime.now(UTC)
         await asyncio.gather(*map(partial(_toggle, likes), members, itertools.cycle(ports)))
         ended = time.monotonic()
-        asked = http_client.request("GET", likes, {})
+        asked = http_client.request("GET", likes, members[0].auth)
         told = [json.loads(await http_client.once(port, asked, 200)) for port in ports]
     wrong = sum(abs(one["totalItems"] - MEMBERS) for one in told)
     rows = database["outbox"].find(

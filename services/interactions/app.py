@@ -9,7 +9,7 @@ from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
 from services.interactions.http.api import API
-from services.interactions.storage.relations import USERS
+from services.interactions.storage.relations import EVENTS, USERS
 from services.interactions.storage.stores import INDEXES, stores
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.service import Service
@@ -39,5 +39,5 @@ def build(settings: Settings) -> Service:
             "insights": insights,
         },
         indexes=INDEXES,
-        cached={USERS: ""},
+        cached={EVENTS: "", USERS: ""},
     )

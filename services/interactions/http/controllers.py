@@ -23,7 +23,12 @@ from services.interactions.http.schemas import (
     ReviewList,
     Statistics,
 )
-from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public, with_etag
+from services.kit.caching.response_cache import (
+    Public,
+    cacheable_for_guests,
+    invalidating,
+    mark_public,
+)
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor
 
@@ -33,6 +38,7 @@ class EventController(Controller):
 
     path = "/events/{event_id:str}"
     tags = ("events",)
+    middleware = (invalidating,)
 
     @post("/likes", security=BEARER, responses=documented(400, 401, 404, 409, 503), summary="Like")
     async def like(
@@ -62,7 +68,7 @@ class EventController(Controller):
 
     @get(
         "/likes",
-        middleware=[with_etag],
+        middleware=[cacheable_for_guests],
         responses=documented(400, 404, 503),
         summary="Who likes an event",
     )
@@ -75,7 +81,10 @@ class EventController(Controller):
     ) -> PersonList:
         """Return them newest first."""
         asked = window(limit, offset)
-        return schemas.people(await likes.of_event(event_id, asked), asked, limit)
+        found = await likes.of_event(event_id, asked)
+        # Any user may change it, also one who is not on the page: by hiding, or ceasing to.
+        mark_public(Public(made_from=None, is_writer=lambda _: True))
+        return schemas.people(found, asked, limit)
 
     @get("/participants", responses=documented(400, 404, 503), summary="Who has a ticket")
     async def participants(
