@@ -15,8 +15,8 @@ from msgspec.structs import replace
 from services.ticketing.application.tickets import Printed
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment
-from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.pdf import FONTS
+from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.wording import WORDS, when, where
 from ticketing.test_orders import order_of
 
