@@ -1,17 +1,54 @@
 """What guests read often of interactions, on the running product."""
 
+from collections.abc import AsyncIterator
 from functools import partial
+from typing import Any, NamedTuple
 
+import httpx
+import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from client import Client, eventually
+from client import Client, Person, eventually
 from interactions.nights import night
+from services.interactions.app import Settings, build
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS
+from services.kit.caching.change_stream import ChangeStream
+from services.kit.runtime.settings import load
 from services.kit.storage.mongo import Mongo
 
-# So many changes in a row that the change stream lets them gather.
-CHANGES = 30
+
+class Liked(NamedTuple):
+    """Somebody, the event that they like, and the path of its likes."""
+
+    fan: Person
+    event_id: str
+    path: str
+
+
+@pytest.fixture
+async def liked(product: Client) -> Liked:
+    club, fan = await product.register("organization"), await product.register()
+    await product.known(club, fan)
+    event_id = await night(product, club, status="PUBLISHED")
+    path = f"/events/{event_id}/likes"
+    (await product.interactions("POST", path, headers=fan.auth)).raise_for_status()
+    return Liked(fan, event_id, path)
+
+
+@pytest.fixture
+async def deaf(
+    product: Client, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[httpx.AsyncClient]:
+    """One more replica, whose change streams seem whole but have told nothing yet."""
+    monkeypatch.setattr(ChangeStream, "is_whole", True)
+    service = build(load(Settings, product.servers.environment("interactions")))
+    app: Any = service.app
+    transport = httpx.ASGITransport(app=app)
+    async with httpx.AsyncClient(transport=transport, base_url="http://replica.test") as client:
+        yield client
+    for close in service.close:
+        await close()
 
 
 async def hits(product: Client) -> float:
@@ -55,33 +92,38 @@ async def test_ratings_are_kept_until_somebody_reviews(product: Client) -> None:
     await eventually(is_told)
 
 
-async def test_a_like_and_its_hiding_end_what_this_replica_keeps_at_once(product: Client) -> None:
-    club, fan = await product.register("organization"), await product.register()
-    await product.known(club, fan)
-    path = f"/events/{await night(product, club, status='PUBLISHED')}/likes"
-    await until_kept(product, path)
-    known = {"If-None-Match": (await product.interactions("GET", path)).headers["etag"]}
-    assert (await product.interactions("GET", path, headers=known)).status_code == 304
+async def test_a_like_ends_what_its_replica_keeps_at_once(
+    deaf: httpx.AsyncClient, liked: Liked
+) -> None:
+    known = {"If-None-Match": (await deaf.get(liked.path)).headers["etag"]}
+    assert (await deaf.get(liked.path, headers=known)).status_code == 304
+    await deaf.delete(f"{liked.path}/{liked.fan.id}", headers=liked.fan.auth)
+    assert (await deaf.get(liked.path, headers=known)).json()["totalItems"] == 0
 
-    for _ in range(CHANGES):
-        await product.interactions("DELETE", f"{path}/{fan.id}", headers=fan.auth)
-        assert (await product.interactions("GET", path)).json()["totalItems"] == 0
-        await product.interactions("POST", path, headers=fan.auth)
-        assert (await product.interactions("GET", path, headers=known)).json()["totalItems"] == 1
-    for hides in (True, False) * CHANGES:
-        body = {"hidesLikes": hides, "hidesAttendance": False}
-        await product.interactions("PUT", f"/users/{fan.id}/privacy", json=body, headers=fan.auth)
-        assert (fan.id in (await product.interactions("GET", path)).text) != hides
+
+async def test_who_hides_is_gone_from_that_replica_at_once(
+    deaf: httpx.AsyncClient, liked: Liked
+) -> None:
+    fan, hiding = liked.fan, {"hidesLikes": True, "hidesAttendance": False}
+    assert fan.id in (await deaf.get(liked.path)).text
+    await deaf.put(f"/users/{fan.id}/privacy", json=hiding, headers=fan.auth)
+    assert fan.id not in (await deaf.get(liked.path)).text
+
+
+async def test_who_is_signed_in_sees_the_own_like_on_any_replica(
+    product: Client, deaf: httpx.AsyncClient, liked: Liked
+) -> None:
+    fan, path = liked.fan, liked.path
+    await deaf.get(path)
+    await product.interactions("DELETE", f"{path}/{fan.id}", headers=fan.auth)
+    assert (await deaf.get(path)).json()["totalItems"] == 1
+    assert (await deaf.get(path, headers=fan.auth)).json()["totalItems"] == 0
 
 
 async def test_who_likes_is_kept_until_a_user_or_the_event_changes_elsewhere(
-    product: Client,
+    product: Client, liked: Liked
 ) -> None:
-    club, fan = await product.register("organization"), await product.register()
-    await product.known(club, fan)
-    event_id = await night(product, club, status="PUBLISHED")
-    path = f"/events/{event_id}/likes"
-    await product.interactions("POST", path, headers=fan.auth)
+    fan, event_id, path = liked
 
     async def names(*, fan_is_named: bool) -> bool:
         return (fan.id in (await product.interactions("GET", path)).text) == fan_is_named

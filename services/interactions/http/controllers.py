@@ -23,12 +23,7 @@ from services.interactions.http.schemas import (
     ReviewList,
     Statistics,
 )
-from services.kit.caching.response_cache import (
-    Public,
-    cacheable_for_guests,
-    invalidating,
-    mark_public,
-)
+from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor
 
@@ -38,7 +33,6 @@ class EventController(Controller):
 
     path = "/events/{event_id:str}"
     tags = ("events",)
-    middleware = (invalidating,)
 
     @post("/likes", security=BEARER, responses=documented(400, 401, 404, 409, 503), summary="Like")
     async def like(

@@ -35,7 +35,6 @@ from services.interactions.http.schemas import (
     ReviewList,
     ReviewView,
 )
-from services.kit.caching.response_cache import invalidating
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import BEARER, Caller, Visitor
 
@@ -225,7 +224,6 @@ class UserController(Controller):
 
     @put(
         "/privacy",
-        middleware=[invalidating],
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Hide or show likes and attendance",
