@@ -15,8 +15,10 @@ from services.kit.runtime import logs
 from services.web import domain
 from services.web.domain import Address, File, Head, Scripts
 
-# A preview may be a little old; a popular page must not ask for each of its readers.
-KEPT_SECONDS = 30.0
+# A popular page must not ask for each of its readers. But the app shows the answers that come with
+# it, and nobody is to see what is older than a second (docs/adr/0036-response-cache.md).
+KEPT_SECONDS = 0.5
+SITEMAP_SECONDS = 30.0
 MAX_KEPT = 2_000
 # No id is that long; what is not found is kept by its path, too.
 MAX_PATH = 200
@@ -106,7 +108,7 @@ class Pages:
         async with coming.lock:
             if coming.until <= time.monotonic():
                 # First, so that who waits behind a failure has those of before.
-                coming.until = time.monotonic() + KEPT_SECONDS
+                coming.until = time.monotonic() + SITEMAP_SECONDS
                 coming.ids = await self.subjects.coming()
         if coming.ids is None:
             raise UnavailableError("the events to come are not known yet")
@@ -121,7 +123,7 @@ class Pages:
         if len(path) > MAX_PATH:
             return None
         until, head = self._heads.get(path, (0.0, None))
-        if until <= time.monotonic():
+        if until <= (asked_at := time.monotonic()):
             seconds = SEARCH_SECONDS if path in domain.FIRST_SEARCHES else ANSWER_SECONDS
             try:
                 async with asyncio.timeout(seconds):
@@ -131,7 +133,7 @@ class Pages:
             except (TimeoutError, UnavailableError) as error:
                 log.info("a page does not say what it shows", path=path, error=repr(error))
                 return site
-            self._heads[path] = (time.monotonic() + KEPT_SECONDS, head)
+            self._heads[path] = (asked_at + KEPT_SECONDS, head)
             if len(self._heads) > MAX_KEPT:
                 self._heads.popitem(last=False)
         return head and msgspec.structs.replace(head, summary=head.summary or site.summary)

@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
+from unittest.mock import Mock
 
 import httpx
 import pytest
@@ -288,13 +289,15 @@ async def test_a_page_is_served_while_nobody_can_say_what_it_shows(
     assert "Notte" in (await site.get("/en/events/e1")).text
 
 
-async def test_many_readers_of_a_page_are_one_question(
-    site: httpx.AsyncClient, subjects: Subjects
+async def test_many_readers_of_a_page_are_one_question_for_less_than_a_second(
+    site: httpx.AsyncClient, subjects: Subjects, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for _ in range(5):
+    monkeypatch.setattr("services.web.application.time", time := Mock())
+    for now, asked in ((100.0, 2), (100.4, 2), (100.9, 4)):
+        time.monotonic.return_value = now
         await site.get("/en/events/e1")
         await site.get("/en/events/gone")
-    assert subjects.asked == 2
+        assert subjects.asked == asked
 
 
 async def test_search_engines_learn_of_the_events(site: httpx.AsyncClient) -> None:
