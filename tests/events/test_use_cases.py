@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -529,6 +530,16 @@ async def test_complete_past_completes_each_past_event_once(context: Context) ->
     assert [await context.background.complete_past() for _ in range(2)] == [1, 0]
     (sent,) = context.outbox.sent[4:]
     assert (sent.key, sent.version, sent.message.routing_key) == (past, 2, "event.completed")
+
+
+async def test_completion_rests_until_the_next_full_second(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(asyncio, "sleep", sleep := AsyncMock(side_effect=InterruptedError))
+    context.clock.advance(milliseconds=750)
+    with pytest.raises(InterruptedError):
+        await context.background.run_completion()
+    sleep.assert_awaited_once_with(0.25)
 
 
 async def test_ticket_messages_make_an_event_cost_and_free_again(context: Context) -> None:

@@ -12,8 +12,6 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Change, Outbox, Transaction
 
 BATCH = 100
-# Until the others are told, they sell tickets for a night that has begun, and refuse its reviews.
-POLL_INTERVAL_SECONDS = 1.0
 # An order counts like so many likes.
 ORDER_WEIGHT = 3.0
 
@@ -28,10 +26,14 @@ class BackgroundChanges:
     clock: Clock = utc_now
 
     async def run_completion(self) -> None:
-        """Complete past events for ever, resting while there are none."""
+        """Complete past events for ever; while there are none, look at each full second.
+
+        That is when events begin. Until one is completed, other contexts sell its tickets and
+        refuse its reviews, and kept pages that it is not on do not know that their order changed.
+        """
         while True:
             if await self.complete_past() == 0:
-                await asyncio.sleep(POLL_INTERVAL_SECONDS)
+                await asyncio.sleep(1 - self.clock().microsecond / 1e6)
 
     async def complete_past(self) -> int:
         """Complete published events whose date has passed and return how many this call did.
