@@ -986,13 +986,17 @@ async def test_text_that_is_no_utf_8_ends_its_connection_without_an_error_in_the
     assert not [one for one in caplog.records if one.exc_info]
 
 
-async def test_nonsense_is_the_fault_of_the_client(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_nonsense_is_the_fault_of_the_client(
+    monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
     monkeypatch.setattr("services.kit.live.line.MAX_POST_SECONDS", 0.2)
     async with Replica(Journal(), None).running() as only, aiohttp.ClientSession() as http:
         session = json.loads((await poll(only))[1][1:])["sid"]
         assert (await poll(only, session, "6"))[0] == 400
         with pytest.raises(aiohttp.WSServerHandshakeError, match="403"):
             await http.ws_connect(f"{only.url}/elsewhere")
+        assert (await http.get(f"{only.url}/socket.io/?EIO=1")).status == 400
+    assert not [one for one in caplog.records if one.levelname == "ERROR"]
 
 
 async def test_a_stranger_has_one_upgrade_and_not_for_long(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -26,6 +26,8 @@ Poll = Callable[[], Awaitable[list[Packet]]]
 LOG = logging.getLogger(__name__)
 LOG.setLevel(logging.ERROR)
 LOG.addFilter(lambda record: record.msg != "post request handler error")
+# It calls a client's first mistake of each kind an error, in the client's own words.
+LOG.addFilter(lambda record: "(further occurrences of this error" not in str(record.msg))
 
 
 class IndexedRooms(socketio.AsyncManager):  # type: ignore[misc]
