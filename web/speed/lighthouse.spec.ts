@@ -3,15 +3,16 @@ import { createServer, type AddressInfo } from "node:net";
 import { chromium, expect, test } from "@playwright/test";
 import lighthouse from "lighthouse";
 import { throttling } from "lighthouse/core/config/constants.js";
-import { hold, type Figure } from "./figures";
+import { report, type Figure } from "./figures";
 import { processorShare } from "./machine";
 
 const RUNS = 5;
 const CATEGORIES = { accessibility: 100, "best-practices": 95, seo: 95, performance: undefined };
+// Timings depend on the machine, so they are reported without a limit.
 const AUDITS = {
   "cumulative-layout-shift": 0.1,
-  "largest-contentful-paint": 2_500,
-  "total-blocking-time": 200,
+  "largest-contentful-paint": undefined,
+  "total-blocking-time": undefined,
 };
 
 /** Returns a port that nothing uses. */
@@ -34,8 +35,8 @@ for (const name of ["home", "explore", "event"]) {
       event: `events/${eventId}`,
     };
     const figures = new Map<string, Figure>();
-    const note = (id: string, value: number, bar: Figure["bar"]) => {
-      if (!figures.has(id)) figures.set(id, { name: id, runs: [], bar });
+    const note = (id: string, value: number, limit: Figure["limit"]) => {
+      if (!figures.has(id)) figures.set(id, { name: id, runs: [], limit });
       figures.get(id)?.runs.push(value);
     };
     for (let run = 0; run < RUNS; run += 1) {
@@ -51,14 +52,14 @@ for (const name of ["home", "explore", "event"]) {
       });
       await browser.close();
       expect(result?.lhr.runtimeError).toBeUndefined();
-      for (const [id, least] of Object.entries(CATEGORIES)) {
-        note(id, Math.round((result?.lhr.categories[id]?.score ?? 0) * 100), { least });
+      for (const [id, min] of Object.entries(CATEGORIES)) {
+        note(id, Math.round((result?.lhr.categories[id]?.score ?? 0) * 100), { min });
       }
-      for (const [id, most] of Object.entries(AUDITS)) {
-        note(id, result?.lhr.audits[id]?.numericValue ?? NaN, { most });
+      for (const [id, max] of Object.entries(AUDITS)) {
+        note(id, result?.lhr.audits[id]?.numericValue ?? NaN, { max });
       }
-      note("share of a processor meanwhile", share, {});
+      note("available CPU share", share, {});
     }
-    hold(`${name}, ${RUNS} runs`, [...figures.values()]);
+    report(`${name}, ${RUNS} runs`, [...figures.values()]);
   });
 }

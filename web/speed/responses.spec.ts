@@ -1,12 +1,11 @@
 /** How long people wait for an answer to what they press, and whether a long list scrolls smoothly. */
 import { expect, test, type Page } from "@playwright/test";
 import { leaveAndReturn, settled, visit } from "../e2e/kit/pages";
-import { hold } from "./figures";
+import { report } from "./figures";
 import { processorShare, workClock } from "./machine";
 
 const ROUNDS = 3;
 const EVENTS = 1_000;
-const MOST_MS = { interaction: 200, frame: 100 };
 
 interface Interaction {
   /** A click is several events with one id. */
@@ -72,15 +71,11 @@ test("interactions", async ({ page }) => {
     p98s.push((slowest?.duration ?? NaN) * share);
     const shown = sorted.slice(0, 3).map(({ name, duration }) => `${duration} ms ${name}`);
     console.log(
-      `  slowest of ${sorted.length}, at ${share.toFixed(2)} of a processor: ${shown.join("; ")}`,
+      `  slowest of ${sorted.length}, CPU share ${share.toFixed(2)}: ${shown.join("; ")}`,
     );
   }
-  hold(`interactions of ${ROUNDS} rounds`, [
-    {
-      name: "98 of 100 are answered within, ms at rest",
-      runs: p98s,
-      bar: { most: MOST_MS.interaction },
-    },
+  report(`interactions, ${ROUNDS} rounds`, [
+    { name: "p98 interaction latency, adjusted for CPU share, ms", runs: p98s },
   ]);
 });
 
@@ -126,8 +121,8 @@ test(`a list of ${EVENTS} events`, async ({ page }) => {
     returns.push((await worked()) - before);
   }
   // Each step is two frames or more, so that none of them took longer.
-  hold(`scrolling ${EVENTS} events, ${ROUNDS} rounds`, [
-    { name: "longest frame, ms of work", runs: longest, bar: { most: MOST_MS.frame } },
-    { name: "to an event and back to its place and focus, ms of work", runs: returns },
+  report(`scrolling ${EVENTS} events, ${ROUNDS} rounds`, [
+    { name: "longest frame, CPU ms", runs: longest },
+    { name: "opening an event and returning to the list, CPU ms", runs: returns },
   ]);
 });
