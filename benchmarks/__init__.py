@@ -1,8 +1,7 @@
-"""What the product costs, beside the least that the same work could cost: ``make bench``.
+"""Performance regression benchmarks: ``make bench``. See ``docs/benchmarks.md``.
 
-Every figure is a ratio between two things measured in turns (A B A B) in the same minute, so that
-it holds on machines of any speed. Each module here measures one thing, with what is in `measuring`
-on the events of `data`, beside what is in `floors`.
+Each module is one benchmark. `measuring` contains the shared tools, `data` the generated events,
+and `floors` the minimal reference implementations that the services are compared with.
 """
 
 import sys

@@ -1,90 +1,55 @@
-"""Registration and sign-in, one at a time: the users service's own part, and the whole wait.
+"""CPU time of the users service for registration and sign-in, relative to a plain route.
 
-The wait is compared with the baseline's. Each side has a Keycloak of its own for that, which hashes
-passwords at their true cost; the one of the tests and of other benchmarks does not.
+Latency is information only, because the test Keycloak hashes passwords at a reduced cost.
 """
 
-import asyncio
 import json
-import os
 import statistics
-import subprocess
 import time
 import uuid
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from functools import partial
-from pathlib import Path
 from typing import NamedTuple
 
-from benchmarks import ROOT
-from benchmarks.measuring import baseline, http_client, interleave, processes, results
+from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.plain_app import PLAIN_REQUEST, plain_app
+from benchmarks.measuring.results import Figure, Ratio
 from client import PASSWORD, from_elsewhere
-from servers import free_port
 
-REQUESTS, ROUNDS = 20, 5
-# Java compiles what runs often; a Keycloak that stays up has done so.
-WARMING_ROUNDS = 4
-START_SECONDS = 240
-OWN_BARS = {"registration": Bar("at most", 45), "sign-in": Bar("at most", 15)}
-WAIT_BAR = Bar("at most", 0.75)
+REQUESTS = 20
+PLAIN_REQUESTS = 3_000
 
 
 class Cost(NamedTuple):
-    """Milliseconds of one request: the service's processor time, and the median wait."""
+    """The server's CPU time per request and the median latency, in milliseconds."""
 
-    own: float
-    wait: float
+    cpu: float
+    latency: float
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return the processor time of each, and how long it takes beside the baseline."""
-    async with (
-        _served(env, ROOT, "") as product,
-        _served(env, baseline.home(), baseline.JAVA_OPTIONS) as before,
-    ):
-        sides = {"product": partial(_turn, *product), "baseline": partial(_turn, *before)}
-        turns = await interleave.interleaved(sides, WARMING_ROUNDS + ROUNDS)
+    """Measure registration and sign-in, one request at a time."""
+    processes.pin(env.pid("users"), processes.SERVER_CORE)
+    rounds = []
+    async with plain_app() as (port, pid):
+        for _ in range(interleave.ROUNDS + 1):
+            costs = await _account_costs(env.port("users"), env.pid("users"))
+            costs["plain"] = await _cost(port, pid, [PLAIN_REQUEST] * PLAIN_REQUESTS, 200)
+            rounds.append(costs)
+    # The first round is a warm-up.
+    return [*_figures("registration", rounds[1:]), *_figures("sign-in", rounds[1:])]
+
+
+def _figures(operation: str, rounds: list[dict[str, Cost]]) -> list[Figure]:
+    cpu = [costs[operation].cpu for costs in rounds]
+    ratios = results.ratios(cpu, [costs["plain"].cpu for costs in rounds])
     return [
-        figure
-        for kind in OWN_BARS
-        for figure in _figures(kind, *([one[kind] for one in turns[s][-ROUNDS:]] for s in sides))
+        Ratio(f"{operation}, CPU time, product / plain route", ratios, key=operation),
+        Figure(f"{operation}, CPU time", cpu, "ms"),
+        Figure(f"{operation}, p50 latency", [costs[operation].latency for costs in rounds], "ms"),
     ]
 
 
-def _figures(kind: str, product: list[Cost], before: list[Cost]) -> list[Figure]:
-    waits = [[one.wait for one in side] for side in (product, before)]
-    return [
-        Figure(f"{kind}, processor time", [one.own for one in product], "ms", OWN_BARS[kind]),
-        Figure(f"{kind}, p50, product / baseline", results.ratios(*waits), bar=WAIT_BAR),
-        Figure(f"{kind}, p50, product", waits[0], "ms"),
-        Figure(f"{kind}, p50, baseline", waits[1], "ms"),
-    ]
-
-
-@asynccontextmanager
-async def _served(env: Environment, home: Path, java: str) -> AsyncIterator[tuple[int, int]]:
-    """Run a users service with a Keycloak of its own; yield the service's port and process."""
-    part, port = env.servers.supervisor.parts["keycloak"], free_port()
-    replaced = ("--http-port", "--http-management-port", "--spi-password-hashing")
-    words = [word for word in part.command if not word.startswith(replaced)]
-    keycloak = await asyncio.create_subprocess_exec(
-        *(*words, f"--http-port={port}", f"--http-management-port={free_port()}"),
-        env={**os.environ, **part.environment, "JAVA_OPTS_APPEND": java},
-        stdout=subprocess.DEVNULL,
-    )
-    try:
-        processes.pin(keycloak.pid, processes.SERVER_CORE, processes.other_core())
-        await http_client.until_open(port, START_SECONDS)
-        async with env.process("users", 0, home, KEYCLOAK_URL=f"http://127.0.0.1:{port}") as served:
-            yield served
-    finally:
-        await processes.end(keycloak)
-
-
-async def _turn(port: int, pid: int) -> dict[str, Cost]:
+async def _account_costs(port: int, pid: int) -> dict[str, Cost]:
     names = [f"u-{uuid.uuid4().hex[:10]}" for _ in range(REQUESTS)]
     logins = [{"username": name, "password": PASSWORD} for name in names]
     people = [
@@ -108,5 +73,5 @@ async def _cost(port: int, pid: int, requests: list[bytes], status: int) -> Cost
             started = time.perf_counter()
             await line.ask(one, status)
             waits.append(time.perf_counter() - started)
-    own = (processes.cpu_seconds(pid) - before) / len(requests)
-    return Cost(1_000 * own, 1_000 * statistics.median(waits))
+    cpu = (processes.cpu_seconds(pid) - before) / len(requests)
+    return Cost(1_000 * cpu, 1_000 * statistics.median(waits))

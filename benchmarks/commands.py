@@ -8,12 +8,10 @@ import uvloop
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from services.kit.storage.mongo import Collection, Mongo
 
 COUNT = 800
-# Above that, the patch is not worth touching private parts.
-BAR = Bar("at most", 0.9)
 
 
 async def measure(env: Environment) -> list[Figure]:
@@ -35,8 +33,8 @@ async def _figure(url: str, at_once: int) -> Figure:
 
     costs = await interleave.interleaved({"kit": patched, "raw": raw})
     await database.close()
-    name = f"find by id, {at_once} at a time, kit / raw driver"
-    return Figure(name, results.ratios(*costs.values()), bar=BAR)
+    label = f"find by ID, concurrency {at_once}, CPU time, kit / raw driver"
+    return Ratio(label, results.ratios(*costs.values()), key=f"concurrency-{at_once}")
 
 
 async def _seconds(rows: Collection, at_once: int) -> float:

@@ -1,7 +1,7 @@
-"""A page of a feed among 100,000 events, beside the raw driver's find of 20.
+"""Latency of a feed page among 100,000 events, relative to a raw driver query for 20 events.
 
-The member follows 500 and likes 1,000. A feed is made when its first page is asked for and kept for
-a minute; what that costs is told apart from reading a page of it, and both have the bar.
+The member follows 500 organizations and likes 1,000 events. Reading a stored feed and rebuilding
+the feed are measured separately.
 """
 
 import time
@@ -15,7 +15,7 @@ from benchmarks.data.corpus import Corpus, Night
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from services.contracts.roles import MEMBER
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import Privacy, Profile, Tie, TieKind
@@ -33,7 +33,6 @@ EVENTS, FOLLOWS, LIKES = 100_000, 500, 1_000
 PAGE: Final = 20
 SAMPLES: Final = 60
 LATE: Final = 0.95
-WAIT_BAR: Final = Bar("at most", 5)
 USER: Final = "a-member"
 CALLER: Final = Identity("s", USER, frozenset({MEMBER}), "web", 0.0)
 
@@ -92,7 +91,7 @@ def _asked(database: Mongo, feed: FeedUseCases) -> dict[str, Ask]:
         await feed.feeds.outdate(USER)
         return await page()
 
-    return {"find": find, "page": page, "made": made}
+    return {"driver query": find, "stored feed": page, "rebuilt feed": made}
 
 
 async def _turn(ask: Ask) -> float:
@@ -107,10 +106,10 @@ async def _turn(ask: Ask) -> float:
 
 
 def _figures(found: Mapping[str, Sequence[float]]) -> list[Figure]:
-    ratio = results.ratios(found["page"], found["find"])
-    made = results.ratios(found["made"], found["find"])
+    stored = results.ratios(found["stored feed"], found["driver query"])
+    rebuilt = results.ratios(found["rebuilt feed"], found["driver query"])
     return [
-        Figure("feed, page of 20, p95, page / driver's find", ratio, bar=WAIT_BAR),
-        Figure("feed, p95, page of a feed that is made anew / driver's find", made, bar=WAIT_BAR),
-        *(Figure(f"feed, p95, {name}", values, "ms") for name, values in found.items()),
+        Ratio("page of 20, p95, stored feed / driver query", stored, key="stored"),
+        Ratio("page of 20, p95, rebuilt feed / driver query", rebuilt, key="rebuilt"),
+        *(Figure(f"page of 20, p95, {name}", values, "ms") for name, values in found.items()),
     ]

@@ -1,7 +1,7 @@
-"""What each service costs while only Prometheus asks: memory, series and processor time.
+"""Memory of each idle service, relative to a plain Litestar application.
 
-Some libraries are loaded by the first request that needs them, and stay; so memory is told a
-second time, after an event with a place, its calendar, a purchase and its ticket as PDF.
+Some libraries are loaded on first use. Memory is therefore reported again after creating an event,
+exporting its calendar entry, buying a ticket and downloading the PDF.
 """
 
 from prometheus_client.parser import text_string_to_metric_families
@@ -9,22 +9,35 @@ from prometheus_client.samples import Sample
 
 from benchmarks.measuring import http_client
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.plain_app import PLAIN_REQUEST, plain_app
+from benchmarks.measuring.results import Check, Figure, Ratio
+from local.processes import memory
 from services.catalogue import SERVICES
 
 SCRAPE = http_client.request("GET", "/metrics", {})
-SCRAPE_INTERVAL_SECONDS = 15
-SCRAPES, ROUNDS = 40, 3
-MEMORY, SERIES, SHARE = Bar("at most", 75), Bar("at most", 2_000), Bar("at most", 1)
+ROUNDS = 3
+MAX_SERIES = 2_000
 
 
 async def measure(env: Environment) -> list[Figure]:
     """Return the figures of all services; it has to run before they are put under load."""
-    unused = [figure for name in SERVICES for figure in await _figures(env, name)]
+    plain = [await _plain_memory() for _ in range(ROUNDS)]
+    unused = [figure for name in SERVICES for figure in await _figures(env, name, plain)]
     await _use_once(env)
     await env.calm()
     used = {name: _memory(await _samples(env.port(name))) for name in SERVICES}
-    return [*unused, *(Figure(f"{name}, memory after use", used[name], "MiB") for name in used)]
+    return [
+        Figure("plain application, resident memory", plain, "MiB"),
+        *unused,
+        *(Figure(f"{name}, memory after use", [used[name]], "MiB") for name in used),
+    ]
+
+
+async def _plain_memory() -> float:
+    """Return the resident memory of a newly started plain application, in MiB."""
+    async with plain_app() as (port, pid):
+        await http_client.once(port, PLAIN_REQUEST, 200)
+        return memory(pid) / 2**20
 
 
 async def _use_once(env: Environment) -> None:
@@ -43,20 +56,17 @@ async def _samples(port: int) -> list[Sample]:
     return [sample for family in families for sample in family.samples]
 
 
-def _memory(samples: list[Sample]) -> list[float]:
-    return [one.value / 2**20 for one in samples if one.name == "process_resident_memory_bytes"]
+def _memory(samples: list[Sample]) -> float:
+    values = {sample.name: sample.value for sample in samples}
+    return values["process_resident_memory_bytes"] / 2**20
 
 
-async def _figures(env: Environment, name: str) -> list[Figure]:
-    port, pids = env.port(name), [env.pid(name)]
-    samples = await _samples(port)
-    costs = [
-        await http_client.processor_time(port, SCRAPE, pids, count=SCRAPES, lines=1)
-        for _ in range(ROUNDS)
-    ]
-    shares = [100 * cost / 1e6 / SCRAPE_INTERVAL_SECONDS for cost in costs]
+async def _figures(env: Environment, name: str, plain: list[float]) -> list[Figure]:
+    samples = await _samples(env.port(name))
+    resident = _memory(samples)
+    ratios = [resident / reference for reference in plain]
     return [
-        Figure(f"{name}, resident memory", _memory(samples), "MiB", MEMORY),
-        Figure(f"{name}, series", [len(samples)], "count", SERIES),
-        Figure(f"{name}, being scraped", shares, "% of a core", SHARE),
+        Ratio(f"{name}, resident memory / plain application", ratios, key=name),
+        Figure(f"{name}, resident memory", [resident], "MiB"),
+        Check(f"{name}, metric series", [len(samples)], at_most=MAX_SERIES),
     ]

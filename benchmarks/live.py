@@ -9,7 +9,7 @@ from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.interleave import ROUNDS
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from client import Person, eventually
 from local.processes import memory
 from phone import Phone, phone
@@ -21,10 +21,6 @@ MESSAGES, FOLLOWERS, BATCH = 60, 100_000, 10_000
 COMMITS, LINES = 320, 16
 FOLLOW_SECONDS = 0.25
 STORED_SECONDS = 240.0
-TYPICAL_BAR, LATE_BAR, COMMITS_BAR = Bar("at most", 10), Bar("at most", 50), Bar("at least", 0.6)
-STORED_BAR, MEANWHILE_BAR = Bar("at most", 120), Bar("at most", 1_000)
-# A hundred bytes for each follower: less than their notifications would take together.
-FLAT_BAR = Bar("at most", 10)
 
 
 async def measure(env: Environment) -> list[Figure]:
@@ -73,12 +69,12 @@ async def _latency(env: Environment, member: Person, path: str, bare: Program) -
             late.append(results.quantile(found, 0.99))
             pairs = [1_000 * float(await bare.ask("2 1")) for _ in range(MESSAGES)]
             floor.append(results.quantile(pairs, 0.5))
-    what = "from POST of a message to sockets on two replicas"
+    what = "message delivery to two replicas"
     return [
-        Figure(f"{what}, p50", typical[1:], "ms", TYPICAL_BAR),
-        Figure(f"{what}, p99", late[1:], "ms", LATE_BAR),
-        Figure("two such commits by the driver alone, p50", floor[1:], "ms"),
-        Figure(f"{what} / two commits", results.ratios(typical, floor)[1:]),
+        Figure(f"{what}, p50", typical[1:], "ms"),
+        Figure(f"{what}, p99", late[1:], "ms"),
+        Figure("two driver commits, p50", floor[1:], "ms"),
+        Ratio(f"{what} / two driver commits", results.ratios(typical, floor)[1:], key="delivery"),
     ]
 
 
@@ -113,9 +109,10 @@ async def _commits(
     # It would work on the same two cores.
     with processes.held(env.pid("notifications")):
         speeds = await interleave.interleaved({"product": product, "driver": driver}, 5)
-    what, ratio = f"POST message, {LINES} at a time, commits", results.ratios(*speeds.values())
+    what = f"POST message, concurrency {LINES}, throughput"
+    ratio = results.ratios(*speeds.values())
     return [
-        Figure(f"{what}, product / driver", ratio, bar=COMMITS_BAR),
+        Ratio(f"{what}, product / driver", ratio, key="message", higher_is_better=True),
         *(Figure(f"{what}, {name}", one, "per s") for name, one in speeds.items()),
     ]
 
@@ -142,13 +139,11 @@ async def _publication(env: Environment, members: Sequence[Person]) -> list[Figu
     await eventually(stored, seconds=STORED_SECONDS, every=0.5)
     seconds = time.monotonic() - started
     await database.close()
-    what = f"{FOLLOWERS:,} followers told of an event"
+    what = f"fan-out to {FOLLOWERS:,} followers"
     return [
-        Figure(what, [seconds], "s", STORED_BAR),
-        Figure(
-            f"{what}: a follow is heard, p95", [results.quantile(waits, 0.95)], "ms", MEANWHILE_BAR
-        ),
-        Figure(f"{what}: more memory", [(memory(pid) - before) / 2**20], "MiB", FLAT_BAR),
+        Figure(what, [seconds], "s"),
+        Figure(f"{what}, p95 of concurrent notifications", [results.quantile(waits, 0.95)], "ms"),
+        Figure(f"{what}, memory growth", [(memory(pid) - before) / 2**20], "MiB"),
     ]
 
 

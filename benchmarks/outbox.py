@@ -1,58 +1,42 @@
 """Events on their way out, beside the same messages published without an outbox."""
 
-import json
 from functools import partial
 
-from benchmarks.floors.publishers import QUEUE
 from benchmarks.measuring import interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.results import Bar, Figure
-from services.kit.messaging import inbox, outbox
+from benchmarks.measuring.results import Figure, Ratio
+from services.kit.messaging import outbox
 from services.kit.storage.mongo import Mongo
 
 ROWS = 1_000
-SINGLE, SINGLE_ROUNDS = 60, 3
-RATE_BAR = Bar("at least", 0.6)
-WAIT_BAR = Bar("at most", 50.0)
 VHOST = "bench"
+QUEUE = "bench"
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return events per second of both ways, and the wait from commit to consumed when idle."""
+    """Measure the throughput of the outbox relay and of direct publishing."""
     settings = {"MONGO_URL": await _database(env), "AMQP_URL": await _vhost(env)}
     async with processes.program("benchmarks.floors.publishers", settings) as program:
         sides = {name: partial(_rate, program, name) for name in ("relay", "bare")}
         rates = await interleave.interleaved(sides)
-        waits = await interleave.interleaved({"waits": partial(_waits, program)}, SINGLE_ROUNDS)
     ratios = results.ratios(rates["relay"], rates["bare"])
+    label = f"{ROWS:,} messages, throughput"
     return [
-        Figure(f"outbox, {ROWS} rows, relay / bare publishing", ratios, bar=RATE_BAR),
-        *(Figure(f"outbox, {name}", rate, "per s") for name, rate in rates.items()),
-        _single(waits["waits"], 50, WAIT_BAR),
-        _single(waits["waits"], 99),
+        Ratio(f"{label}, relay / direct publishing", ratios, key="relay", higher_is_better=True),
+        Figure(f"{label}, relay", rates["relay"], "per s"),
+        Figure(f"{label}, direct publishing", rates["bare"], "per s"),
     ]
-
-
-def _single(waits: list[list[float]], percent: int, bar: Bar | None = None) -> Figure:
-    values = [results.quantile(one, percent / 100) * 1000 for one in waits]
-    return Figure(f"commit to consumed, idle, p{percent}", values, "ms", bar)
 
 
 async def _rate(program: Program, way: str) -> float:
     return ROWS / float(await program.ask(f"{way} {ROWS}"))
 
 
-async def _waits(program: Program) -> list[float]:
-    found: list[float] = json.loads(await program.ask(f"waits {SINGLE}"))
-    return found
-
-
 async def _database(env: Environment) -> str:
     url = f"{await env.servers.mongodb()}/relays?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="bench")
-    for indexes in (outbox.INDEXES, inbox.INDEXES):
-        await database.ensure_indexes(indexes)
+    await database.ensure_indexes(outbox.INDEXES)
     await database.close()
     return url
 

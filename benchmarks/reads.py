@@ -7,15 +7,12 @@ from functools import partial
 from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from local import ports
 
 REQUESTS = 2_500
 LINES = 8
 CALM_ROUNDS = 3
-CPU_BAR = Bar("at most", 2.5)
-# 1.3 times what it cost before responses were kept: 668 µs, beside the bare server's 312.
-COLD_BAR = Bar("at most", 2.78)
 
 Place = tuple[int, int]
 
@@ -29,7 +26,7 @@ async def measure(env: Environment) -> list[Figure]:
     async with processes.program("benchmarks.floors.bare_server", settings) as bare:
         await http_client.until_open(port)
         processes.pin(env.pid("events"), processes.SERVER_CORE)
-        places = {"product": (env.port("events"), env.pid("events")), "bare": (port, bare.pid)}
+        places = {"product": (env.port("events"), env.pid("events")), "reference": (port, bare.pid)}
         await _check_same_answer(asked, *(place[0] for place in places.values()))
         cold = await _cold(places, event, (await env.client.register()).auth)
         return [*await _costs(places, asked), cold, *await _waits(places, asked)]
@@ -38,7 +35,7 @@ async def measure(env: Environment) -> list[Figure]:
 async def _check_same_answer(asked: bytes, *listeners: int) -> None:
     answers = [json.loads(await http_client.once(port, asked, 200)) for port in listeners]
     if answers[0] != answers[1]:
-        raise WrongAnswerError(f"the answers differ: {answers}")
+        raise WrongAnswerError(f"the responses differ: {answers}")
 
 
 async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
@@ -47,10 +44,13 @@ async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
         for name, (port, pid) in places.items()
     }
     costs = await interleave.interleaved(sides)
-    ratios = results.ratios(costs["product"], costs["bare"])
+    ratios = results.ratios(costs["product"], costs["reference"])
     return [
-        Figure("GET event, processor time, product / bare", ratios, bar=CPU_BAR),
-        *(Figure(f"GET event, processor time, {name}", cost, "µs") for name, cost in costs.items()),
+        Ratio("GET event as its organizer, CPU time, product / reference", ratios, key="organizer"),
+        *(
+            Figure(f"GET event as its organizer, CPU time, {name}", cost, "µs")
+            for name, cost in costs.items()
+        ),
     ]
 
 
@@ -67,7 +67,7 @@ async def _cold(places: dict[str, Place], event_id: str, auth: dict[str, str]) -
 
     sides = {name: partial(cost, *place) for name, place in places.items()}
     ratios = results.ratios(*(await interleave.interleaved(sides)).values())
-    return Figure("GET event, cold, processor time, product / bare", ratios, bar=COLD_BAR)
+    return Ratio("GET event, cache miss, CPU time, product / reference", ratios, key="cache-miss")
 
 
 async def _waits(places: dict[str, Place], asked: bytes) -> list[Figure]:

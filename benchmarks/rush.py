@@ -1,11 +1,10 @@
-"""A thousand buyers at once for a hundred tickets on three replicas, while others look on.
+"""1,000 concurrent buyers compete for 100 tickets on three replicas while other users browse.
 
-In two kinds of it the services that only hear of orders stand still, as in `sales`: the two
-cores are for ticketing, its stores and the provider. The third is beside all of them. Each
-rush comes after the same one on three plain routes that only refuse: what the machine allows.
+The reference is the same load on three plain applications that always respond with "sold out".
+Except in one scenario, the other services are suspended, which leaves both cores to ticketing.
 
-These three share twenty new tokens. The fourth is as a real sale: each buyer has a token that the
-replica has not verified, of a session that Keycloak has to vouch for. It takes six minutes.
+Three scenarios share twenty new tokens. In the fourth, as in a real sale, each buyer has a separate
+session that the replica must verify with Keycloak. That scenario takes six minutes.
 """
 
 import asyncio
@@ -20,22 +19,23 @@ from benchmarks.measuring import http_client, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.interleave import ROUNDS
-from benchmarks.measuring.results import Bar, Figure
-from benchmarks.sales import OTHERS, Sale
-from servers import free_port
+from benchmarks.measuring.plain_app import plain_app
+from benchmarks.measuring.results import Check, Figure, Ratio
+from benchmarks.sales import Sale
 from services.kit.identity.session_check import ALIVE_SECONDS
 
 BUYERS, PLACES = 1_000, 100
 LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
 LATE = 0.95
 BOUGHT, SOLD_OUT = 201, 409
-LOSERS_BAR, BROWSE_BAR, EXACT = Bar("at most", 500), Bar("at most", 200), Bar("at most", 0)
+OTHERS = ("users", "events", "media", "interactions", "chat", "notifications")
 
 
 class Kind(NamedTuple):
     """A kind of rush; the web app sends idempotency keys, older clients do not."""
 
-    name: str
+    key: str
+    label: str
     price: int
     keyed: bool
     held: Sequence[str] = OTHERS
@@ -43,10 +43,10 @@ class Kind(NamedTuple):
 
 
 KINDS = (
-    Kind("free, without keys", 0, keyed=False),
-    Kind("for money, with keys", 15, keyed=True),
-    Kind("free, beside all other services", 0, keyed=False, held=()),
-    Kind("for money, each in an older session", 15, keyed=True, own_sessions=True),
+    Kind("free", "free tickets", 0, keyed=False),
+    Kind("paid", "paid tickets, idempotency keys", 15, keyed=True),
+    Kind("all-services", "free tickets, all services running", 0, keyed=False, held=()),
+    Kind("sessions", "paid tickets, unverified sessions", 15, keyed=True, own_sessions=True),
 )
 
 
@@ -70,10 +70,7 @@ async def measure(env: Environment) -> list[Figure]:
 
 async def _refuser(running: AsyncExitStack) -> int:
     """Start a floor on both cores, which ends with the stack, and return its port."""
-    port = free_port()
-    program = processes.program("benchmarks.floors.bare_refuser", {"PORT": str(port)})
-    pid = (await running.enter_async_context(program)).pid
-    await http_client.until_open(port)
+    port, pid = await running.enter_async_context(plain_app())
     processes.pin(pid, processes.SERVER_CORE, processes.other_core())
     return port
 
@@ -99,12 +96,14 @@ async def _figures(
             rushes.append(await _rush(ports, purchases, look))
     # In the first one, the replicas open their connections to the database.
     _, losers, browsing = zip(*rushes[1:], strict=True)
+    label = f"{kind.label}, sold-out response, p95"
+    wrong = sum(rush.wrong for rush in rushes)
     return [
-        Figure(f"{kind.name}: wrong answers", [sum(one.wrong for one in rushes)], "count", EXACT),
-        Figure(f"{kind.name}: losers told, p95", losers, "ms", LOSERS_BAR),
-        Figure(f"{kind.name}: the same by plain routes", floors[1:], "ms"),
-        Figure(f"{kind.name}: losers / plain routes", results.ratios(losers, floors[1:])),
-        Figure(f"{kind.name}: browsing meanwhile, p95", browsing, "ms", BROWSE_BAR),
+        Check(f"{kind.label}, incorrect responses", [wrong], at_most=0),
+        Ratio(f"{label}, product / plain route", results.ratios(losers, floors[1:]), key=kind.key),
+        Figure(f"{label}, product", losers, "ms"),
+        Figure(f"{label}, plain route", floors[1:], "ms"),
+        Figure(f"{kind.label}, concurrent browsing, p95", browsing, "ms"),
     ]
 
 

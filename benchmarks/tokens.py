@@ -10,13 +10,12 @@ import httpx
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
 
 CALLS = 2_000
-SAVED_BAR = Bar("at least", 40.0)
 
 
 class Desk:
@@ -33,7 +32,7 @@ class Desk:
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return processor time per verification both ways, and what a remembered verdict saves."""
+    """Measure the CPU time of a token verification with and without the cache."""
     token = (await env.sign_in())["Authorization"].removeprefix("Bearer ")
     realm = f"{env.url('events', 'KEYCLOAK_URL')}/realms/eventonight"
     names = ("TOKEN_ISSUER", "TOKEN_AUDIENCE")
@@ -41,14 +40,20 @@ async def measure(env: Environment) -> list[Figure]:
         desk = Desk(SigningKeys(realm, client), *(env.url("events", name) for name in names))
         known = desk.verifier()
         await _check_same_verdict(desk, known, token, env.organizer.id)
-        sides = {"remembered": partial(_again, known, token), "anew": partial(_anew, desk, token)}
+        sides = {"cached": partial(_again, known, token), "uncached": partial(_anew, desk, token)}
         costs = await interleave.interleaved(sides)
-    saved = [new - old for new, old in zip(costs["anew"], costs["remembered"], strict=True)]
-    ratios = results.ratios(costs["anew"], costs["remembered"])
+    ratios = results.ratios(costs["uncached"], costs["cached"])
     return [
-        Figure("token, processor time that a remembered verdict saves", saved, "µs", SAVED_BAR),
-        Figure("token, processor time, anew / remembered", ratios),
-        *(Figure(f"token, processor time, {name}", cost, "µs") for name, cost in costs.items()),
+        Ratio(
+            "token verification, CPU time, uncached / cached",
+            ratios,
+            key="speedup",
+            higher_is_better=True,
+        ),
+        *(
+            Figure(f"token verification, CPU time, {name}", cost, "µs")
+            for name, cost in costs.items()
+        ),
     ]
 
 
@@ -78,7 +83,7 @@ async def _check_same_verdict(desk: Desk, known: TokenVerifier, token: str, user
     anew = await desk.verifier().verify(token)
     # The very same object comes back only from what was remembered.
     if again is not first or anew is first:
-        raise WrongAnswerError("a verdict is not remembered, or remembered by all")
+        raise WrongAnswerError("the result is not cached, or verifiers share a cache")
     if {again, anew} != {first} or first.user_id != user:
         raise WrongAnswerError(f"the verdicts differ: {first}, {again}, {anew}, expected {user}")
     for forged in _forgeries(token):
@@ -105,4 +110,4 @@ def _refused() -> Iterator[None]:
         yield
     except UnauthenticatedError:
         return
-    raise WrongAnswerError("a forged token was taken for a true one")
+    raise WrongAnswerError("a forged token was accepted")

@@ -17,7 +17,7 @@ from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import WrongAnswerError
 from benchmarks.measuring.processes import Program
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Figure, Ratio
 from client import local_date
 from services.events.application import outgoing_messages
 from services.events.domain.event import Event
@@ -30,7 +30,6 @@ from services.kit.storage.mongo import Mongo
 COMMITS = 600
 LINES = (16, 1)
 LISTENERS = ("interactions", "chat", "notifications", "ticketing")
-BAR, STALL_BAR = Bar("at least", 0.6), Bar("at most", 4)
 
 Measured = tuple[float, float]
 
@@ -47,7 +46,7 @@ async def measure(env: Environment) -> list[Figure]:
             found = [one for lines in LINES for one in await _compare(env, asked, bare, lines)]
     await env.calm()
     stalls = [await _stall(env, asked) for _ in range(interleave.ROUNDS)]
-    return [*found, Figure("POST event, alone, p99 / p50", stalls, bar=STALL_BAR)]
+    return [*found, Ratio("POST event, concurrency 1, p99 / p50", stalls, key="tail-latency")]
 
 
 async def _stall(env: Environment, asked: Sequence[bytes]) -> float:
@@ -70,11 +69,12 @@ async def _compare(
     speeds = {name: [COMMITS / seconds for seconds, _ in one] for name, one in found.items()}
     costs = {name: [cpu / COMMITS * 1e6 for _, cpu in one] for name, one in found.items()}
     ratios = results.ratios(speeds["product"], speeds["driver"])
-    what = f"POST event, {lines} at a time"
+    what = f"POST event, concurrency {lines}"
+    key = f"concurrency-{lines}"
     return [
-        Figure(f"{what}, commits, product / driver", ratios, bar=BAR),
-        *(Figure(f"{what}, commits, {name}", one, "per s") for name, one in speeds.items()),
-        *(Figure(f"{what}, processor time, {name}", one, "µs") for name, one in costs.items()),
+        Ratio(f"{what}, throughput, product / driver", ratios, key=key, higher_is_better=True),
+        *(Figure(f"{what}, throughput, {name}", one, "per s") for name, one in speeds.items()),
+        *(Figure(f"{what}, CPU time, {name}", one, "µs") for name, one in costs.items()),
     ]
 
 
@@ -110,7 +110,7 @@ async def _copy(env: Environment, event_id: str) -> str:
         row = await source["events"].find_one({"_id": event_id})
         news = await source["outbox"].count_documents({"key": event_id})
         if row is None or news != 1:
-            raise WrongAnswerError("the event is not stored with its news")
+            raise WrongAnswerError("the event or its outbox message was not stored")
         await target["events"].insert_one(row)
         created = outgoing_messages.created(documents.event(row))
         await Outbox(target).append(created, key=event_id, version=1)

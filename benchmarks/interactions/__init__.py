@@ -16,7 +16,7 @@ from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.processes import Program
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Check, Figure, Ratio
 from client import Person, eventually
 from services.contracts.messages import LikeCreated
 from services.interactions.application.likes import LikeUseCases
@@ -39,8 +39,6 @@ SAMPLES, LATE = 60, 0.95
 # A batch may meet a checkpoint, and take longer than a request has.
 FILL_SECONDS = 120.0
 NOW: Final = datetime.now(UTC)
-COMMITS_BAR, WAIT_BAR, EXACT = Bar("at least", 0.6), Bar("at most", 5), Bar("at most", 0)
-CONVERGED_BAR = Bar("at most", 2)
 
 Ask = Callable[[], Awaitable[Any]]
 
@@ -71,9 +69,9 @@ async def _commits(env: Environment, database: Mongo) -> list[Figure]:
             found = await interleave.interleaved(sides)
     speeds = {name: [COMMITS / seconds for seconds in one] for name, one in found.items()}
     ratio = results.ratios(speeds["product"], speeds["driver"])
-    what = f"POST like, {LINES} at a time, commits"
+    what = f"POST like, concurrency {LINES}, throughput"
     return [
-        Figure(f"{what}, product / driver", ratio, bar=COMMITS_BAR),
+        Ratio(f"{what}, product / driver", ratio, key="like", higher_is_better=True),
         *(Figure(f"{what}, {name}", one, "per s") for name, one in speeds.items()),
     ]
 
@@ -132,11 +130,13 @@ async def _storm(env: Environment, database: Mongo) -> list[Figure]:
     last = list({row["key"]: row["messageId"] async for row in rows.sort("version")}.values())
     heard = await asyncio.gather(*(_heard_at(env, one, last) for one in LISTENERS))
     what = f"{MEMBERS} users toggle a like {TOGGLES} times"
+    consumed = (max(heard) - started) / (ended - started)
     return [
         Figure(what, [ended - started], "s"),
-        Figure(f"{what}, counted wrongly by two replicas right after", [wrong], "count", EXACT),
+        Ratio(f"{what}, time to consume / time to write", [consumed], key="consumers"),
+        Check(f"{what}, error in the like count on two replicas", [wrong], at_most=0),
         *(
-            Figure(f"{what}, until {name} has the last of each", [at - ended], "s", CONVERGED_BAR)
+            Figure(f"{what}, consumer lag of {name}", [at - ended], "s")
             for name, at in zip(LISTENERS, heard, strict=True)
         ),
     ]
@@ -179,16 +179,16 @@ async def _lists(database: Mongo) -> list[Figure]:
 
     sides: dict[str, Ask] = {
         "find": find,
-        "likes of an event": partial(likes.of_event, "e7", PAGE),
-        "likes of a user": partial(likes.of_user, None, "u7", PAGE),
-        "statistics of an organization": partial(reviewing.statistics, "maker"),
+        "event-likes": partial(likes.of_event, "e7", PAGE),
+        "user-likes": partial(likes.of_user, None, "u7", PAGE),
+        "review-statistics": partial(reviewing.statistics, "maker"),
     }
     found = await interleave.interleaved({name: partial(_turn, ask) for name, ask in sides.items()})
     return [
-        Figure(
-            f"{name}, among {LIKES:,}, p95 / driver's find",
+        Ratio(
+            f"{name}, {LIKES:,} likes stored, p95, use case / driver query",
             results.ratios(one, found["find"]),
-            bar=WAIT_BAR,
+            key=name,
         )
         for name, one in found.items()
         if name != "find"

@@ -1,24 +1,24 @@
-"""Erasing an organization with 100,000 reviews and followers: in one transaction, and in passes."""
+"""Erasure of an organization with 100,000 reviews and followers, in passes."""
 
 import time
 from collections.abc import Awaitable, Callable
-from contextlib import suppress
 
 import pymongo
 
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Check, Figure, Ratio
 from services.interactions.storage import relations, reviews
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc_now
-from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
 ROWS, CLUB, FILL_SECONDS = 100_000, "club", 300.0
+REFERENCE_ROWS = 1_000
+ROUNDS = 5
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return what each way leaves of the rows, and how long passes take."""
+    """Measure the duration of the passes and check that they leave no rows."""
     url = f"{await env.servers.mongodb()}/erased?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="bench")
     follows = relations.MongoRelation(database, "follows", of="users", counter="followers")
@@ -28,33 +28,41 @@ async def measure(env: Environment) -> list[Figure]:
         await reviews.MongoReviews(database).clear_maker(CLUB)
 
     await _fill(database)
-    with suppress(*mongo.FAILURES):
-        await database.transaction(erase)
-    at_once = await _left(database)
     await env.calm()
-    seconds = await _passes(database, erase)
-    in_passes = await _left(database)
+    seconds, reference = await _passes(database, erase)
+    rows_left = await _left(database)
     await database.close()
+    # Passes over follows and over reviews differ in cost, so each round samples both.
+    ratios = [sum(seconds[n::ROUNDS]) / sum(reference[n::ROUNDS]) for n in range(ROUNDS)]
     return [
-        Figure("rows left after one transaction", [at_once], "count"),
-        Figure("rows left after passes", [in_passes], "count", Bar("at most", 0)),
-        Figure(f"each of {len(seconds)} passes", seconds, "s"),
-        Figure("all passes", [sum(seconds)], "s"),
+        Check("rows left after all passes", [rows_left], at_most=0),
+        Ratio(f"duration, pass / bulk update of {REFERENCE_ROWS:,} rows", ratios, key="pass"),
+        Figure(f"duration of each of {len(seconds)} passes", seconds, "s"),
+        Figure("duration of all passes", [sum(seconds)], "s"),
     ]
 
 
-async def _passes(database: Mongo, erase: Callable[[], Awaitable[None]]) -> list[float]:
+async def _passes(
+    database: Mongo, erase: Callable[[], Awaitable[None]]
+) -> tuple[list[float], list[float]]:
+    """Return the seconds of each erasure pass, and of the reference update that follows it."""
+
     async def one() -> bool:
         with write_budget.limited() as budget:
             await erase()
         return budget.is_exceeded
 
-    seconds, has_more = [], True
+    seconds = []
+    reference = []
+    has_more = True
     while has_more:
         started = time.perf_counter()
         has_more = await database.transaction(one)
         seconds.append(time.perf_counter() - started)
-    return seconds
+        started = time.perf_counter()
+        await database["reference"].update_many({}, {"$inc": {"version": 1}})
+        reference.append(time.perf_counter() - started)
+    return seconds, reference
 
 
 async def _fill(database: Mongo) -> None:
@@ -64,6 +72,7 @@ async def _fill(database: Mongo) -> None:
     with pymongo.timeout(FILL_SECONDS):
         await database["follows"].insert_many({**row, "target": CLUB} for row in rows)
         await database["reviews"].insert_many({**row, **review} for row in rows)
+        await database["reference"].insert_many(rows[:REFERENCE_ROWS])
 
 
 async def _left(database: Mongo) -> int:

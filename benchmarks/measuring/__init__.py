@@ -1,1 +1,1 @@
-"""What every benchmark measures with: the running product, turns, processor time, bars."""
+"""Shared benchmark tools: the running stack, load generation, timing and guards."""

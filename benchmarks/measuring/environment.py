@@ -6,7 +6,6 @@ import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from pathlib import Path
 
 from benchmarks import ROOT
 from benchmarks.measuring import http_client, processes
@@ -55,14 +54,14 @@ class Environment:
 
     @asynccontextmanager
     async def process(
-        self, service: str, port: int, home: Path = ROOT, /, **settings: str
+        self, service: str, port: int, **settings: str
     ) -> AsyncIterator[tuple[int, int]]:
-        """As `replica`, from another folder or with other settings; yield port and process."""
+        """Run an extra replica with overridden settings. Yield its port and process ID."""
         part, port = self.servers.supervisor.parts[service], port or free_port()
         with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
             environment = {**os.environ, **part.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
-                *part.command, cwd=home, env=environment, stdout=log
+                *part.command, cwd=ROOT, env=environment, stdout=log
             )
         try:
             processes.pin(process.pid, processes.SERVER_CORE, processes.other_core())
@@ -70,6 +69,12 @@ class Environment:
             yield port, process.pid
         finally:
             await processes.end(process)
+
+    async def reset(self) -> None:
+        """Undo the CPU pinning of the previous benchmark and wait for its backlog to drain."""
+        for service in SERVICES:
+            processes.pin(self.pid(service), processes.SERVER_CORE, processes.other_core())
+        await self.calm()
 
     async def calm(self, *others: int) -> None:
         """Wait until the services, and other processes, have done what earlier load left."""
@@ -87,6 +92,7 @@ class Environment:
 async def running_environment() -> AsyncIterator[Environment]:
     """Run the product: stores and load on one core, the service that is measured on the other."""
     servers = Servers()
+    cores = os.sched_getaffinity(0)
     try:
         await servers.everything()
         # A pause of the collector in the load would count as a wait for the product.
@@ -97,4 +103,5 @@ async def running_environment() -> AsyncIterator[Environment]:
         async with Client(servers) as client:
             yield Environment(servers, client, await client.register("organization"))
     finally:
+        os.sched_setaffinity(0, cores)
         await servers.stop()

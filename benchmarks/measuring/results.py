@@ -1,58 +1,60 @@
-"""A figure with its spread over the rounds, and the bar that it must keep."""
+"""The figures that benchmarks return, and how they are evaluated and printed."""
 
-import json
+import math
 import statistics
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
-from typing import Literal
+from typing import NamedTuple
 
-from rich.console import Console
-from rich.table import Table
+# A ratio fails when it is worse than its recorded median by more than this factor.
+REGRESSION_FACTOR = 1.3
 
 
-@dataclass(frozen=True)
-class Bar:
-    """What the median of a figure must keep to."""
+class Verdict(NamedTuple):
+    """Whether a figure passed, and the limit that was applied (empty if there is none)."""
 
-    kind: Literal["at most", "at least"]
-    limit: float
-
-    def holds(self, value: float) -> bool:
-        """Tell whether a value keeps to it."""
-        return value <= self.limit if self.kind == "at most" else value >= self.limit
+    passed: bool
+    limit: str
 
 
 @dataclass(frozen=True)
 class Figure:
-    """One measure, with a value per round.
+    """A measurement with one value per round. It is printed as information and never fails."""
 
-    Args:
-        name: what was measured, and against what.
-        values: at least one.
-        unit: empty for ratios.
-        bar: ``None`` for what is only told.
-    """
-
-    name: str
+    label: str
     values: Sequence[float]
     unit: str = ""
-    bar: Bar | None = None
 
     @property
     def median(self) -> float:
-        """The value that counts."""
+        """The median of all rounds."""
         return statistics.median(self.values)
 
-    @property
-    def holds(self) -> bool:
-        """Whether the median keeps to the bar, if there is one."""
-        return self.bar is None or self.bar.holds(self.median)
+
+@dataclass(frozen=True, kw_only=True)
+class Ratio(Figure):
+    """A ratio against a reference measured in the same run. It fails on a regression.
+
+    Args:
+        key: the stable name of the ratio in its benchmark's section of ``medians.json``.
+        higher_is_better: True for throughput, False for time and memory.
+    """
+
+    key: str
+    higher_is_better: bool = False
 
 
-def ratios(upper: Sequence[float], lower: Sequence[float]) -> list[float]:
+@dataclass(frozen=True, kw_only=True)
+class Check(Figure):
+    """A correctness check. Its fixed limit must not depend on the speed of the machine."""
+
+    at_least: float = -math.inf
+    at_most: float = math.inf
+
+
+def ratios(numerators: Sequence[float], denominators: Sequence[float]) -> list[float]:
     """Return the ratio of each round."""
-    return [one / other for one, other in zip(upper, lower, strict=True)]
+    return [value / reference for value, reference in zip(numerators, denominators, strict=True)]
 
 
 def quantile(values: Sequence[float], share: float) -> float:
@@ -61,34 +63,40 @@ def quantile(values: Sequence[float], share: float) -> float:
     return ordered[min(int(len(ordered) * share), len(ordered) - 1)]
 
 
-def show(title: str, found: Sequence[Figure]) -> None:
-    """Print figures as a table."""
-    table = Table(title=title, title_justify="left")
-    for heading in ("figure", "min", "median", "max", "bar", ""):
-        table.add_column(heading, justify="left" if heading == "figure" else "right")
-    for one in found:
-        spread = [f"{value:.3g}" for value in (min(one.values), one.median, max(one.values))]
-        name = f"{one.name} [{one.unit}]" if one.unit else one.name
-        bar = f"{one.bar.kind} {one.bar.limit:g}" if one.bar else ""
-        verdict = "" if one.bar is None else "holds" if one.holds else "FAILS"
-        table.add_row(name.replace("[", r"\["), *spread, bar, verdict)
-    Console().print(table)
+def evaluate(figure: Figure, recorded: Mapping[str, float]) -> Verdict:
+    """Compare the median of a figure with its limit, given the benchmark's recorded medians."""
+    if isinstance(figure, Ratio):
+        return _evaluate_ratio(figure, recorded.get(figure.key))
+    if isinstance(figure, Check):
+        bounds = {">=": figure.at_least, "<=": figure.at_most}
+        limits = [f"{sign} {bound:g}" for sign, bound in bounds.items() if math.isfinite(bound)]
+        passed = figure.at_least <= figure.median <= figure.at_most
+        return Verdict(passed, f"required {' and '.join(limits)}")
+    return Verdict(passed=True, limit="")
 
 
-def store(path: Path, found: Sequence[Figure]) -> None:
-    """Keep figures as JSON, every round's value among them."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    rows = [
-        {
-            "name": one.name,
-            "unit": one.unit or "ratio",
-            "min": min(one.values),
-            "median": one.median,
-            "max": max(one.values),
-            "values": list(one.values),
-            "bar": None if one.bar is None else f"{one.bar.kind} {one.bar.limit:g}",
-            "holds": one.holds,
-        }
-        for one in found
-    ]
-    path.write_text(json.dumps(rows, indent=1) + "\n")
+def _evaluate_ratio(ratio: Ratio, recorded: float | None) -> Verdict:
+    if recorded is None:
+        return Verdict(passed=False, limit=f"{ratio.key}: no recorded median")
+    source = f"{ratio.key}: recorded {recorded:g}"
+    if ratio.higher_is_better:
+        guard = recorded / REGRESSION_FACTOR
+        return Verdict(ratio.median >= guard, f"{source}, guard >= {rounded(guard):g}")
+    guard = recorded * REGRESSION_FACTOR
+    return Verdict(ratio.median <= guard, f"{source}, guard <= {rounded(guard):g}")
+
+
+def describe(figure: Figure, verdict: Verdict) -> str:
+    """Format a figure as one line: status, label, median, spread and limit."""
+    text = f"{figure.label}: {rounded(figure.median):g} {figure.unit}".rstrip()
+    if len(figure.values) > 1:
+        text += f" ({rounded(min(figure.values)):g} to {rounded(max(figure.values)):g})"
+    if not verdict.limit:
+        return f"       {text}"
+    status = "ok" if verdict.passed else "FAIL"
+    return f"  {status:4} {text} [{verdict.limit}]"
+
+
+def rounded(value: float) -> float:
+    """Round to three significant digits."""
+    return float(f"{value:.3g}")

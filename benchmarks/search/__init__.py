@@ -25,7 +25,7 @@ from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
 from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.raw_driver import raw_driver
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Check, Figure, Ratio
 from search import corpus
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
@@ -43,8 +43,8 @@ PAGE: Final = Window(20, 0)
 OF_THE_DRIVER: Final = "driver"
 SAMPLES: Final = 60
 LATE: Final = 0.95
-WAIT_BAR, KEYS_BAR, FIRST_BAR = Bar("at most", 5), Bar("at most", 3), Bar("at least", 0.9)
-NONE, ALL = Bar("at most", 0), Bar("at least", 1)
+MAX_KEYS_PER_EVENT: Final = 3
+MIN_RELEVANCE: Final = 0.9
 EXPLORED: Final = frozenset({Status.PUBLISHED, Status.COMPLETED, Status.CANCELLED})
 
 # What is typed, and the words that are meant by it.
@@ -140,7 +140,7 @@ async def measure(env: Environment) -> list[Figure]:
     try:
         await fill(database, nights)
         await database["events"].create_index([("geo", pymongo.GEOSPHERE)], name=OF_THE_DRIVER)
-        filled = Figure("storing 100,000 events and their words", [time.monotonic() - started], "s")
+        filled = Figure("loading and indexing 100,000 events", [time.monotonic() - started], "s")
         town = Town(database, nights, now)
         checked = [*await _plans(town, recorder), *await _answers(town)]
         return [filled, *checked, *await _waits(town, env)]
@@ -191,9 +191,9 @@ async def _plans(town: Town, recorder: CommandRecorder) -> list[Figure]:
             ratios.append(sum(plan.keys for plan in sent) / (2 * PAGE.limit))
     scans = sum("COLLSCAN" in plan.stages for plan in plans)
     return [
-        Figure("commands explained", [len(plans)], "count"),
-        Figure("of which scan the collection", [scans], "count", NONE),
-        Figure("plain page, index keys looked at / events returned", ratios, bar=KEYS_BAR),
+        Figure("commands explained", [len(plans)]),
+        Check("collection scans", [scans], at_most=0),
+        Check("unfiltered page, index keys examined per event", ratios, at_most=MAX_KEYS_PER_EVENT),
     ]
 
 
@@ -213,8 +213,16 @@ async def _answers(town: Town) -> list[Figure]:
     right = [await corpus.first_hit_fits(town.events, row, town.now) for row in rows]
     near = [await _near_is_right(town, here) for here in _somewhere(NEAR_QUERIES)]
     return [
-        Figure(f"{len(rows)} written queries, expected hit first", [_share(right)], bar=FIRST_BAR),
-        Figure(f"{len(near)} searches by distance, as brute force", [_share(near)], bar=ALL),
+        Check(
+            f"share of {len(rows)} queries with the expected top result",
+            [_share(right)],
+            at_least=MIN_RELEVANCE,
+        ),
+        Check(
+            f"share of {len(near)} distance searches that match brute force",
+            [_share(near)],
+            at_least=1,
+        ),
     ]
 
 
@@ -260,17 +268,17 @@ def _figures(kind: str, turns: Sequence[Mapping[str, Sequence[float]]]) -> list[
     }
     percent = f"p{LATE * 100:.0f}"
     return [
-        Figure(
-            f"{kind}, page of 20, {percent}, search / driver's find",
+        Ratio(
+            f"{kind}, page of 20, {percent}, search / driver query",
             results.ratios(late["search"], late["find"]),
-            bar=WAIT_BAR,
+            key=kind,
         ),
         Figure(
-            f"{kind}, {percent}, whole request / driver's find",
+            f"{kind}, {percent}, HTTP request / driver query",
             results.ratios(late["request"], late["find"]),
         ),
         *(Figure(f"{kind}, {percent}, {name}", values, "ms") for name, values in late.items()),
-        Figure(f"{kind}, search / driver's find, each query by itself", _each(kind, turns)),
+        Figure(f"{kind}, search / driver query, median per query", _each(kind, turns)),
     ]
 
 

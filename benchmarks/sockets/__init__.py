@@ -5,6 +5,7 @@ import itertools
 import os
 import resource
 import signal
+import statistics
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Sequence
@@ -14,7 +15,7 @@ from typing import NamedTuple
 
 from benchmarks.measuring import http_client, processes, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.results import Bar, Figure
+from benchmarks.measuring.results import Check, Figure, Ratio
 from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from client import Person, eventually
 from local.processes import memory
@@ -29,8 +30,7 @@ VISITORS, VISIT_SECONDS = 15, 1.5 * ABSENCE_SECONDS
 # A sweep looks at every socket: several have to fall into what is measured.
 WRITING_SECONDS = 5 * SWEEP_SECONDS
 CONNECT_SECONDS = 120
-EXACT, END_BAR, SOCKET_BAR = Bar("at most", 0), Bar("at most", 5), Bar("at most", 60)
-LATE_BAR, BACK_BAR = Bar("at most", 1_000), Bar("at most", 10)
+ROUNDS = 5
 
 
 class Reader(NamedTuple):
@@ -41,11 +41,12 @@ class Reader(NamedTuple):
 
 
 class Sent(NamedTuple):
-    """A message: its id, the place of its reader, and when it was sent."""
+    """A sent message: its ID, its reader's index, and the start and duration of its POST."""
 
     id: str
     reader: int
     at: float
+    post_seconds: float
 
 
 Crowd = Sequence[Sequence[SocketClient]]
@@ -123,7 +124,8 @@ async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator
     async def write(place: int) -> None:
         at, path = time.perf_counter(), readers[place].path
         answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
-        sent.append(Sent(answer.raise_for_status().json()["id"], place, at))
+        post_seconds = time.perf_counter() - at
+        sent.append(Sent(answer.raise_for_status().json()["id"], place, at, post_seconds))
 
     async def keep_writing() -> None:
         places = itertools.cycle(range(len(readers)))
@@ -138,7 +140,7 @@ async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator
     await asyncio.sleep(2 * SWEEP_SECONDS)
 
 
-def _heard(what: str, crowd: Crowd, sent: Sequence[Sent], bar: Bar | None) -> list[Figure]:
+def _heard(what: str, crowd: Crowd, sent: Sequence[Sent]) -> list[Figure]:
     """Return how many messages a socket did not hear or heard again, and how late they came."""
     counts: Counter[int] = Counter()
     waits = []
@@ -148,10 +150,25 @@ def _heard(what: str, crowd: Crowd, sent: Sequence[Sent], bar: Bar | None) -> li
             counts[min(len(times), 2)] += 1
             waits += [1_000 * (at - message.at) for at in times[:1]]
     return [
-        Figure(f"{what}: lost of {counts.total()}", [counts[0]], "count", EXACT),
-        Figure(f"{what}: doubled", [counts[2]], "count", EXACT),
-        Figure(f"{what}: from POST to socket, p95", [results.quantile(waits, 0.95)], "ms", bar),
+        Check(f"{what}, lost deliveries out of {counts.total()}", [counts[0]], at_most=0),
+        Check(f"{what}, duplicate deliveries", [counts[2]], at_most=0),
+        Figure(f"{what}, delivery latency, p95", [results.quantile(waits, 0.95)], "ms"),
     ]
+
+
+def _delivery_ratio(label: str, crowd: Crowd, sent: Sequence[Sent], manners: Manners) -> Ratio:
+    """Compare the delivery latency of messages with the latency of the POSTs that sent them."""
+    ratios = [
+        (received_at - message.at) / message.post_seconds
+        for message in sent
+        for client in crowd[message.reader]
+        for message_id, received_at in client.heard
+        if message_id == message.id
+    ]
+    size = len(ratios) // ROUNDS
+    medians = [statistics.median(ratios[n * size : (n + 1) * size]) for n in range(ROUNDS)]
+    key = "delivery" if manners.has_cursor else "legacy-delivery"
+    return Ratio(f"{label}, delivery latency / POST latency", medians, key=key)
 
 
 async def _on_one_replica(
@@ -165,14 +182,14 @@ async def _on_one_replica(
         each = (memory(pid) - before) / 1_024 / count
         async with http_client.connections(port, 1) as (line,):
             status = await line.status(http_client.request("GET", "/health/ready", {}))
-        found = _heard(what, crowd, sent, LATE_BAR)
+        found = [*_heard(what, crowd, sent), _delivery_ratio(what, crowd, sent, manners)]
         ended = await _end(pid)
     await _started_anew(env)
     return [
         *found,
-        Figure(f"{what}: probes refused", [status != HTTPStatus.OK], "count", EXACT),
-        Figure(f"{what}: memory of each", [each], "KB", SOCKET_BAR),
-        Figure(f"{what}: from SIGTERM to its end", [ended], "s"),
+        Check(f"{what}, failed readiness probes", [status != HTTPStatus.OK], at_most=0),
+        Figure(f"{what}, memory per socket", [each], "KiB"),
+        Figure(f"{what}, shutdown time", [ended], "s"),
     ]
 
 
@@ -207,10 +224,10 @@ async def _rolled(env: Environment, readers: Sequence[Reader], manners: Manners)
             await second.aclose()
             await second.enter_async_context(env.replica(SERVICE, ports[1]))
             await _connected(crowd)
-    what = f"{len(readers) * ROLLED_EACH:,} sockets rolled, {manners.name}"
+    what = f"{len(readers) * ROLLED_EACH:,} sockets, rolling restart, {manners.name}"
     longest = max(seconds for one in itertools.chain(*crowd) for seconds in one.absences)
     return [
-        *_heard(what, crowd, sent, LATE_BAR if manners.has_cursor else None),
-        Figure(f"{what}: all are back after", [longest], "s", BACK_BAR),
-        Figure(f"{what}: from SIGTERM to the end, with half of them", [ended], "s", END_BAR),
+        *_heard(what, crowd, sent),
+        Figure(f"{what}, longest reconnection time", [longest], "s"),
+        Figure(f"{what}, shutdown time of one replica", [ended], "s"),
     ]

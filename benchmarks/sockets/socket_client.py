@@ -29,8 +29,8 @@ class Manners(NamedTuple):
     has_cursor: bool
 
 
-AT_ONCE = Manners("with a cursor", 0.05, 200, has_cursor=True)
-OLDER = Manners("older clients", 3.0, 5, has_cursor=False)
+AT_ONCE = Manners("clients with a cursor", 0.05, 200, has_cursor=True)
+OLDER = Manners("legacy clients", 3.0, 5, has_cursor=False)
 
 
 class SocketClient:

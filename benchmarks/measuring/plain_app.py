@@ -1,0 +1,18 @@
+"""A plain Litestar application, used as a reference by several benchmarks."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+from benchmarks.measuring import http_client, processes
+from servers import free_port
+
+PLAIN_REQUEST = http_client.request("GET", "/events/any/ticket-types", {})
+
+
+@asynccontextmanager
+async def plain_app() -> AsyncIterator[tuple[int, int]]:
+    """Run `bare_refuser` on the server core. Yield its port and process ID."""
+    port = free_port()
+    async with processes.program("benchmarks.floors.bare_refuser", {"PORT": str(port)}) as program:
+        await http_client.until_open(port)
+        yield port, program.pid
