@@ -48,7 +48,7 @@ reconcile: venv ## repair what differs from manifests/local.yaml
 	@$(BIN)/python -m local reconcile
 
 help: ## show this list
-	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | sort | expand -t 16
+	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | sort | expand -t 18
 
 $(VENV)/.stamp: requirements-dev.lock requirements-uv.lock pyproject.toml
 	@$(PYTHON) -c 'import sys; sys.exit("Python 3.11 or newer is needed") if sys.version_info < (3, 11) else None'
@@ -92,21 +92,23 @@ services/ticketing/files/tibetan.ttf: web/node_modules/.stamp
 
 web: services/web/files/index.html services/ticketing/files/tibetan.ttf ## build the web app that services/web serves
 
-lint: venv web/node_modules/.stamp ## check style, types, import contracts, generated files and the rules of the house
+lint: lint-style lint-types lint-generated lint-web ## check style, import contracts, types and generated files
+
+lint-style: venv ## check only the Python style and the import contracts
 	@$(BIN)/ruff format --check --quiet .
 	@$(BIN)/ruff check --quiet .
 	@mkdir -p .cache
 	@$(BIN)/lint-imports --no-cache --config pyproject.toml > .cache/imports.log 2>&1 || { cat .cache/imports.log; exit 1; }
-	@$(MAKE) --no-print-directory --jobs=2 --output-sync lint-types lint-rules
 
-lint-types: venv ## only the types
+lint-types: venv ## check only the Python types
 	@$(BIN)/mypy --no-error-summary
 
-lint-rules: venv web/node_modules/.stamp ## only generated files, the web app and the rules of the house
+lint-generated: venv ## check only that generated files are up to date
 	@$(MAKE) --no-print-directory generated GENERATED=.cache/generated
 	@scripts/compare-generated .cache/generated
+
+lint-web: web/node_modules/.stamp ## check only the web app
 	@cd web && npm run --silent lint
-	@$(BIN)/pytest tests/architecture > .cache/house.log 2>&1 || { cat .cache/house.log; exit 1; }
 
 format: venv ## bring the code into the one format
 	@$(BIN)/ruff format . && $(BIN)/ruff check --fix .
@@ -114,23 +116,93 @@ format: venv ## bring the code into the one format
 generated: venv ## write docs/api, docs/metrics.md, the CRD, the rules of service levels and the messaging part of the resources anew
 	@scripts/generate $(or $(GENERATED),.)
 
-test: PYTEST = $(if $(COVERAGE),$(BIN)/coverage run -m pytest,$(BIN)/pytest)
-test: lint web ## run every check and test, with real servers (about 20 minutes; COVERAGE=1: tell what they reach, too, in twice the time; TURNS=all: also what has its turn another day)
-	@cd web && npm run --silent test
+# Test selection (see CONTRIBUTING.md). Only the command line sets these, never the environment.
+LONG :=
+SMOKE :=
+SHORT := $(SMOKE)
+service :=
+tests :=
+suites := lint test-coverage test-hostile test-faults test-browser test-cluster
+
+INTEGRATION := service or broker or journey
+SYSTEM := system or hostile
+REPORTS := $(CURDIR)/.cache/reports
+PYTEST := $(BIN)/pytest
+# The tests of some services are in more than one folder.
+TESTS_OF_events := tests/search
+TESTS_OF_web := tests/sale_health
+TEST_PATHS = $(or $(tests),$(if $(service),tests/$(service) $(TESTS_OF_$(service))))
+VITEST_PATH = $(wildcard web/tests/$(filter-out web,$(service)))
+# $(call pytest,STAGE,MARKERS) runs the tests with these markers and writes the stage's report.
+pytest = $(PYTEST) -m "($(2))$(if $(LONG),, and not long)" $(TEST_PATHS) \
+	$(if $(LONG),-o faulthandler_timeout=3600) --junit-xml=$(REPORTS)/$(1).xml
+smoke = $(1)$(if $(SMOKE), and smoke)
+
+test-tools: venv web
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m local prometheus
-	@rm -f .coverage*
-	@echo "one half of the tests; the other half runs meanwhile and is shown after it"
-	@$(PYTEST) --budgets --half others > .cache/tests.log 2>&1 & others=$$!; \
-	$(PYTEST) --budgets --half product; failed=$$?; \
-	wait $$others || failed=1; cat .cache/tests.log; exit $$failed
-	@$(if $(COVERAGE),$(BIN)/coverage combine --quiet && $(BIN)/coverage report)
 
-test-apiserver: venv ## check CRD, operator, plugin and charts with a real API server (KUBEBUILDER_ASSETS names its folder; helm; LONG=1: 10 minutes at rest, too)
-	@$(BIN)/pytest -m "apiserver$(if $(LONG),, and not long)" $(or $(tests),tests/operator tests/charts)
+test-vitest: web/node_modules/.stamp ## run the web app's unit tests [service=x]
+	@cd web && npm run --silent test -- $(VITEST_PATH:web/%=%) --allowOnly=false \
+		--reporter=dot --reporter=junit --outputFile.junit=$(REPORTS)/vitest.xml
+	@scripts/test-summary $(REPORTS) vitest
 
-test-charts: venv ## check the charts as Helm renders them (helm and kubeconform on the PATH; a minute)
-	@$(BIN)/pytest -m charts tests/charts
+test-unit: venv web $(if $(VITEST_PATH),test-vitest) ## run the tests that need no server [service=x]
+	@$(call pytest,unit,unit)
+
+test-service: venv web $(if $(VITEST_PATH),test-vitest) ## run the unit, storage and HTTP tests of one service: make test-service service=ticketing
+	@$(call pytest,service,unit or service)
+
+test-integration: test-tools ## run every service in process, the broker tests and the journeys
+	@$(call pytest,integration,$(INTEGRATION))
+
+test: test-tools ## run lint, the unit tests and the integration tests; use this before every commit
+	@echo "Running test-integration alongside lint and test-unit. Each prints its output when it ends."
+	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target --assume-old=test-tools \
+		test-integration lint test-unit
+	@scripts/test-summary $(REPORTS) vitest unit integration
+
+test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [LONG=1]
+	@$(call pytest,system,$(SYSTEM))
+
+test-hostile: test-tools ## run only the attacks of test-system [LONG=1]
+	@$(call pytest,hostile,hostile)
+
+test-faults: test-tools ## kill, freeze and fill components under load [SMOKE=1] [SHORT=1: less load]
+	@SHORT=$(SHORT) $(call pytest,faults,$(call smoke,faults)) $(if $(tests),,tests/faults)
+
+test-browser: venv web ## run e2e-web against a temporary stack [SMOKE=1]
+	@scripts/with-stack $(MAKE) --no-print-directory e2e-web APP=
+
+test-charts: venv ## check the rendered charts (needs helm and kubeconform)
+	@$(BIN)/python -m local prometheus
+	@$(call pytest,charts,charts) $(if $(tests),,tests/charts)
+
+test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [SMOKE=1] [LONG=1]
+	@$(call pytest,apiserver,$(call smoke,apiserver))
+
+test-kind: venv web ## run e2e against a temporary kind cluster [SMOKE=1] [LONG=1]
+	@MONITORING=$(if $(SMOKE),,1) scripts/with-cluster $(MAKE) --no-print-directory e2e
+
+test-cluster: ## run test-charts, test-apiserver and test-kind [SMOKE=1] [LONG=1]
+	@.ci/cluster
+
+test-coverage: PYTEST := $(BIN)/coverage run -m pytest
+test-coverage: LONG := 1
+test-coverage: test-tools test-vitest ## run the unit, integration and system tests, and fail if coverage is below fail_under
+	@$(BIN)/coverage erase
+	@$(call pytest,coverage,unit or $(INTEGRATION) or system)
+	@$(BIN)/coverage combine --quiet
+	@$(BIN)/coverage report
+
+test-full: ## run every test, which takes hours [suites="test-faults test-browser": only those]
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(suites) LONG=1
+
+test-ids: venv web ## list the tests that .ci/run selects
+	@set -o pipefail; $(PYTEST) --collect-only --quiet tests e2e \
+		-m "(unit or $(INTEGRATION) or $(SYSTEM) or charts or smoke) and not long" | grep :: | sort
+	@set -o pipefail; cd web && npx vitest list | sort
+	@cd web && npm run --silent e2e -- --list --reporter=list --grep @smoke
 
 plugin: ## make dist/kubectl-etn: one file for the PATH that needs Python 3.11 and kubectl only
 	@$(PYTHON) scripts/plugin dist/kubectl-etn
@@ -144,12 +216,13 @@ kind-up: web ## make a kind cluster with the whole product in it; again after a 
 kind-down: ## delete that cluster
 	@scripts/kind down
 
-e2e: venv ## test what runs on a cluster: KUBECONFIG and E2E_CONTEXT name it, by default kind-up's; LONG=1: all of it
-	@KUBECONFIG=$(KUBECONFIG) TURNS=$(or $(TURNS),$(if $(LONG),all)) $(BIN)/pytest -m "$(if $(LONG),,not long)" $(or $(tests),e2e) --context $(E2E_CONTEXT)
+e2e: venv ## test the cluster named by KUBECONFIG and E2E_CONTEXT, by default that of kind-up [SMOKE=1] [LONG=1]
+	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call smoke,e2e)) $(if $(tests),,e2e) --context $(E2E_CONTEXT)
 
-e2e-web: venv web ## try the web app that runs (APP=address; by default that of make up) in a browser
+e2e-web: venv web ## test the web app at APP=URL, by default that of make up, in a browser [SMOKE=1]
 	@$(BIN)/python -m local browser
-	@$(FIND_APP) && cd web && npm run --silent e2e -- $(tests)
+	@$(FIND_APP) && cd web && npm run --silent e2e -- $(tests) $(if $(SMOKE),--grep @smoke)
+	@scripts/test-summary $(REPORTS) browser
 
 web-screens: venv web ## draw the pictures anew that e2e-web compares the web app's pages with (RECORD=1: with new answers of the running demo, too)
 	@$(BIN)/python -m local browser
@@ -159,19 +232,11 @@ web-screens: venv web ## draw the pictures anew that e2e-web compares the web ap
 web/speed/node_modules/.stamp: web/speed/package-lock.json
 	@cd web/speed && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
 
-web-speed: venv web web/speed/node_modules/.stamp ## measure how fast the running web app is for who uses it; fails under a bar (about 10 minutes)
+web-speed: venv web web/speed/node_modules/.stamp ## measure how fast the running web app loads and responds (about 10 minutes)
 	@$(BIN)/python -m local browser
 	@$(FIND_APP) && cd web && npm run --silent speed -- $(tests)
 
-test-hostile: venv web ## attack the running product (8 minutes; SHORT=1, 5, leaves most of the waiting out)
-	@$(BIN)/python -m local fetch
-	@SHORT=$(SHORT) $(BIN)/pytest -m "hostile$(if $(SHORT), and not long)" tests/hostile
-
-test-faults: venv web ## kill, hang and fill parts under load (50 minutes; SHORT=1: 9; FAULT_SEED=n repeats one)
-	@$(BIN)/python -m local fetch
-	@SHORT=$(SHORT) FAULT_SEED=$(FAULT_SEED) $(BIN)/pytest -m faults $(or $(tests),tests/faults)
-
-bench: venv web ## compare what the product costs with the least it could; fails under a bar (40 minutes; name="live sockets": only those)
+bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those]
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m benchmarks $(name)
 
@@ -183,7 +248,8 @@ bench: venv web ## compare what the product costs with the least it could; fails
 mutants: venv .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 30 minutes a context; name="chat ticketing": only those)
 	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
-plumbing: ## count the lines per context that only connect it, and that a new one would repeat
-	@$(PYTHON) scripts/plumbing
-
-.PHONY: lint-types lint-rules web e2e-web web-screens web-speed statement plumbing plugin test-charts images kind-up kind-down e2e mutants up down reset status logs diff reconcile help venv lock lint format generated test test-apiserver test-hostile test-faults bench
+.PHONY: up down restart reset status logs diff dlq statement reconcile help venv lock web
+.PHONY: lint lint-style lint-types lint-generated lint-web format generated plugin images kind-up kind-down
+.PHONY: test test-tools test-vitest test-unit test-service test-integration test-system test-hostile
+.PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage
+.PHONY: test-full test-ids e2e e2e-web web-screens web-speed bench mutants

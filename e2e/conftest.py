@@ -12,12 +12,10 @@ import pytest
 
 from e2e.cluster import Cluster, Public
 from e2e.installation import Installation
+from e2e.measurements import Measurements
 from e2e.second_installation import SecondInstallation
-from e2e.thresholds import Thresholds
-from turns import pytest_runtest_setup
 
-__all__ = ["pytest_runtest_setup"]
-THRESHOLDS = pytest.StashKey[Thresholds]()
+MEASUREMENTS = pytest.StashKey[Measurements]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -28,6 +26,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_sessionstart(session: pytest.Session) -> None:
     """End at once unless the cluster was named, and is there."""
+    if session.config.option.collectonly:
+        return
     named = chosen(session.config)
     if not named.context:
         pytest.exit("name the cluster to test on: --context or E2E_CONTEXT", returncode=4)
@@ -40,13 +40,13 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.stash[THRESHOLDS] = Thresholds()
+    config.stash[MEASUREMENTS] = Measurements()
 
 
 def pytest_terminal_summary(
     terminalreporter: pytest.TerminalReporter, config: pytest.Config
 ) -> None:
-    for line in config.stash[THRESHOLDS].lines:
+    for line in config.stash[MEASUREMENTS].lines:
         terminalreporter.write_line(line)
 
 
@@ -78,9 +78,9 @@ def outside(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[httpx.
 
 
 @pytest.fixture
-def thresholds(request: pytest.FixtureRequest) -> Thresholds:
-    """Hold what is measured against its bar, and print it at the end."""
-    return request.config.stash[THRESHOLDS]
+def measurements(request: pytest.FixtureRequest) -> Measurements:
+    """Collects figures that are printed at the end of the run."""
+    return request.config.stash[MEASUREMENTS]
 
 
 @pytest.fixture

@@ -17,13 +17,13 @@ import pytest
 from e2e.cluster import Cluster, Object, Public, lasting, waited
 from e2e.faults import QUEUE, Faults
 from e2e.installation import OPERATOR, Installation
+from e2e.measurements import Measurements
 from e2e.test_resource import plugin
-from e2e.thresholds import Thresholds
 from local.monitoring.service_levels import LEVELS
 from services.catalogue import SERVICES
-from turns import turn
 
-DAYS = 17
+pytestmark = pytest.mark.long
+
 LEVEL_MINUTES = 6
 # They end half an hour after their cause.
 LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
@@ -46,9 +46,9 @@ class Alert(NamedTuple):
 class OnCall:
     """Reads Prometheus and the caught mail through the API server, as the gateway may be away."""
 
-    def __init__(self, etn: Installation, public: Public, thresholds: Thresholds) -> None:
+    def __init__(self, etn: Installation, public: Public, measurements: Measurements) -> None:
         self._etn, self._cluster, self._public = etn, etn.cluster, public
-        self._thresholds = thresholds
+        self._measurements = measurements
 
     def query(self, expression: str) -> list[Object]:
         """Return the labels of each series that a query finds."""
@@ -86,7 +86,7 @@ class OnCall:
                 if any(all(word in text for word in wanted) for text in texts):
                     missing.remove(alert)
                     what = f"mail of {alert.name}, {alert.words}"
-                    self._thresholds.hold(what, took, alert.minutes * 60)
+                    self._measurements.record(what, took, alert.minutes * 60)
             late = [alert for alert in missing if took > (alert.minutes + 2) * 60]
             assert not late, self._active()
 
@@ -121,11 +121,11 @@ class OnCall:
 
 
 @pytest.fixture
-def on_call(etn: Installation, public: Public, thresholds: Thresholds) -> OnCall:
+def on_call(etn: Installation, public: Public, measurements: Measurements) -> OnCall:
     """Who gets the alerts, once Prometheus sees every part."""
     if etn.cluster.find("statefulset", "prometheus") is None:
-        pytest.skip("nobody watches this cluster: make kind-up monitoring=1")
-    person = OnCall(etn, public, thresholds)
+        pytest.fail("the cluster has no Prometheus: run make kind-up monitoring=1")
+    person = OnCall(etn, public, measurements)
     person.sees_every_part()
     return person
 
@@ -139,8 +139,8 @@ def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster)
 @pytest.mark.parametrize(
     ("workload", "alert"),
     [
-        pytest.param(*row, marks=turn(day, DAYS), id=row[0])
-        for day, row in enumerate(
+        pytest.param(*row, id=row[0])
+        for row in (
             [
                 ("deployment/chat", Alert("ServiceGone", "chat was there")),
                 ("deployment/gateway", Alert("GatewayGone", "the gateway")),
@@ -158,32 +158,27 @@ async def test_a_part_that_is_gone_is_named(on_call: OnCall, workload: str, aler
         faults.stop(workload)
 
 
-@turn(6, DAYS)
 async def test_an_outbox_that_is_stuck_is_named(on_call: OnCall) -> None:
     async with on_call.is_told(Alert("MessagesNotPublished", "users has")) as faults:
         faults.pause_operator()
         await faults.block_outbox()
 
 
-@turn(7, DAYS)
 async def test_a_poisoned_queue_is_named(on_call: OnCall) -> None:
     async with on_call.is_told(Alert("DeadLetters", "chat_queue")) as faults:
         faults.poison("chat_queue")
 
 
-@turn(8, DAYS)
 async def test_a_broker_without_disk_is_named(on_call: OnCall) -> None:
     async with on_call.is_told(Alert("BrokerDiskShort", "want of disk")) as faults:
         faults.fill_broker_disk()
 
 
-@turn(9, DAYS)
-@pytest.mark.minutes(7)
 async def test_disks_that_fill_are_named(cluster: Cluster, on_call: OnCall) -> None:
     if not cluster.context.startswith("kind-"):
-        pytest.skip("disks are exchanged on nodes of kind only")
+        pytest.fail("this test replaces disks, which needs a kind cluster")
     if on_call.query("eventonight_database_disk_free_ratio < 0.16"):
-        pytest.skip("the machine's own disk is nearly full: these alerts would not end")
+        pytest.fail("the machine's own disk is nearly full: these alerts would not end")
     async with on_call.is_told(
         Alert("VolumeFilling", "data-s3-0"), Alert("DatabaseDiskFilling", "database")
     ) as faults:
@@ -192,8 +187,6 @@ async def test_disks_that_fill_are_named(cluster: Cluster, on_call: OnCall) -> N
             fill()
 
 
-@turn(10, DAYS)
-@pytest.mark.minutes(8)
 async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("DependencyDown", "keycloak is not"),
@@ -205,8 +198,6 @@ async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> 
         faults.stop("deployment/keycloak")
 
 
-@turn(11, DAYS)
-@pytest.mark.minutes(7)
 async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("DependencyDown", "is not usable"),
@@ -216,8 +207,6 @@ async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
         faults.keep_reading("media", "/events/e2e/poster.jpg")
 
 
-@turn(12, DAYS)
-@pytest.mark.minutes(8)
 async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("ServiceGone", "users was there"),
@@ -231,8 +220,6 @@ async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCal
             faults.keep_reading("users", f"/{number}")
 
 
-@turn(13, DAYS)
-@pytest.mark.minutes(14)
 async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("CertificateEnds", "wallet", 7),
@@ -249,8 +236,6 @@ async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call
         await faults.lose_provider()
 
 
-@turn(14, DAYS)
-@pytest.mark.minutes(25)
 async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: OnCall) -> None:
     async with (
         on_call.is_told(
@@ -273,8 +258,6 @@ async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: O
             faults.crash("chat")
 
 
-@turn(15, DAYS)
-@pytest.mark.minutes(20)
 async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("MemberMissing", "mongodb"),
@@ -285,7 +268,6 @@ async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: On
         etn.change("services/0/replicas", 2, "add")  # for which there is no node either
 
 
-@turn(16, DAYS)
 async def test_parts_that_run_and_are_not_reached_are_named(on_call: OnCall) -> None:
     async with on_call.is_told(
         Alert("GatewayGone", "the way to it"), Alert("DependencyDown", "keycloak is not")
@@ -294,7 +276,6 @@ async def test_parts_that_run_and_are_not_reached_are_named(on_call: OnCall) -> 
         faults.misroute("keycloak")
 
 
-@pytest.mark.long
 def test_half_an_hour_of_rest_begins_no_alert(on_call: OnCall) -> None:
     """What earlier tests did to service levels may last; on a fresh cluster there is nothing."""
     earlier = on_call.query("group without (alertstate) (ALERTS)")

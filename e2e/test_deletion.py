@@ -9,15 +9,15 @@ import pytest
 
 from e2e.cluster import waited
 from e2e.installation import OPERATOR, persistent_message
+from e2e.measurements import Measurements
 from e2e.second_installation import CHART, DOORS, SecondInstallation
-from e2e.thresholds import Thresholds
-from turns import turn
 
 
-@turn(0, 5)
-def test_what_is_kept_is_taken_up_again(second: SecondInstallation, thresholds: Thresholds) -> None:
+def test_what_is_kept_is_taken_up_again(
+    second: SecondInstallation, measurements: Measurements
+) -> None:
     second.create(deletionPolicy="Retain")
-    thresholds.hold("a resource from applied to Ready", second.holds("Ready"), 300)
+    measurements.record("a resource from applied to Ready", second.holds("Ready"), 300)
     assert second.left()
     second.annotate("eventonight.io/paused=true")
     second.holds("Paused")
@@ -25,7 +25,7 @@ def test_what_is_kept_is_taken_up_again(second: SecondInstallation, thresholds: 
     second.delete()
     second.gone(120)
     waited(lambda: not second.left(), seconds=60)
-    thresholds.hold("deleted while paused, Retain", time.monotonic() - started, 60)
+    measurements.record("deleted while paused, Retain", time.monotonic() - started, 60)
     assert second.mark in second.vhosts()
     assert second.realm() is not None
     second.create()
@@ -34,7 +34,6 @@ def test_what_is_kept_is_taken_up_again(second: SecondInstallation, thresholds: 
     assert len(second.get()["status"]["inventory"]) > 10
 
 
-@turn(1, 5)
 def test_the_operator_comes_back_under_another_name_beside_the_first(
     second: SecondInstallation,
 ) -> None:
@@ -50,9 +49,9 @@ def test_the_operator_comes_back_under_another_name_beside_the_first(
     assert second.get_definition()["metadata"]["uid"] == kept["metadata"]["uid"]
 
 
-@turn(2, 5)
+@pytest.mark.smoke
 def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
-    second: SecondInstallation, thresholds: Thresholds
+    second: SecondInstallation, measurements: Measurements
 ) -> None:
     second.create()
     second.holds("Ready")
@@ -69,21 +68,22 @@ def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
     second.change("unsafe/allowNonEmptyQueueDeletion", value=True, kind="add")
     started = time.monotonic()
     second.gone(120)
-    thresholds.hold("deleted, Delete, once allowed", time.monotonic() - started, 60)
+    measurements.record("deleted, Delete, once allowed", time.monotonic() - started, 60)
     assert second.left() == []
     assert second.mark not in second.vhosts()
     assert second.realm() is None
 
 
-@turn(3, 5)
 def test_a_namespace_ends_though_its_backends_are_gone(
-    second: SecondInstallation, thresholds: Thresholds
+    second: SecondInstallation, measurements: Measurements
 ) -> None:
     left_alone(second)
     with followed(second) as log:
         started = time.monotonic()
         second.cluster.kubectl("delete", "namespace", second.mark, "--wait=true", seconds=240)
-        thresholds.hold("a namespace ends without its backends", time.monotonic() - started, 150)
+        measurements.record(
+            "a namespace ends without its backends", time.monotonic() - started, 150
+        )
         said, _ = log.communicate(timeout=30)
     # A namespace that ends takes no events any more; what is left behind is in the log.
     for orphan in (f"rabbitmq/vhost/{second.mark}", f"keycloak/realm/{second.mark}"):
@@ -112,19 +112,18 @@ def followed(second: SecondInstallation) -> Iterator["subprocess.Popen[str]"]:
 
 @pytest.mark.long
 def test_backends_that_are_gone_are_given_up(
-    second: SecondInstallation, thresholds: Thresholds
+    second: SecondInstallation, measurements: Measurements
 ) -> None:
     left_alone(second)
     started = time.monotonic()
     second.delete()
     second.gone(200)
-    thresholds.hold("deleted without its backends", time.monotonic() - started, 150)
+    measurements.record("deleted without its backends", time.monotonic() - started, 150)
     (note,) = second.notes("Orphaned")
     assert f"rabbitmq/vhost/{second.mark}" in note
     assert f"keycloak/realm/{second.mark}" in note
 
 
-@turn(4, 5)
 def test_a_realm_that_differs_is_not_touched_unless_that_is_wished(
     second: SecondInstallation,
 ) -> None:

@@ -12,7 +12,7 @@ import pytest
 
 from e2e.cluster import Object, lasting, waited
 from e2e.installation import CORRECTIONS, OPERATOR, Installation, persistent_message
-from e2e.thresholds import Thresholds
+from e2e.measurements import Measurements
 from eventonight_operator.engine.secretstore import logins
 
 ROUNDS = 2
@@ -142,8 +142,9 @@ def changes(etn: Installation, broker: httpx.Client, realms: httpx.Client) -> li
     ]
 
 
+@pytest.mark.smoke
 def test_what_others_change_outside_is_repaired_in_time(
-    etn: Installation, thresholds: Thresholds
+    etn: Installation, measurements: Measurements
 ) -> None:
     corrections = etn.measure(CORRECTIONS)
     etn.forget_notes("DriftCorrected")
@@ -159,8 +160,8 @@ def test_what_others_change_outside_is_repaired_in_time(
         assert (after["id"], after["secret"]) == (client["id"], client["secret"])
         waited(lambda: arguments_of_queues(etn, broker) == queues, seconds=30)
     p95 = statistics.quantiles(times, n=20, method="inclusive")[-1]
-    thresholds.hold(f"drift outside repaired, p95 of {len(times)}", p95, 45)
-    thresholds.hold(f"drift outside repaired, longest of {len(times)}", max(times), MAX_SECONDS)
+    measurements.record(f"drift outside repaired, p95 of {len(times)}", p95, 45)
+    measurements.record(f"drift outside repaired, longest of {len(times)}", max(times), MAX_SECONDS)
     waited(lambda: etn.measure(CORRECTIONS) >= corrections + len(times), seconds=30)
     etn.holds("Ready")
     assert etn.notes("DriftCorrected")
@@ -208,7 +209,7 @@ def repair_times(each: list[Change]) -> list[float]:
 
 
 def test_a_queue_that_holds_messages_takes_a_limit_and_is_not_deleted(
-    etn: Installation, thresholds: Thresholds
+    etn: Installation, measurements: Measurements
 ) -> None:
     spec = etn.get()["spec"]["messaging"]
     place, vhost, name = len(spec["queues"]), spec["vhost"], "e2e-limits"
@@ -234,7 +235,9 @@ def test_a_queue_that_holds_messages_takes_a_limit_and_is_not_deleted(
         etn.change(f"messaging/queues/{place}/deliveryLimit", 50)
         started = time.monotonic()
         waited(lambda: limit() == 50, seconds=60)
-        thresholds.hold("a new delivery limit on 1,000 messages", time.monotonic() - started, 60)
+        measurements.record(
+            "a new delivery limit on 1,000 messages", time.monotonic() - started, 60
+        )
         etn.holds("Ready")
         assert count() == 1000
         assert " 406" not in etn.cluster.kubectl("logs", f"deployment/{OPERATOR}", "--tail=2000")
@@ -248,7 +251,7 @@ def test_a_queue_that_holds_messages_takes_a_limit_and_is_not_deleted(
 
 @pytest.mark.parametrize("seconds", [40.0, pytest.param(180.0, marks=pytest.mark.long)])
 def test_while_paused_nothing_is_repaired(
-    etn: Installation, thresholds: Thresholds, seconds: float
+    etn: Installation, measurements: Measurements, seconds: float
 ) -> None:
     spec = etn.get()["spec"]["messaging"]
     path = f"queues/{spec['vhost']}/{spec['queues'][0]['name']}"
@@ -265,7 +268,7 @@ def test_while_paused_nothing_is_repaired(
         started = time.monotonic()
         waited(lambda: broker.get(path).is_success, seconds=90)
         waited(lambda: etn.cluster.find("service", "media"), seconds=30)
-        thresholds.hold("repaired after a pause", time.monotonic() - started, 60)
+        measurements.record("repaired after a pause", time.monotonic() - started, 60)
     # The status follows once the whole broker was looked at, some time after the queue is back.
     waited(lambda: etn.get()["status"]["drift"]["corrections"] >= corrections + 2, seconds=60)
     queue = f"queue/{spec['queues'][0]['name']}"

@@ -5,6 +5,8 @@ import uuid
 from pathlib import Path
 from urllib.parse import urlsplit
 
+import pytest
+
 from client import eventually, picture
 from e2e.cluster import Cluster, Object, Public
 from e2e.journey import follow, published, purchase
@@ -18,6 +20,7 @@ KINDS = (
 )
 
 
+@pytest.mark.smoke
 async def test_a_night_is_published_found_and_its_poster_seen(public: Public) -> None:
     organizer = await public.register("organization")
     member = await public.register()
@@ -99,6 +102,7 @@ async def test_a_member_asks_and_is_answered(public: Public) -> None:
     assert unread.json() == {"unreadCount": 1}
 
 
+@pytest.mark.smoke
 async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Public) -> None:
     organizer, member = await public.register("organization"), await public.register()
     event_id = await published(public, organizer, "Notte", picture())
@@ -125,6 +129,7 @@ async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Pu
     assert (await public("GET", "/v1/refunds", service="payments")).status_code == 404
 
 
+@pytest.mark.smoke
 async def test_what_is_private_stays_inside(public: Public) -> None:
     for service in CONTEXTS:
         for path in ("/metrics", "/internal/x", "/Metrics"):
@@ -139,6 +144,7 @@ async def test_accounts_have_keycloaks_own_pages(public: Public) -> None:
     assert answer.json()["issuer"] == f"http://auth.{public.host}/realms/eventonight"
 
 
+@pytest.mark.smoke
 async def test_the_web_app_is_on_the_host_itself(public: Public) -> None:
     page = (await public("GET", "/it/explore")).text
     assert '<html lang="it"' in page
@@ -160,6 +166,7 @@ def versions(cluster: Cluster) -> dict[str, str]:
     }
 
 
+@pytest.mark.smoke
 def test_installing_twice_changes_nothing(cluster: Cluster) -> None:
     cluster.at_rest()
     before = versions(cluster)

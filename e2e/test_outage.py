@@ -17,17 +17,15 @@ from client import PASSWORD, eventually, picture
 from e2e.cluster import Cluster, Public, lasting, waited
 from e2e.installation import ATTEMPTS, OPERATOR, Installation, persistent_message
 from e2e.journey import published, purchase
+from e2e.measurements import Measurements
 from e2e.test_resource import plugin, replicas
-from e2e.thresholds import Thresholds
-from turns import turn
 
 TAKEOVER_SECONDS = 20.0
 
 
-@turn(0, 2)
 @pytest.mark.parametrize("seconds", [75.0, pytest.param(300.0, marks=pytest.mark.long)])
 def test_a_realm_that_is_away_holds_up_nobody_else(
-    etn: Installation, outside: httpx.Client, thresholds: Thresholds, seconds: float
+    etn: Installation, outside: httpx.Client, measurements: Measurements, seconds: float
 ) -> None:
     cluster = etn.cluster
     failed = etn.measure(ATTEMPTS, system="keycloak", result="failed")
@@ -37,7 +35,7 @@ def test_a_realm_that_is_away_holds_up_nobody_else(
         left = time.monotonic()
         etn.holds("IdentityReady", "False", "KeycloakUnreachable", seconds=120)
         etn.holds("Degraded", "True", "KeycloakUnreachable")
-        thresholds.hold("Keycloak's absence is told", time.monotonic() - left, 60)
+        measurements.record("Keycloak's absence is told", time.monotonic() - left, 60)
         etn.change("services/0/replicas", 2, "add")
         waited(lambda: replicas(cluster, "users")[0] == 2, seconds=60)
         # A new pod waits for Keycloak's keys; the one that has them goes on.
@@ -51,14 +49,12 @@ def test_a_realm_that_is_away_holds_up_nobody_else(
         rest = max(0.0, seconds - (time.monotonic() - left))
         lasting(lambda: etn.condition("IdentityReady")[0] == "False", seconds=rest, every=5)
         tried = etn.measure(ATTEMPTS, system="keycloak", result="failed") - failed
-        thresholds.hold(
-            f"attempts at Keycloak in {time.monotonic() - left:.0f} s", tried, 12, "times"
-        )
+        assert tried <= 12, "the operator does not back off"
     finally:
         cluster.kubectl("scale", "deployment/keycloak", "--replicas=1")
     cluster.kubectl("rollout", "status", "deployment/keycloak", "--timeout=5m", seconds=310)
-    thresholds.hold("Ready after Keycloak's return", etn.holds("Ready", seconds=150), 90)
-    thresholds.hold("restarts of the operator meanwhile", etn.restarts() - restarts, 0, "restarts")
+    measurements.record("Ready after Keycloak's return", etn.holds("Ready", seconds=150), 90)
+    assert etn.restarts() == restarts
     assert etn.notes("KeycloakUnreachable")
 
 
@@ -115,13 +111,12 @@ def edits(etn: Installation, dice: random.Random) -> list[Callable[[], None]]:
     return [limit, pods, realm]
 
 
-@turn(1, 2)
 @pytest.mark.parametrize("changes", [4, pytest.param(30, marks=pytest.mark.long)])
 def test_an_operator_killed_amid_changes_ends_up_the_same(
-    etn: Installation, thresholds: Thresholds, changes: int
+    etn: Installation, measurements: Measurements, changes: int
 ) -> None:
     seed = random.randrange(1_000_000)  # noqa: S311 - a seed, printed below
-    thresholds.lines.append(f"operators killed with seed {seed}")
+    measurements.lines.append(f"operators killed with seed {seed}")
     dice = random.Random(seed)  # noqa: S311 - moments, not secrets
     before, manifest = digest(etn), etn.manifest()
     each = edits(etn, dice)
@@ -135,8 +130,8 @@ def test_an_operator_killed_amid_changes_ends_up_the_same(
         etn.cluster.kill(killed)
         waited(partial(is_followed, etn, killed), seconds=60)
         takeovers.append(time.monotonic() - at)
-    thresholds.hold(f"takeover, longest of {changes}", max(takeovers), TAKEOVER_SECONDS)
-    thresholds.hold("Ready after the last takeover", etn.holds("Ready", seconds=120), 60)
+    measurements.record(f"takeover, longest of {changes}", max(takeovers), TAKEOVER_SECONDS)
+    measurements.record("Ready after the last takeover", etn.holds("Ready", seconds=120), 60)
     code, said = plugin(etn.cluster, "diff")
     assert (code, said) == (0, "Nothing differs.\n")
     etn.change("", manifest["spec"])
@@ -167,7 +162,7 @@ def lose_and_restore(etn: Installation, folder: Path) -> None:
 
 @pytest.mark.long
 async def test_a_backup_brings_back_what_each_store_held(
-    etn: Installation, public: Public, thresholds: Thresholds, tmp_path: Path
+    etn: Installation, public: Public, measurements: Measurements, tmp_path: Path
 ) -> None:
     cluster, folder, organizer = etn.cluster, tmp_path / "a", await public.register("organization")
     event_id = await published(public, organizer, "Kept", picture())
@@ -186,7 +181,7 @@ async def test_a_backup_brings_back_what_each_store_held(
     started, done = time.monotonic(), backup(cluster, "create", folder)
     assert done.returncode == 0, done.stderr
     etn.holds("Ready", seconds=600)
-    thresholds.hold("from the start of a backup to Ready", time.monotonic() - started, 900)
+    measurements.record("from the start of a backup to Ready", time.monotonic() - started, 900)
     assert "nothing is overwritten" in backup(cluster, "restore", folder).stderr
 
     lose_and_restore(etn, folder)

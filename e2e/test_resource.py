@@ -15,7 +15,7 @@ import pytest
 
 from e2e.cluster import Cluster, Object, lasting, waited
 from e2e.installation import ATTEMPTS, KIND, OPERATOR, WRITES, Installation
-from e2e.thresholds import Thresholds
+from e2e.measurements import Measurements
 from services.catalogue import SERVICES
 
 CHART = Path(__file__).parents[1] / "charts" / "eventonight-operator"
@@ -57,7 +57,9 @@ def replicas(cluster: Cluster, name: str) -> tuple[int, int]:
     return found["spec"]["replicas"], found["status"].get("availableReplicas", 0)
 
 
-def test_the_line_that_people_see_first_is_full(etn: Installation, thresholds: Thresholds) -> None:
+def test_the_line_that_people_see_first_is_full(
+    etn: Installation, measurements: Measurements
+) -> None:
     found = etn.get()
     assert found["status"]["observedGeneration"] == found["metadata"]["generation"]
     header, row = etn.cluster.kubectl("get", "etn", etn.name).splitlines()
@@ -89,13 +91,11 @@ def test_the_line_that_people_see_first_is_full(etn: Installation, thresholds: T
         for word in ("status", "diff")
     )
     what = f"kubectl etn status ({status:.1f} s; 1.5 are wanted) / diff"
-    thresholds.hold(what, status / diff, 0.7, "times")
+    measurements.record(what, status / diff, 0.7, "times")
 
 
 @pytest.mark.parametrize("seconds", [PASSES_SECONDS, pytest.param(600.0, marks=pytest.mark.long)])
-def test_at_rest_nothing_is_written(
-    etn: Installation, thresholds: Thresholds, seconds: float
-) -> None:
+def test_at_rest_nothing_is_written(etn: Installation, seconds: float) -> None:
     manifest = json.dumps(etn.manifest())
     apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=e2e", "-f", "-")
     etn.cluster.kubectl(*apply, stdin=manifest)
@@ -107,11 +107,11 @@ def test_at_rest_nothing_is_written(
     # The control: it has looked at every one of five systems meanwhile, and more than once.
     assert etn.measure(ATTEMPTS, result="unchanged") >= attempts + 10
     assert etn.get()["status"] == status
-    thresholds.hold(f"writes at rest in {seconds:g} s", etn.measure(WRITES) - writes, 0, "writes")
+    assert etn.measure(WRITES) == writes
 
 
 def test_what_goes_is_back_at_once_and_others_stay(
-    etn: Installation, thresholds: Thresholds
+    etn: Installation, measurements: Measurements
 ) -> None:
     cluster = etn.cluster
     others = cluster.uids("events", "media")
@@ -133,7 +133,7 @@ def test_what_goes_is_back_at_once_and_others_stay(
     assert plugin(cluster, "diff") == (0, "Nothing differs.\n")
     etn.forget_notes("DriftCorrected")
     for kind in ("deployment", "service", "poddisruptionbudget"):
-        thresholds.hold(f"a deleted {kind} is back", back(etn, kind, name), 10)
+        measurements.record(f"a deleted {kind} is back", back(etn, kind, name), 10)
     etn.holds("Ready")
     assert etn.notes("DriftCorrected")
 
@@ -235,7 +235,7 @@ def refuse_all(etn: Installation) -> None:
 
 
 def test_the_operator_may_do_what_it_does_and_no_more(
-    etn: Installation, thresholds: Thresholds
+    etn: Installation, measurements: Measurements
 ) -> None:
     account = f"system:serviceaccount:{etn.cluster.namespace}:{OPERATOR}"
     rules = etn.cluster.items("roles")
@@ -251,7 +251,7 @@ def test_the_operator_may_do_what_it_does_and_no_more(
         (line,) = [
             one for one in etn.cluster.kubectl(*words).splitlines() if one.startswith("VmRSS")
         ]
-        thresholds.hold("the operator's memory", int(line.split()[1]) / 1024, 150, "MiB")
+        measurements.record("the operator's memory", int(line.split()[1]) / 1024, 150, "MiB")
 
 
 def _binds(binding: Object) -> bool:

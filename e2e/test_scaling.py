@@ -13,10 +13,9 @@ import pytest
 from e2e.cluster import Object, waited
 from e2e.faults import QUEUE, send_profiles
 from e2e.installation import Installation
+from e2e.measurements import Measurements
 from e2e.test_journey import CHARTS
 from e2e.test_resource import replicas
-from e2e.thresholds import Thresholds
-from turns import turn
 
 SERVICE = "interactions"
 KEYS, VERSIONS = 100, 200
@@ -61,13 +60,12 @@ class Wave(threading.Thread):
         return sum(one["messages"] for one in found if one["name"] in names)
 
 
-@turn(2, 5)
-@pytest.mark.minutes(15)
+@pytest.mark.long
 def test_pods_follow_a_wave_of_messages_and_go_again(
-    etn: Installation, thresholds: Thresholds
+    etn: Installation, measurements: Measurements
 ) -> None:
     if etn.cluster.find("apiservice", ENDPOINT) is None:
-        pytest.skip("no autoscaler takes pods away without metrics-server")
+        pytest.fail("this test needs metrics-server in the cluster")
     services = [one["name"] for one in etn.get()["spec"]["services"]]
     place = f"services/{services.index(SERVICE)}"
     scaled = {"minReplicas": 1, "maxReplicas": MAX_PODS, "metrics": [{"name": "queueDepth"}]}
@@ -80,13 +78,13 @@ def test_pods_follow_a_wave_of_messages_and_go_again(
     wave, started = Wave(etn), time.monotonic()
     wave.start()
     waited(lambda: replicas(etn.cluster, SERVICE)[0] == MAX_PODS, seconds=120)
-    thresholds.hold("pods follow 20,000 messages", time.monotonic() - started, 60)
+    measurements.record("pods follow 20,000 messages", time.monotonic() - started, 60)
     waited(lambda: len(wave.readers()) == MAX_PODS, seconds=120, every=2)
     waited(lambda: wave.sent and not wave.waiting(), seconds=600, every=5)
-    thresholds.lines.append(f"20,000 messages were done after {time.monotonic() - started:.0f} s")
+    measurements.lines.append(f"20,000 messages were done after {time.monotonic() - started:.0f} s")
     ended = time.monotonic()
     waited(lambda: replicas(etn.cluster, SERVICE)[0] == 1, seconds=900, every=5)
-    thresholds.hold("back to one pod", time.monotonic() - ended, 600)
+    measurements.record("back to one pod", time.monotonic() - ended, 600)
     with etn.broker() as broker:
         vhost = quote(etn.get()["spec"]["messaging"]["vhost"], safe="")
         assert broker.get(f"queues/{vhost}/{QUEUE}.dlq").json()["messages"] == 0
@@ -158,12 +156,11 @@ def _waiting_messages(etn: Installation) -> Iterator[None]:
 
 
 @pytest.mark.long
-@pytest.mark.minutes(15)
 @pytest.mark.usefixtures("_waiting_messages")
 def test_nodes_come_lose_a_volume_and_go_and_no_message_is_lost(etn: Installation) -> None:
     broker, first = Broker(etn), etn.cluster.uids("rabbitmq")
     if len(first) > 1:
-        pytest.skip("it begins and ends with one node")
+        pytest.fail("this test needs a RabbitMQ cluster of one node")
     broker.set_nodes(3)
     assert first < etn.cluster.uids("rabbitmq"), "the only member of every queue was restarted"
     broker.grow(1)

@@ -13,8 +13,8 @@ import pytest
 from client import local_date
 from e2e.cluster import PASSWORD, waited
 from e2e.installation import CORRECTIONS, MONGODB, Installation
+from e2e.measurements import Measurements
 from e2e.test_resource import plugin
-from e2e.thresholds import Thresholds
 from eventonight_operator.systems.rabbitmq.api import password_matches
 from services.catalogue import CONTEXTS
 
@@ -121,10 +121,10 @@ def member_states(etn: Installation) -> list[str]:
 
 
 def test_members_come_and_go_and_no_write_is_lost(
-    etn: Installation, writer: Writer, thresholds: Thresholds
+    etn: Installation, writer: Writer, measurements: Measurements
 ) -> None:
     etn.change(MONGODB, 3)
-    thresholds.hold("from one member to three", etn.holds("Ready", seconds=400), 300)
+    measurements.record("from one member to three", etn.holds("Ready", seconds=400), 300)
     assert etn.get()["status"]["summary"]["mongo"] == "3/3"
     assert sorted(members(etn)) == ["mongodb-0", "mongodb-1", "mongodb-2"]
     etn.cluster.kill("mongodb-0")
@@ -134,19 +134,19 @@ def test_members_come_and_go_and_no_write_is_lost(
     waited(lambda: member_states(etn) == ["PRIMARY", "SECONDARY", "SECONDARY"], seconds=120)
     etn.holds("Ready", seconds=200)
     etn.change(MONGODB, 1)
-    thresholds.hold("from three members to one", etn.holds("Ready", seconds=400), 300)
+    measurements.record("from three members to one", etn.holds("Ready", seconds=400), 300)
     assert members(etn) == ["mongodb-0"]
     volumes = {one["metadata"]["name"] for one in etn.cluster.items("persistentvolumeclaims")}
     assert {"data-mongodb-0", "data-mongodb-1", "data-mongodb-2"} <= volumes
     count = len(writer.written)
     waited(lambda: len(writer.written) > count + 5, seconds=30)
-    thresholds.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
-    thresholds.hold(f"longest time without a write, of {count}", max(writer.gaps), 20)
+    measurements.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
+    measurements.record(f"longest time without a write, of {count}", max(writer.gaps), 20)
     assert writer.lost() == []
 
 
 def test_passwords_change_and_no_request_fails(
-    etn: Installation, writer: Writer, thresholds: Thresholds
+    etn: Installation, writer: Writer, measurements: Measurements
 ) -> None:
     before = etn.cluster.secret("events-mongodb"), etn.cluster.secret("events-rabbitmq")
     pods, repairs = (
@@ -158,7 +158,7 @@ def test_passwords_change_and_no_request_fails(
     assert code == 0, said
     waited(lambda: not etn.cluster.uids(*CONTEXTS) & pods, seconds=180)
     etn.holds("Ready")
-    thresholds.hold("all passwords changed and in force", time.monotonic() - started, 180)
+    measurements.record("all passwords changed and in force", time.monotonic() - started, 180)
     assert etn.measure(CORRECTIONS) == repairs
     after = etn.cluster.secret("events-mongodb"), etn.cluster.secret("events-rabbitmq")
     assert all(old["password"] != new["password"] for old, new in zip(before, after, strict=True))
@@ -168,6 +168,6 @@ def test_passwords_change_and_no_request_fails(
     assert password_matches(known, after[1]["password"])
     count = len(writer.written)
     waited(lambda: len(writer.written) > count + 5, seconds=30)
-    thresholds.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
-    thresholds.hold(f"failed requests of {2 * count}", len(writer.failed), 0, "requests")
+    measurements.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
+    assert not writer.failed, f"of {2 * count} requests"
     assert writer.lost() == []

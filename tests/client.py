@@ -16,8 +16,11 @@ from PIL import Image
 
 from machine_speed import Deadline
 from servers import Servers
+from services.contracts.messages import Message, encode
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
+from services.kit.messaging.broker import Broker
+from services.kit.runtime.clock import instant_text, utc_now
 
 PASSWORD = "correct-horse-7!"
 
@@ -95,8 +98,24 @@ class Client:
 
     async def choose(self, page: str, choice: str) -> httpx.Response:
         """Do something on a payment page, as its buttons do."""
-        path = urlsplit(page).path
-        return await self.gateway("POST", path, host="payments", data={"do": choice})
+        return await self.payment_page("POST", page, data={"do": choice})
+
+    async def payment_page(self, method: str, url: str, **options: Any) -> httpx.Response:
+        """Send a request to the payment page that a checkout redirected to."""
+        return await self.gateway(method, urlsplit(url).path, host="payments", **options)
+
+    async def publish(self, key: str, *messages: Message, version: int = 1) -> None:
+        """Publish messages as another service would, each with a new message ID."""
+        broker = self._open_broker()
+        for message in messages:
+            message_id = uuid.uuid4().hex
+            now = instant_text(utc_now())
+            body = encode(message, occurred_at=now, id=message_id, key=key, version=version)
+            await broker.publish(message.routing_key, body, message_id=message_id, key=key)
+        await broker.close()
+
+    def _open_broker(self) -> Broker:
+        return Broker(self.servers.environment("events")["AMQP_URL"], service="test")
 
     async def order(self, buyer: Person, order_id: str, status: str) -> dict[str, Any]:
         """Return an order once it has a status."""

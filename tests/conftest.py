@@ -2,24 +2,23 @@
 
 import gc
 import os
+import shutil
 import signal
 import uuid
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, nullcontext, suppress
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
 from pymongo.errors import PyMongoError
 
-from alone import Alone, started
 from client import Client, eventually
+from in_process.backend import Backend, running
 from scene import Scene
 from servers import Servers
+from services import catalogue
 from services.kit.storage.mongo import Mongo
-from time_budgets import TimeBudgets
-from turns import pytest_runtest_setup
-
-__all__ = ["pytest_runtest_setup"]
 
 # A shell starts what it runs in the background with interrupts ignored, and so would every process
 # that a test starts and interrupts.
@@ -29,34 +28,18 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 os.environ["JAVA_OPTS_APPEND"] = "-XX:TieredStopAtLevel=1"
 
 # How fast a loaded machine makes up examples says nothing about the product.
-settings.register_profile("house", suppress_health_check=[HealthCheck.too_slow], deadline=None)
-settings.load_profile("house")
+# Without the example database, the seed alone decides which examples run.
+settings.register_profile(
+    "eventonight",
+    suppress_health_check=[HealthCheck.too_slow],
+    deadline=None,
+    database=None,
+    derandomize=False,
+)
+settings.load_profile("eventonight")
 
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    words = "run only the tests of the running product, Keycloak and the broker, or only the others"
-    parser.addoption("--half", choices=("product", "others"), help=words)
-    parser.addoption("--budgets", action="store_true", help="fail where a context takes too long")
-
-
-def pytest_configure(config: pytest.Config) -> None:
-    if config.getoption("--budgets"):
-        config.pluginmanager.register(TimeBudgets())
-
-
-@pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
-    """Begin with the tests that need no servers: the product of the other half starts meanwhile."""
-    wanted = config.getoption("--half")
-    if wanted:
-        halves: dict[str, list[pytest.Function]] = {"product": [], "others": []}
-        for item in items:
-            # Those with `pods` could be in either; here the halves take about equally long.
-            product = {"product", "with_realm", "vhost", "pods"} & set(item.fixturenames)
-            halves["product" if product else "others"].append(item)
-        items[:] = halves.pop(wanted)
-        config.hook.pytest_deselected(items=[item for half in halves.values() for item in half])
-    items.sort(key=lambda item: "servers" in item.fixturenames)
+MEMORY_FILESYSTEM = Path("/dev/shm")  # noqa: S108 - only the parent of a private folder
+MIN_FREE_MEMORY_BYTES = 6 * 2**30
 
 
 def pytest_collection_finish() -> None:
@@ -64,11 +47,19 @@ def pytest_collection_finish() -> None:
     gc.freeze()
 
 
+def _memory_folder() -> Path | None:
+    """Return a folder in memory if it has enough space. Databases then never wait for fsync."""
+    if not MEMORY_FILESYSTEM.is_dir():
+        return None
+    has_space = shutil.disk_usage(MEMORY_FILESYSTEM).free >= MIN_FREE_MEMORY_BYTES
+    return MEMORY_FILESYSTEM if has_space else None
+
+
 @pytest.fixture(scope="session")
 async def servers() -> AsyncIterator[Servers]:
-    running = Servers()
-    yield running
-    await running.stop()
+    shared = Servers(parent=_memory_folder())
+    yield shared
+    await shared.stop()
 
 
 @asynccontextmanager
@@ -136,17 +127,23 @@ async def vhost(servers: Servers) -> AsyncIterator[str]:
 
 
 @pytest.fixture(scope="session")
-async def alone(servers: Servers) -> AsyncIterator[Alone]:
-    """The events service without the rest of the product, and a client of it."""
-    name = f"t_{uuid.uuid4().hex[:12]}"
-    service, database = await started(
-        f"{await servers.mongodb()}/{name}?authSource=admin&replicaSet=rs0"
-    )
-    async with Alone(servers, service, database) as client:
+async def backend(servers: Servers) -> AsyncIterator[Backend]:
+    """All seven services, running in this process with test tokens."""
+    async with running(servers, catalogue.CONTEXTS) as client:
         yield client
-    await database.database.client.drop_database(name)
-    for close in [*service.close, database.close]:
-        await close()
+
+
+@pytest.fixture(scope="session")
+async def events_api(servers: Servers) -> AsyncIterator[Backend]:
+    """The events service, for tests that write directly to its database.
+
+    It does not complete past events, and without its change stream it caches no response.
+    """
+    disabled_jobs = ("completion", "changes of events")
+    async with running(
+        servers, ("users", "events", "media"), disabled_jobs=disabled_jobs
+    ) as client:
+        yield client
 
 
 @pytest.fixture(scope="session")

@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from client import Client, from_elsewhere
 from contracts.tables import allowed
 from scene import Asked, Scene, request_of
+from suites import seed
 
 CHECKS = (
     "not_a_server_error",
@@ -42,6 +43,7 @@ async def fuzz(
         f"--phases={phases}",
         f"--checks={','.join(CHECKS)}",
         f"--max-examples={examples}",
+        f"--seed={seed()}",
         "--suppress-health-check=all",
         "--warnings=off",
         "--request-timeout=20",

@@ -15,6 +15,7 @@ from local.configuration import StackConfig
 from local.parts.managed_process import ManagedProcess
 from local.supervisor import Supervisor
 
+STOP_SECONDS = 2.0
 OPTIONS = {
     # These data need not outlive a power cut, or a theft.
     "postgres": ("-c", "fsync=off"),
@@ -41,11 +42,15 @@ def free_port() -> int:
 
 
 class Servers:
-    """One stack of real servers in a temporary folder."""
+    """One stack of real servers in a temporary folder.
 
-    def __init__(self) -> None:
+    Args:
+        parent: where that folder is created. Defaults to the system's temporary directory.
+    """
+
+    def __init__(self, parent: Path | None = None) -> None:
         fetch.fetch_all(print)
-        self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-"))
+        self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
         self.setup: StackConfig = configuration.load(ports=ports.free_ports(), state=self.folder)
         site = self.setup.site
         site.bootstrap_secrets()
@@ -82,6 +87,13 @@ class Servers:
         port = self.setup.site.ports["mongod"]
         return f"mongodb://{keys['username']}:{keys['password']}@127.0.0.1:{port}"
 
+    async def object_store(self) -> None:
+        """Start the S3 server and create the bucket, once."""
+        if "s3" not in self._provisioned:
+            await self.need("s3")
+            await stack.make_bucket(self.setup)
+            self._provisioned.add("s3")
+
     async def rabbitmq(self) -> httpx.AsyncClient:
         """Return an administrator's client of the broker's management API."""
         await self.need("rabbitmq")
@@ -99,7 +111,7 @@ class Servers:
         if not self._serving:
             await self.need(*self.supervisor.parts)
             await self.provision("mongodb", "rabbitmq", "keycloak")
-            await stack.make_bucket(self.setup)
+            await self.object_store()
             made = stack.services(self.setup)
             for part in made:
                 self.supervisor.add(part)
@@ -123,4 +135,9 @@ class Servers:
 
 
 def _for_tests(part: ManagedProcess) -> ManagedProcess:
-    return dataclasses.replace(part, command=(*part.command, *OPTIONS.get(part.name, ())))
+    return dataclasses.replace(
+        part,
+        command=(*part.command, *OPTIONS.get(part.name, ())),
+        # The data are deleted afterwards, so a slow graceful shutdown is not worth waiting for.
+        stop_timeout=STOP_SECONDS,
+    )

@@ -16,7 +16,7 @@ export default defineConfig({
     toHaveScreenshot: { maxDiffPixelRatio: 0.005 },
   },
   snapshotPathTemplate: "{testDir}/screens/{arg}{ext}",
-  reporter: [["list"]],
+  reporter: [["list"], ["junit", { outputFile: "../.cache/reports/browser.xml" }]],
   use: {
     baseURL: process.env.APP || "http://localhost:8080",
     actionTimeout: 15_000,

@@ -7,7 +7,6 @@ about it find names and labels as they are; so is a failed request, which a soun
 import dataclasses
 import json
 import re
-import shutil
 import time
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
@@ -31,10 +30,6 @@ from services.kit.runtime.metrics import REQUESTS
 from services.sale_health.application import SaleNights
 from services.sale_health.domain import QUERIES
 from services.sale_health.gateways import HttpPrometheus
-
-pytestmark = pytest.mark.skipif(
-    shutil.which("prometheus") is None, reason="prometheus is not on the PATH"
-)
 
 DASHBOARDS = Path(__file__).parents[2] / "charts/eventonight/files/dashboards"
 # What Grafana puts in; a rate needs two looks.

@@ -1,15 +1,13 @@
 """The rules as Prometheus judges them: when each alert fires, and that idleness is silent."""
 
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-HERE = Path(__file__).parent
-NEEDED = "promtool is not on the PATH: apt-get install prometheus"
+pytestmark = pytest.mark.system
 
-pytestmark = pytest.mark.skipif(shutil.which("promtool") is None, reason=NEEDED)
+HERE = Path(__file__).parent
 
 
 def judged(path: Path) -> subprocess.CompletedProcess[str]:

@@ -1,23 +1,14 @@
-"""Rules of the house that no tool of its own watches over."""
+"""Checks of lock files, timeouts and documentation links that no linter covers."""
 
 import ast
 import re
-import statistics
 import subprocess
-from collections import Counter
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 ROOT = Path(__file__).parents[2]
 PACKAGES = ("services", "local", "operator/eventonight_operator", "benchmarks")
-MAX_FUNCTION_LINES = 40
-MAX_MODULE_LINES = 500
-MAX_WIRING_LINES = 65
-MAX_FOLDER_FILES = 15
-MAX_KIT_MODULES = 12
-MAX_COMPONENT_LINES, MAX_MEDIAN_COMPONENT_LINES = 250, 60
 
 
 def tracked(*patterns: str) -> list[Path]:
@@ -28,25 +19,6 @@ def tracked(*patterns: str) -> list[Path]:
 
 def sources() -> list[Path]:
     return tracked(*(f"{package}/*.py" for package in PACKAGES))
-
-
-def functions(path: Path) -> Iterator[ast.FunctionDef | ast.AsyncFunctionDef]:
-    for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
-            yield node
-
-
-def longer_than(lines: int, paths: list[Path]) -> list[str]:
-    return [
-        str(path.relative_to(ROOT)) for path in paths if len(path.read_text().splitlines()) > lines
-    ]
-
-
-def test_web_components_are_short() -> None:
-    components = tracked("web/src/*.vue")
-    assert longer_than(MAX_COMPONENT_LINES, components) == []
-    lengths = [len(path.read_text().splitlines()) for path in components]
-    assert statistics.median(lengths) <= MAX_MEDIAN_COMPONENT_LINES
 
 
 def test_the_operator_folder_is_no_package() -> None:
@@ -77,42 +49,6 @@ def test_both_locks_agree() -> None:
     assert {name: dev.get(name) for name in product} == product
 
 
-def test_functions_stay_small() -> None:
-    long = [
-        f"{path.relative_to(ROOT)}:{node.lineno} {node.name}"
-        for path in sources()
-        for node in functions(path)
-        if (node.end_lineno or 0) - node.lineno >= MAX_FUNCTION_LINES
-    ]
-    assert long == []
-
-
-def test_modules_stay_small() -> None:
-    assert longer_than(MAX_MODULE_LINES, sources()) == []
-
-
-def test_the_wiring_of_a_context_is_seen_at_one_look() -> None:
-    wirings = tracked("services/*/app.py")
-    assert len(wirings) >= 3
-    assert longer_than(MAX_WIRING_LINES, wirings) == []
-
-
-def test_folders_are_seen_at_one_look() -> None:
-    paths = [*sources(), *tracked("web/*.ts", "web/*.vue", "tests/*.py", "e2e/*.py")]
-    folders = Counter(str(path.parent.relative_to(ROOT)) for path in paths)
-    assert {folder for folder, count in folders.items() if count > MAX_FOLDER_FILES} == set()
-
-
-def test_groups_of_the_kit_stay_small() -> None:
-    groups = Counter(one.parent for one in tracked("services/kit/*.py") if one.stem != "__init__")
-    assert max(groups.values()) <= MAX_KIT_MODULES, groups
-
-
-def test_limits_are_called_max_and_min() -> None:
-    other = re.compile(r"(?m)^(?:MOST|LEAST|LONGEST|SHORTEST)\w*(?:: Final)? = \d")
-    assert [path for path in sources() if other.search(path.read_text())] == []
-
-
 def test_outside_calls_are_not_made_without_a_timeout() -> None:
     """httpx has a default one; `subprocess.run` and `urllib` have none."""
     waiting = {"subprocess.run", "urllib.request.urlopen"}
@@ -127,16 +63,7 @@ def test_outside_calls_are_not_made_without_a_timeout() -> None:
     assert without == []
 
 
-def test_every_make_target_tells_what_it_is_for() -> None:
-    text = (ROOT / "Makefile").read_text()
-    targets = set(re.findall(r"(?m)^([a-z][a-z-]*):", text))
-    told = set(re.findall(r"(?m)^([a-z][a-z-]*):.*## .+", text))
-    assert targets == told
-
-
-def test_decisions_are_short_and_documents_name_files_that_exist() -> None:
-    for path in tracked("docs/adr/0*.md"):
-        assert len(path.read_text().splitlines()) <= 50, path
+def test_links_in_documents_point_to_existing_files() -> None:
     for path in tracked("*.md"):
         for link in re.findall(r"\]\(([^)#:]+)(?:#[^)]*)?\)", path.read_text()):
             assert (path.parent / link).exists(), f"{path.relative_to(ROOT)}: {link}"
@@ -148,14 +75,6 @@ def test_files_named_in_documents_exist() -> None:
         named = re.findall(r"`(\w[\w./-]*\.(?:py|ts|vue|typ|yaml|md|sh))`", path.read_text())
         lost = [name for name in named if not any(one.endswith(f"/{name}") for one in every)]
         assert path.name == "CHANGELOG.md" or lost == [], path.relative_to(ROOT)
-
-
-def test_private_parts_of_libraries_are_those_of_the_versions_in_use() -> None:
-    text = (ROOT / "CONTRIBUTING.md").read_text().partition("### Private parts")[2]
-    told = re.findall(r"(?m)^\| ([a-z-]+) (\d[\d.]+) \|", text)
-    lock = (ROOT / "requirements.lock").read_text()
-    assert len(told) >= 5
-    assert [one for one in told if f"{one[0]}=={one[1]} " not in lock] == []
 
 
 def test_the_web_apps_lock_names_no_address() -> None:

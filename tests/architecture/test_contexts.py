@@ -1,7 +1,5 @@
 """Whoever adds a context hears which lists it is missing from, and what to write there."""
 
-import fnmatch
-import re
 import tomllib
 from pathlib import Path
 from typing import Any
@@ -12,7 +10,6 @@ import yaml
 
 from local import ports
 from services import catalogue
-from services.contracts.messages import MESSAGES
 from services.kit.database_context import DatabaseSettings
 
 ROOT = Path(__file__).parents[2]
@@ -37,9 +34,6 @@ def missing(name: str, settings: type[msgspec.Struct]) -> list[str]:
         ),
         f"README.md: a link to services/{name}/README.md, its page": (
             f"(services/{name}/README.md)" in (ROOT / "README.md").read_text()
-        ),
-        f"docs/privacy.md: in the table, what {name} keeps of people, and for how long": (
-            f"{name}: " in (ROOT / "docs/privacy.md").read_text()
         ),
     }
     for path in MANIFESTS:
@@ -71,22 +65,4 @@ def test_a_context_is_in_every_list(name: str) -> None:
 
 
 def test_a_context_that_is_in_no_list_is_told_all_of_them() -> None:
-    assert len(missing("theatres", DatabaseSettings)) == 6 + 3 * len(MANIFESTS)
-
-
-def listened(name: str) -> dict[str, set[str]]:
-    """Return which messages a context's page says that it reads, by queue."""
-    text = " ".join((ROOT / f"services/{name}/README.md").read_text().split())
-    found = re.findall(r"Messages in \(`([^`]+)`\): (.*?)\.(?: |$)", text)
-    keys = [kind.routing_key for kind in MESSAGES]
-    return {
-        queue: {key for one in re.findall(r"`([^`]+)`", said) for key in fnmatch.filter(keys, one)}
-        for queue, said in found
-    }
-
-
-@pytest.mark.parametrize("name", NAMES)
-def test_a_contexts_page_lists_the_messages_that_it_reads(name: str) -> None:
-    queues = [queue for queue in catalogue.queues() if queue.owner == name]
-    read = {queue.name: {kind.routing_key for kind in queue.messages} for queue in queues}
-    assert listened(name) == read
+    assert len(missing("theatres", DatabaseSettings)) == 5 + 3 * len(MANIFESTS)

@@ -1,7 +1,6 @@
 """The chart's own Prometheus and Alertmanager: what they are told, and whom they may reach."""
 
 import base64
-import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -16,10 +15,6 @@ pytestmark = pytest.mark.charts
 
 WATCHED: dict[str, Any] = {"prometheus__enabled": True}
 MAILED: dict[str, Any] = {**WATCHED, "alertmanager__mailTo": ["a@example.com", "b@example.com"]}
-
-
-def needs(program: str) -> pytest.MarkDecorator:
-    return pytest.mark.skipif(shutil.which(program) is None, reason=f"{program} is not on the PATH")
 
 
 def run(*words: str) -> None:
@@ -41,7 +36,6 @@ def test_it_needs_no_definitions_and_has_the_rules_of_the_prometheus_operator() 
     assert resource["spec"]["monitoring"]["prometheusURL"] == "http://prometheus:9090"
 
 
-@needs("promtool")
 @pytest.mark.parametrize("rules", [True, False])
 def test_prometheus_understands_its_files(tmp_path: Path, *, rules: bool) -> None:
     objects = helm.render(**WATCHED, monitoring__rules=rules)
@@ -50,7 +44,6 @@ def test_prometheus_understands_its_files(tmp_path: Path, *, rules: bool) -> Non
     run("promtool", "check", "config", str(tmp_path / "prometheus.yaml"))
 
 
-@needs("amtool")
 def test_alertmanager_gets_webhook_mail_server_and_any_login(tmp_path: Path) -> None:
     hook, name = "https://chat.example/hooks/s3cret?a=1&b=2", """night\\"o'wl: #1"""
     mail = {"host": "smtp.example", "port": 587, "encryption": "StartTLS"}
@@ -107,7 +100,6 @@ def test_values_by_which_nobody_would_be_told_are_refused(
     assert words in helm.refusal(**values).stderr
 
 
-@needs("promtool")
 def test_a_shared_prometheus_alerts_on_the_own_namespace_only(tmp_path: Path) -> None:
     (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
     ours = rules["metadata"]["namespace"]

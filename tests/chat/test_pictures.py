@@ -1,44 +1,45 @@
-"""Pictures of messages in the running product: seen by two, and gone with their message."""
+"""Pictures of messages: seen by two, and gone with their message."""
 
 import io
 
 from PIL import Image
 
-from client import Client, eventually, picture
+from client import eventually, picture
+from in_process.backend import Backend
 
 
-async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(product: Client) -> None:
-    club, anna = await product.register("organization"), await product.register()
-    other = await product.register()
-    await product.reachable(anna, club)
+async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(backend: Backend) -> None:
+    club, anna = await backend.register("organization"), await backend.register()
+    other = await backend.register()
+    await backend.reachable(anna, club)
     body = {"recipientId": club.id, "content": "Il palco?"}
     path = f"/users/{anna.id}/conversations"
-    sent = (await product.chat("POST", path, json=body, headers=anna.auth)).json()
+    sent = (await backend.chat("POST", path, json=body, headers=anna.auth)).json()
     place = f"conversations/{sent['conversationId']}/messages/{sent['id']}"
     files = {"picture": ("p.png", picture("PNG"))}
     url = f"/users/{anna.id}/{place}/picture"
-    answer = await product.chat("PUT", url, files=files, headers=anna.auth)
+    answer = await backend.chat("PUT", url, files=files, headers=anna.auth)
     assert (answer.status_code, answer.json()["hasPicture"]) == (200, True)
     for person in (anna, club):
         url = f"/users/{person.id}/{place}/picture"
-        shown = await product.chat("GET", url, headers=person.auth)
+        shown = await backend.chat("GET", url, headers=person.auth)
         assert shown.status_code == 200, shown.text
         assert Image.open(io.BytesIO(shown.content)).size == (60, 80)
         assert shown.headers["cache-control"] == "no-store"
     url = f"/users/{other.id}/{place}/picture"
-    assert (await product.chat("GET", url, headers=other.auth)).status_code == 403
+    assert (await backend.chat("GET", url, headers=other.auth)).status_code == 403
     key = f"messages/{sent['id']}/picture.jpg"
     for query in ("", "?width=320"):
-        public = await product.media("GET", f"/{key}{query}")
-        assert public.content == (await product.media("GET", f"/default.png{query}")).content
+        public = await backend.media("GET", f"/{key}{query}")
+        assert public.content == (await backend.media("GET", f"/default.png{query}")).content
 
-    service = await product.service()
+    service = await backend.service()
 
     async def is_gone() -> bool:
-        found = await product.media("GET", f"/internal/pictures/{key}", headers=service)
+        found = await backend.media("GET", f"/internal/pictures/{key}", headers=service)
         return found.status_code == 404
 
     assert not await is_gone()
-    gone = await product.chat("DELETE", f"/users/{anna.id}/{place}", headers=anna.auth)
+    gone = await backend.chat("DELETE", f"/users/{anna.id}/{place}", headers=anna.auth)
     assert gone.status_code == 204, gone.text
     await eventually(is_gone)

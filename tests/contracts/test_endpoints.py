@@ -9,6 +9,7 @@ import pytest
 import routes
 from client import Client
 from contracts.tables import Endpoint, allowed, endpoints
+from in_process.backend import Backend
 from scene import Asked, Scene, request_of
 from services import catalogue
 
@@ -106,9 +107,9 @@ def test_a_row_documents_its_statuses() -> None:
         assert row.success_status in responses, row.name
 
 
-async def test_a_second_value_does_not_replace_a_filter(product: Client) -> None:
-    refused = await product.events("GET", "/search?title=zzzzq&title=")
+async def test_a_second_value_does_not_replace_a_filter(backend: Backend) -> None:
+    refused = await backend.events("GET", "/search?title=zzzzq&title=")
     assert refused.status_code == 400
     assert "title: expected one value" in refused.text
     for query in ("tags=Party&tags=Techno", "title=a&title=a"):
-        assert (await product.events("GET", f"/search?{query}")).status_code == 200
+        assert (await backend.events("GET", f"/search?{query}")).status_code == 200

@@ -7,15 +7,11 @@ import pytest
 from client import Client
 from fuzzing import fuzz
 from services import catalogue
-from turns import turn
 
-SERVICES = [
-    pytest.param(name, marks=turn(place, len(catalogue.CONTEXTS)))
-    for place, name in enumerate(catalogue.CONTEXTS)
-]
+pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize("service", SERVICES)
+@pytest.mark.parametrize("service", catalogue.CONTEXTS)
 async def test_a_service_keeps_to_its_own_document(
     product: Client, tmp_path: Path, service: str
 ) -> None:

@@ -5,24 +5,24 @@ from typing import Any
 
 import pytest
 
-from alone import Alone
 from client import Person, local_date, picture
+from in_process.backend import Backend
 
 Crew = dict[str, Person]
 DATE = local_date(days=3)
 
 
 @pytest.fixture(scope="module")
-async def crew(alone: Alone) -> Crew:
+async def crew(events_api: Backend) -> Crew:
     """A creator, two collaborators and a stranger, whom the service knows already."""
     return {
-        name: await alone.register("organization")
+        name: await events_api.register("organization")
         for name in ("creator", "collaborator", "other", "stranger")
     }
 
 
-async def made(alone: Alone, crew: Crew, **fields: Any) -> str:
-    return await alone.create_event(
+async def made(events_api: Backend, crew: Crew, **fields: Any) -> str:
+    return await events_api.create_event(
         crew["creator"], collaboratorIds=[crew["collaborator"].id], date=DATE, **fields
     )
 
@@ -74,18 +74,18 @@ COLLABORATORS_TOO = {
 
 @pytest.mark.parametrize("effect", EFFECTS)
 async def test_the_same_effect_needs_the_same_right_on_every_route(
-    alone: Alone, crew: Crew, effect: str
+    events_api: Backend, crew: Crew, effect: str
 ) -> None:
     before, method, path, body = EFFECTS[effect]
-    event_id = await made(alone, crew, status="DRAFT" if before == "DRAFT" else "PUBLISHED")
+    event_id = await made(events_api, crew, status="DRAFT" if before == "DRAFT" else "PUBLISHED")
     if before == "CANCELLED":
-        await alone.events("DELETE", f"/{event_id}", headers=crew["creator"].auth)
+        await events_api.events("DELETE", f"/{event_id}", headers=crew["creator"].auth)
     options: dict[str, Any] = {} if body is None else {"json": body(crew)}
     if method == "POST":
         options["files"] = {"poster": ("p.jpg", picture())}
     found = {}
     for name in ("stranger", "other", "collaborator", "creator"):
-        asked = alone.events(method, f"/{event_id}{path}", headers=crew[name].auth, **options)
+        asked = events_api.events(method, f"/{event_id}{path}", headers=crew[name].auth, **options)
         found[name] = (await asked).status_code
     assert found == {
         "stranger": 403,
@@ -93,39 +93,43 @@ async def test_the_same_effect_needs_the_same_right_on_every_route(
         "collaborator": 200 if effect in COLLABORATORS_TOO else 403,
         "creator": 200,
     }
-    assert (await alone.events(method, f"/{event_id}{path}", **options)).status_code == 401
+    assert (await events_api.events(method, f"/{event_id}{path}", **options)).status_code == 401
 
 
 async def test_a_collaborator_s_refused_cancellation_changes_nothing(
-    alone: Alone, crew: Crew
+    events_api: Backend, crew: Crew
 ) -> None:
-    event_id = await made(alone, crew)
+    event_id = await made(events_api, crew)
     body = whole(status="CANCELLED", creatorId=crew["collaborator"].id)
     options = {"json": body, "headers": crew["collaborator"].auth}
-    refused = await alone.events("PUT", f"/{event_id}", **options)
+    refused = await events_api.events("PUT", f"/{event_id}", **options)
     assert (refused.status_code, "cancel" in refused.json()["message"]) == (403, True)
-    seen = (await alone.events("GET", f"/{event_id}")).json()
+    seen = (await events_api.events("GET", f"/{event_id}")).json()
     assert (seen["status"], seen["creatorId"]) == ("PUBLISHED", crew["creator"].id)
     assert seen["title"] != body["title"]
 
 
 @pytest.mark.parametrize("method", ["PATCH", "POST"])
-async def test_there_is_no_other_route_to_an_event(alone: Alone, crew: Crew, method: str) -> None:
-    event_id = await made(alone, crew)
+async def test_there_is_no_other_route_to_an_event(
+    events_api: Backend, crew: Crew, method: str
+) -> None:
+    event_id = await made(events_api, crew)
     options = {"json": whole(status="CANCELLED"), "headers": crew["creator"].auth}
-    assert (await alone.events(method, f"/{event_id}", **options)).status_code == 405
+    assert (await events_api.events(method, f"/{event_id}", **options)).status_code == 405
 
 
 async def test_an_empty_list_of_collaborators_empties_and_an_absent_one_keeps(
-    alone: Alone, crew: Crew
+    events_api: Backend, crew: Crew
 ) -> None:
-    event_id = await made(alone, crew)
+    event_id = await made(events_api, crew)
 
     async def after(**fields: Any) -> list[str]:
         options = {"json": whole(**fields), "headers": crew["creator"].auth}
-        answer = await alone.events("PUT", f"/{event_id}", **options)
+        answer = await events_api.events("PUT", f"/{event_id}", **options)
         assert answer.status_code == 200, answer.text
-        found: list[str] = (await alone.events("GET", f"/{event_id}")).json()["collaboratorIds"]
+        found: list[str] = (await events_api.events("GET", f"/{event_id}")).json()[
+            "collaboratorIds"
+        ]
         return found
 
     kept = [crew["collaborator"].id]
@@ -136,22 +140,22 @@ async def test_an_empty_list_of_collaborators_empties_and_an_absent_one_keeps(
     assert await after(collaboratorIds=[*kept, crew["other"].id]) == [*kept, crew["other"].id]
     assert await after(collaboratorIds=[crew["other"].id]) == [crew["other"].id]
     query = {"organizationId": crew["collaborator"].id, "title": whole()["title"]}
-    found = (await alone.events("GET", "/search", params=query)).json()["items"]
+    found = (await events_api.events("GET", "/search", params=query)).json()["items"]
     assert event_id not in {event["eventId"] for event in found}
 
 
 async def test_a_draft_keeps_texts_that_are_absent_or_empty_and_loses_those_that_are_cleared(
-    alone: Alone, crew: Crew
+    events_api: Backend, crew: Crew
 ) -> None:
-    event_id = await made(alone, crew, status="DRAFT", description="Fino all'alba")
+    event_id = await made(events_api, crew, status="DRAFT", description="Fino all'alba")
 
     async def after(**fields: Any) -> tuple[bool, ...]:
         body = {"status": "DRAFT", **fields}
         options = {"json": body, "headers": crew["creator"].auth}
-        answer = await alone.events("PUT", f"/{event_id}", **options)
+        answer = await events_api.events("PUT", f"/{event_id}", **options)
         assert answer.status_code == 200, answer.text
         headers = crew["creator"].auth
-        event = (await alone.events("GET", f"/{event_id}", headers=headers)).json()
+        event = (await events_api.events("GET", f"/{event_id}", headers=headers)).json()
         return tuple(name in event for name in ("title", "description", "location"))
 
     assert await after() == (True, True, True)
@@ -162,10 +166,10 @@ async def test_a_draft_keeps_texts_that_are_absent_or_empty_and_loses_those_that
 
 
 async def test_a_published_event_that_is_put_into_the_past_says_so(
-    alone: Alone, crew: Crew
+    events_api: Backend, crew: Crew
 ) -> None:
-    event_id = await made(alone, crew, title=f"Ieri {uuid.uuid4().hex[:6]}")
+    event_id = await made(events_api, crew, title=f"Ieri {uuid.uuid4().hex[:6]}")
     options = {"json": whole(date=local_date(days=-1)), "headers": crew["creator"].auth}
-    refused = await alone.events("PUT", f"/{event_id}", **options)
+    refused = await events_api.events("PUT", f"/{event_id}", **options)
     assert refused.status_code == 400
     assert refused.json()["error"].startswith("date: must be in the future")

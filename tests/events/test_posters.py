@@ -9,8 +9,9 @@ from typing import Any
 import pytest
 from PIL import Image
 
-from client import Client, Person, picture
+from client import Person, picture
 from fault_injection import cut_off
+from in_process.backend import Backend
 from services.contracts.errors import UnavailableError
 from services.events.app import Settings, build
 from services.events.application.events import EventUseCases
@@ -35,8 +36,8 @@ DEFAULT_WIDTH, OLD_WIDTH, NEW_WIDTH = 900, 60, 50
 
 
 @pytest.fixture
-async def use_cases(product: Client) -> AsyncIterator[EventUseCases]:
-    service = build(load(Settings, product.servers.environment("events")))
+async def use_cases(backend: Backend) -> AsyncIterator[EventUseCases]:
+    service = build(load(Settings, backend.servers.environment("events")))
     dependency: Any = service.app.dependencies["events"]
     yield dependency.dependency()
     for close in service.close:
@@ -44,24 +45,24 @@ async def use_cases(product: Client) -> AsyncIterator[EventUseCases]:
 
 
 @pytest.fixture(scope="module")
-async def organizer(product: Client) -> Person:
-    return await product.register("organization")
+async def organizer(backend: Backend) -> Person:
+    return await backend.register("organization")
 
 
 def caller_of(person: Person) -> Identity:
     return Identity("s", person.id, frozenset({"organization"}), "c", 0.0)
 
 
-async def width(product: Client, event_id: str) -> int:
-    answer = await product.media("GET", f"/events/{event_id}/poster.jpg")
+async def width(backend: Backend, event_id: str) -> int:
+    answer = await backend.media("GET", f"/events/{event_id}/poster.jpg")
     with Image.open(io.BytesIO(answer.content)) as opened:
         return opened.width
 
 
-async def shown(product: Client, event_id: str) -> tuple[bool, int]:
+async def shown(backend: Backend, event_id: str) -> tuple[bool, int]:
     """Return whether the event has a poster of its own, and the width of the one shown."""
-    found = (await product.events("GET", f"/{event_id}")).json()
-    return found["poster"].endswith("poster.jpg"), await width(product, event_id)
+    found = (await backend.events("GET", f"/{event_id}")).json()
+    return found["poster"].endswith("poster.jpg"), await width(backend, event_id)
 
 
 async def settle(use_cases: EventUseCases, event_id: str) -> None:
@@ -74,19 +75,19 @@ async def settle(use_cases: EventUseCases, event_id: str) -> None:
 
 
 async def test_another_poster_cut_off_anywhere_is_whole_or_untouched(
-    product: Client, organizer: Person, use_cases: EventUseCases
+    backend: Backend, organizer: Person, use_cases: EventUseCases
 ) -> None:
     caller = caller_of(organizer)
     for port, step, before, stored in SETTING:
-        event_id = await product.create_event(organizer)
+        event_id = await backend.create_event(organizer)
         with cut_off(attrgetter(port)(use_cases), step, before=before):
             await use_cases.set_poster(caller, event_id, NEW)
         await settle(use_cases, event_id)
-        assert await shown(product, event_id) == (True, NEW_WIDTH if stored else OLD_WIDTH), step
+        assert await shown(backend, event_id) == (True, NEW_WIDTH if stored else OLD_WIDTH), step
 
 
 async def test_a_publication_cut_off_anywhere_leaves_no_poster_behind(
-    product: Client, organizer: Person, use_cases: EventUseCases
+    backend: Backend, organizer: Person, use_cases: EventUseCases
 ) -> None:
     caller = caller_of(organizer)
     intents: Any = use_cases.poster.intents
@@ -97,11 +98,11 @@ async def test_a_publication_cut_off_anywhere_leaves_no_poster_behind(
         (row,) = [row async for row in intents._rows.find({}) if row["_id"] not in known]
         await settle(use_cases, row["subject"])
         assert await use_cases.events.get(row["subject"]) is None
-        assert await width(product, row["subject"]) == DEFAULT_WIDTH, step
+        assert await width(backend, row["subject"]) == DEFAULT_WIDTH, step
 
 
 async def test_a_poster_that_arrives_after_it_was_given_up_is_shown_in_the_end(
-    product: Client, organizer: Person, use_cases: EventUseCases, monkeypatch: pytest.MonkeyPatch
+    backend: Backend, organizer: Person, use_cases: EventUseCases, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     caller = caller_of(organizer)
     put = use_cases.poster.kept.put
@@ -119,22 +120,22 @@ async def test_a_poster_that_arrives_after_it_was_given_up_is_shown_in_the_end(
     event = await use_cases.events.get(made.id)
     assert event is not None
     assert event.poster is not None
-    assert await width(product, made.id) == NEW_WIDTH
+    assert await width(backend, made.id) == NEW_WIDTH
 
 
 async def test_changes_of_one_poster_at_once_all_succeed_and_agree(
-    product: Client, organizer: Person
+    backend: Backend, organizer: Person
 ) -> None:
-    event_id = await product.create_event(organizer)
+    event_id = await backend.create_event(organizer)
 
     async def change(width: int) -> int:
         path, headers = f"/{event_id}/poster", organizer.auth
         if width == 0:
-            return (await product.events("DELETE", path, headers=headers)).status_code
+            return (await backend.events("DELETE", path, headers=headers)).status_code
         files = {"poster": ("a.png", picture("PNG", (width, width)))}
-        return (await product.events("POST", path, files=files, headers=headers)).status_code
+        return (await backend.events("POST", path, files=files, headers=headers)).status_code
 
     for widths in ((20, 21), (22, 0), (0, 23), (24, 0, 25, 0, 26, 27)):
         assert set(await asyncio.gather(*map(change, widths))) == {200}, widths
-        own, width_shown = await shown(product, event_id)
+        own, width_shown = await shown(backend, event_id)
         assert width_shown in ({*widths} - {0} if own else {DEFAULT_WIDTH}), widths

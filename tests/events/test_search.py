@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from client import Client, Person, eventually, local_date
+from in_process.backend import Backend
 from services.contracts.messages import (
     LikeCreated,
     Message,
@@ -215,32 +216,32 @@ async def test_named_lists(stored: MongoEvents) -> None:
     assert await ids(stored, Criteria(tags=("Rock",))) == ["e0001"]
 
 
-async def test_the_endpoint_speaks_the_contract(product: Client) -> None:
-    organizer: Person = await product.register("organization")
+async def test_the_endpoint_speaks_the_contract(backend: Backend) -> None:
+    organizer: Person = await backend.register("organization")
     title = f"Ricerca {uuid.uuid4().hex[:8]}"
     for n in range(3):
-        await product.create_event(organizer, title=f"{title} {n}", date=local_date(days=n + 1))
+        await backend.create_event(organizer, title=f"{title} {n}", date=local_date(days=n + 1))
     query = {"title": title, "organizationId": organizer.id, "limit": "2"}
-    page = (await product.events("GET", "/search/", params=query)).json()
+    page = (await backend.events("GET", "/search/", params=query)).json()
     assert (page["limit"], page["offset"], page["hasMore"]) == (2, 0, True)
     assert len(page["items"]) == 2
     asc = [
         one["title"]
         for one in (
-            await product.events(
+            await backend.events(
                 "GET", "/search", params={**query, "sortBy": "date", "sortOrder": "desc"}
             )
         ).json()["items"]
     ]
     assert asc == [f"{title} 2", f"{title} 1"]
-    list_published = (await product.events("GET", "/")).json()
+    list_published = (await backend.events("GET", "/")).json()
     assert (list_published["limit"], list_published["offset"], list_published["hasMore"]) == (
         10,
         0,
         False,
     )
     assert len(list_published["items"]) >= 3
-    categories = (await product.events("GET", "/tags")).json()
+    categories = (await backend.events("GET", "/tags")).json()
     assert [one["category"] for one in categories] == [
         "EventType",
         "Venue",
@@ -249,9 +250,9 @@ async def test_the_endpoint_speaks_the_contract(product: Client) -> None:
         "Target",
         "Extra",
     ]
-    assert (await product.events("GET", "/tags/Venue")).json()[0] == "Club"
-    assert (await product.events("GET", "/tags/Nope")).json() == []
-    clamped = (await product.events("GET", "/search", params={"limit": "900"})).json()
+    assert (await backend.events("GET", "/tags/Venue")).json()[0] == "Club"
+    assert (await backend.events("GET", "/tags/Nope")).json() == []
+    clamped = (await backend.events("GET", "/search", params={"limit": "900"})).json()
     assert clamped["limit"] == 20
 
 
@@ -267,8 +268,8 @@ async def test_the_endpoint_speaks_the_contract(product: Client) -> None:
         {"query": "x" * 201},
     ],
 )
-async def test_a_wrong_search_names_the_field(product: Client, query: dict[str, str]) -> None:
-    answer = await product.events("GET", "/search", params=query)
+async def test_a_wrong_search_names_the_field(backend: Backend, query: dict[str, str]) -> None:
+    answer = await backend.events("GET", "/search", params=query)
     assert answer.status_code == 400
     assert next(iter(query)) in answer.json()["error"]
 
@@ -288,6 +289,7 @@ async def _publish(product: Client, event_: Message, message_id: str, version: i
     assert EXCHANGE
 
 
+@pytest.mark.journey
 async def test_prices_and_likes_arrive_once_by_the_broker(product: Client) -> None:
     organizer = await product.register("organization")
     event_id = await product.create_event(organizer)
@@ -324,6 +326,7 @@ async def test_prices_and_likes_arrive_once_by_the_broker(product: Client) -> No
     await database.close()
 
 
+@pytest.mark.journey
 async def test_a_gone_organization_takes_its_events_along(product: Client) -> None:
     organizer = await product.register("organization")
     published = await product.create_event(organizer)

@@ -11,8 +11,9 @@ from faults.harness.checker import Checker
 from faults.harness.ledger import Ledger
 from faults.harness.load_clients import Crowd
 from faults.harness.observer import Observer
-from faults.harness.options import SEED, SHORT
+from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
+from suites import seed
 
 
 @pytest.fixture(scope="session")
@@ -59,15 +60,15 @@ def checker(stack: FaultStack, ledger: Ledger, observer: Observer) -> Checker:
 @pytest.fixture
 def seeded(request: pytest.FixtureRequest) -> random.Random:
     """Randomness that depends on the session's seed and the test alone."""
-    return random.Random(f"{SEED} {request.node.name}")  # noqa: S311 - chance, not a secret
+    return random.Random(f"{seed()} {request.node.name}")  # noqa: S311 - chance, not a secret
 
 
 def pytest_report_header() -> str:
-    return f"faults: FAULT_SEED={SEED}, {'short' if SHORT else 'full'} form"
+    return f"faults: {'reduced' if SHORT else 'full'} load"
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     lines = report.lines()
     if lines:
-        terminalreporter.section(f"fault figures (FAULT_SEED={SEED})")
+        terminalreporter.section("fault measurements")
         terminalreporter.write("\n".join(lines) + "\n")

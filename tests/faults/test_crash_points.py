@@ -5,10 +5,9 @@ What is left is the whole state or the untouched one, whether the client asks ag
 
 import asyncio
 import random
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
@@ -154,23 +153,13 @@ async def alone(stack: FaultStack) -> AsyncIterator[None]:
         stack.replicas |= everybody
 
 
-def _chosen() -> Sequence[Walk]:
-    """Return all walks; in the short form, the first one and the one whose turn it is today."""
-    if not SHORT:
-        return WALKS
-    today = datetime.now(UTC).toordinal() % len(WALKS)
-    chosen = WALKS[:1] + WALKS[max(today, 1) : today + 1]
-    names = ", ".join(name for name, *_ in WALKS if name not in [one[0] for one in chosen])
-    report.note(f"crash points that have their turn another day: {names}")
-    return chosen
-
-
+@pytest.mark.parametrize("walk", WALKS, ids=[name for name, _, _ in WALKS])
 async def test_a_use_case_cut_off_anywhere_ends_whole_or_untouched(
-    stack: FaultStack, crowd: Crowd, checker: Checker, seeded: random.Random
+    stack: FaultStack, crowd: Crowd, checker: Checker, seeded: random.Random, walk: Walk
 ) -> None:
+    name, use_case, services = walk
     walker = Walker(stack, checker, seeded)
     async with alone(stack):
-        for name, use_case, services in _chosen():
-            for service in services:
-                await walker.walk(name, use_case(crowd), service)
+        for service in services:
+            await walker.walk(name, use_case(crowd), service)
     assert await checker.findings() + await walker.left() == []

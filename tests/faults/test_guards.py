@@ -32,6 +32,7 @@ async def _order(observer: Observer, event_id: str) -> datetime:
     return await observer.publish(OrderConfirmed(order_id="x", user_id="x", event_id=event_id))
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize("guard", ["on", "off"])
 async def test_a_consumer_that_dies_after_its_commit_counts_an_order_once_only_with_the_inbox(
     stack: FaultStack,

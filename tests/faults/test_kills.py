@@ -80,6 +80,7 @@ async def killed(stack: FaultStack, part: str) -> tuple[str, float]:
     return part, await stack.kill(part)
 
 
+@pytest.mark.smoke
 async def test_nothing_is_lost_doubled_or_half_when_parts_are_killed(
     stack: FaultStack,
     crowd: Crowd,

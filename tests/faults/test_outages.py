@@ -119,7 +119,7 @@ async def test_a_database_without_disk_refuses_with_503_and_keeps_answering_read
     assert await checker.findings() == []
 
 
-@pytest.mark.parametrize("how", ["does not say"] if SHORT else FAILING)
+@pytest.mark.parametrize("how", FAILING)
 async def test_writes_that_fail_now_and_then_leave_nothing_half(
     stack: FaultStack, crowd: Crowd, checker: Checker, organizer: Person, how: str
 ) -> None:

@@ -31,7 +31,8 @@ WITHOUT_REDIS_SECONDS, LATEST_SECONDS = (4.0 if SHORT else 30.0), 5.0
 FAN_OUT_BATCHES = 12
 FAN_OUT_WRITES = (
     "mongodb insert notifications",
-    *(() if SHORT else ("mongodb update readers", "mongodb update announcements")),
+    "mongodb update readers",
+    "mongodb update announcements",
 )
 
 pytestmark = pytest.mark.faults

@@ -5,7 +5,6 @@ import time
 import pytest
 
 from client import eventually
-from faults.harness.options import SHORT
 from faults.harness.readiness import NEEDED_BY, told
 from faults.harness.stack import SERVICES, FaultStack
 
@@ -14,7 +13,7 @@ pytestmark = pytest.mark.faults
 REQUIRED = [part for part, (_, services) in NEEDED_BY.items() if services]
 
 
-@pytest.mark.parametrize("part", ["mongod", "rabbitmq"] if SHORT else REQUIRED)
+@pytest.mark.parametrize("part", REQUIRED)
 async def test_readiness_tells_the_truth_in_time(stack: FaultStack, part: str) -> None:
     await stack.hold(part)
     try:
@@ -33,7 +32,6 @@ async def test_a_database_that_hangs_is_not_ready(stack: FaultStack) -> None:
     await told(stack, "mongod", "mongod goes on", since=time.monotonic(), ready=True)
 
 
-@pytest.mark.skipif(SHORT, reason="left out of the short form")
 async def test_only_who_has_sockets_misses_redis(stack: FaultStack) -> None:
     async def are_unready(*services: str) -> bool:
         found = {one: (await stack.ready(stack.replicas[one][0]))[0] for one in SERVICES}

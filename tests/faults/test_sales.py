@@ -85,6 +85,7 @@ def purchase(buyer: Person, type_id: str) -> dict[str, Any]:
     }
 
 
+@pytest.mark.smoke
 async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
     stack: FaultStack, crowd: Crowd, shop: Shop, seeded: random.Random
 ) -> None:
@@ -192,6 +193,7 @@ async def _confirmed(database: Mongo, event_id: str) -> int:
     return len(keys)
 
 
+@pytest.mark.smoke
 async def test_a_rush_sells_every_place_once_and_answers_everybody(
     stack: FaultStack, crowd: Crowd, checker: Checker, shop: Shop
 ) -> None:

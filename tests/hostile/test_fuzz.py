@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-import os
 from pathlib import Path
 from typing import Any
 
@@ -26,13 +25,11 @@ from services import catalogue
 
 pytestmark = pytest.mark.hostile
 
-SHORT = bool(os.environ.get("SHORT"))
 EXAMPLES = 30
-LIVES = 8 if SHORT else 40
 PHASES = "examples,coverage,fuzzing,stateful"
 
 
-@pytest.mark.long  # a short one is part of the default run
+@pytest.mark.long
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
 async def test_a_service_keeps_to_its_document_call_after_call(
     product: Client, tmp_path: Path, service: str
@@ -145,13 +142,16 @@ class Life(RuleBasedStateMachine):
         self.client.close()
 
 
-async def test_an_events_life_in_any_order(product: Client, organizer: Person) -> None:
+@pytest.mark.parametrize("examples", [8, pytest.param(40, marks=pytest.mark.long)])
+async def test_an_events_life_in_any_order(
+    product: Client, organizer: Person, examples: int
+) -> None:
     Life.url, Life.organizer = product.servers.url("events"), organizer
     await asyncio.to_thread(
         run_state_machine_as_test,
         Life,
         settings=settings(
-            max_examples=LIVES,
+            max_examples=examples,
             stateful_step_count=15,
             deadline=None,
             suppress_health_check=list(HealthCheck),

@@ -4,21 +4,7 @@ import uuid
 from collections.abc import Sequence
 
 from client import Client, Person, eventually
-from services.contracts.messages import EventCreated, Message, OrderConfirmed, encode
-from services.kit.messaging.broker import Broker
-from services.kit.runtime.clock import instant_text, utc_now
-
-
-async def publish(client: Client, key: str, *messages: Message, version: int = 1) -> None:
-    """Publish what other contexts would; each message has an id of its own."""
-    broker = Broker(client.servers.environment("events")["AMQP_URL"], service="test")
-    for message in messages:
-        message_id = uuid.uuid4().hex
-        body = encode(
-            message, occurred_at=instant_text(utc_now()), id=message_id, key=key, version=version
-        )
-        await broker.publish(message.routing_key, body, message_id=message_id, key=key)
-    await broker.close()
+from services.contracts.messages import EventCreated, OrderConfirmed
 
 
 async def night(
@@ -43,7 +29,7 @@ async def night(
         OrderConfirmed(order_id=uuid.uuid4().hex, user_id=one.id, event_id=event_id)
         for one in guests
     ]
-    await publish(client, event_id, created, *tickets)
+    await client.publish(event_id, created, *tickets)
 
     async def known() -> bool:
         answer = await client.interactions("GET", f"/events/{event_id}/participants")

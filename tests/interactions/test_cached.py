@@ -1,4 +1,4 @@
-"""What guests read often of interactions, on the running product."""
+"""The response cache of interactions, as guests see it."""
 
 from collections.abc import AsyncIterator
 from functools import partial
@@ -8,7 +8,8 @@ import httpx
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from client import Client, Person, eventually
+from client import Person, eventually
+from in_process.backend import Backend
 from interactions.nights import night
 from services.interactions.app import Settings, build
 from services.interactions.storage.privacy import MongoPrivacy
@@ -27,22 +28,22 @@ class Liked(NamedTuple):
 
 
 @pytest.fixture
-async def liked(product: Client) -> Liked:
-    club, fan = await product.register("organization"), await product.register()
-    await product.known(club, fan)
-    event_id = await night(product, club, status="PUBLISHED")
+async def liked(backend: Backend) -> Liked:
+    club, fan = await backend.register("organization"), await backend.register()
+    await backend.known(club, fan)
+    event_id = await night(backend, club, status="PUBLISHED")
     path = f"/events/{event_id}/likes"
-    (await product.interactions("POST", path, headers=fan.auth)).raise_for_status()
+    (await backend.interactions("POST", path, headers=fan.auth)).raise_for_status()
     return Liked(fan, event_id, path)
 
 
 @pytest.fixture
 async def deaf(
-    product: Client, monkeypatch: pytest.MonkeyPatch
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[httpx.AsyncClient]:
     """One more replica, whose change streams seem whole but have told nothing yet."""
     monkeypatch.setattr(ChangeStream, "is_whole", True)
-    service = build(load(Settings, product.servers.environment("interactions")))
+    service = build(load(Settings, backend.servers.environment("interactions")))
     app: Any = service.app
     transport = httpx.ASGITransport(app=app)
     async with httpx.AsyncClient(transport=transport, base_url="http://replica.test") as client:
@@ -51,43 +52,43 @@ async def deaf(
         await close()
 
 
-async def hits(product: Client) -> float:
+async def hits(backend: Backend) -> float:
     """Return how many answers came from memory."""
-    families = text_string_to_metric_families((await product.interactions("GET", "/metrics")).text)
+    families = text_string_to_metric_families((await backend.interactions("GET", "/metrics")).text)
     samples = [one for family in families if "cache" in family.name for one in family.samples]
     return sum(
         one.value for one in samples if one.name.endswith("_total") and "hit" in one.labels.values()
     )
 
 
-async def until_kept(product: Client, path: str) -> None:
-    before = await hits(product)
+async def until_kept(backend: Backend, path: str) -> None:
+    before = await hits(backend)
 
     async def is_kept() -> bool:
-        await product.interactions("GET", path)
-        return await hits(product) > before
+        await backend.interactions("GET", path)
+        return await hits(backend) > before
 
     await eventually(is_kept)
 
 
-async def test_ratings_are_kept_until_somebody_reviews(product: Client) -> None:
-    club, guest = await product.register("organization"), await product.register()
-    await product.known(club, guest)
-    event_id = await night(product, club, [guest])
+async def test_ratings_are_kept_until_somebody_reviews(backend: Backend) -> None:
+    club, guest = await backend.register("organization"), await backend.register()
+    await backend.known(club, guest)
+    event_id = await night(backend, club, [guest])
     path = f"/organizations/{club.id}/reviews/statistics"
-    await until_kept(product, path)
-    known = {"If-None-Match": (await product.interactions("GET", path)).headers["etag"]}
-    assert (await product.interactions("GET", path, headers=known)).status_code == 304
+    await until_kept(backend, path)
+    known = {"If-None-Match": (await backend.interactions("GET", path)).headers["etag"]}
+    assert (await backend.interactions("GET", path, headers=known)).status_code == 304
 
     review = {"userId": guest.id, "rating": 4, "title": "Bella", "comment": "Ci torno"}
-    await product.interactions(
+    await backend.interactions(
         "POST", f"/events/{event_id}/reviews", json=review, headers=guest.auth
     )
-    own = await product.interactions("GET", path, headers=known | guest.auth)
+    own = await backend.interactions("GET", path, headers=known | guest.auth)
     assert own.json()["averageRating"] == 4
 
     async def is_told() -> bool:
-        return (await product.interactions("GET", path, headers=known)).content == own.content
+        return (await backend.interactions("GET", path, headers=known)).content == own.content
 
     await eventually(is_told)
 
@@ -111,29 +112,29 @@ async def test_who_hides_is_gone_from_that_replica_at_once(
 
 
 async def test_who_is_signed_in_sees_the_own_like_on_any_replica(
-    product: Client, deaf: httpx.AsyncClient, liked: Liked
+    backend: Backend, deaf: httpx.AsyncClient, liked: Liked
 ) -> None:
     fan, path = liked.fan, liked.path
     await deaf.get(path)
-    await product.interactions("DELETE", f"{path}/{fan.id}", headers=fan.auth)
+    await backend.interactions("DELETE", f"{path}/{fan.id}", headers=fan.auth)
     assert (await deaf.get(path)).json()["totalItems"] == 1
     assert (await deaf.get(path, headers=fan.auth)).json()["totalItems"] == 0
 
 
 async def test_who_likes_is_kept_until_a_user_or_the_event_changes_elsewhere(
-    product: Client, liked: Liked
+    backend: Backend, liked: Liked
 ) -> None:
     fan, event_id, path = liked
 
     async def names(*, fan_is_named: bool) -> bool:
-        return (fan.id in (await product.interactions("GET", path)).text) == fan_is_named
+        return (fan.id in (await backend.interactions("GET", path)).text) == fan_is_named
 
-    database = Mongo(product.servers.environment("interactions")["MONGO_URL"], service="test")
+    database = Mongo(backend.servers.environment("interactions")["MONGO_URL"], service="test")
     for hides in (True, False):
-        await until_kept(product, path)
+        await until_kept(backend, path)
         await MongoPrivacy(database).hide(fan.id, likes=hides, attendance=False)
         await eventually(partial(names, fan_is_named=not hides))
-    await until_kept(product, path)
+    await until_kept(backend, path)
     await database[EVENTS].update_one({"_id": event_id}, {"$set": {"status": "DRAFT"}})
     await eventually(partial(names, fan_is_named=False))
     await database.close()

@@ -20,6 +20,7 @@ def test_a_reader_that_has_enough_ends_a_command_quietly() -> None:
     assert process.returncode == 0
 
 
+@pytest.mark.system
 @pytest.mark.parametrize(
     ("context", "unused"),
     [

@@ -33,6 +33,8 @@ from services.kit.live.sockets import MAX_SOCKETS, Sockets
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.service import supervise
 
+pytestmark = pytest.mark.system
+
 MAX_END_SECONDS = 5.0
 # Keycloak knows it, and no replica was told.
 SIGNED_OUT = "signed-out"

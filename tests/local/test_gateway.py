@@ -129,6 +129,7 @@ class Gateway:
         raise AssertionError(f"{status} never came, but {seen}")
 
 
+@pytest.mark.system
 @pytest.mark.parametrize("time_", range(3))
 def test_no_route_is_answered_before_all_are_loaded(
     tmp_path: Path, upstream: str, time_: int
@@ -138,6 +139,7 @@ def test_no_route_is_answered_before_all_are_loaded(
         assert one.statuses_until(200) == set(), time_
 
 
+@pytest.mark.system
 def test_traefik_by_itself_answers_before_its_routes_are_loaded(
     tmp_path: Path, upstream: str
 ) -> None:
@@ -155,6 +157,7 @@ def closed(tmp_path_factory: pytest.TempPathFactory, upstream: str) -> Iterator[
         yield one
 
 
+@pytest.mark.system
 def test_no_response_of_the_gateway_has_its_type_guessed(tmp_path: Path, upstream: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as found:
         away = f"http://127.0.0.1:{found.getsockname()[1]}"
@@ -189,6 +192,7 @@ ADMINISTRATION = [
 ]
 
 
+@pytest.mark.system
 @pytest.mark.parametrize("path", ADMINISTRATION)
 def test_keycloaks_administration_is_not_for_the_world(closed: Gateway, path: str) -> None:
     status, body = closed.get(path, f"auth.{HOST}")
@@ -205,11 +209,13 @@ OF_PEOPLE = [
 ]
 
 
+@pytest.mark.system
 @pytest.mark.parametrize("path", OF_PEOPLE)
 def test_what_people_need_of_keycloak_is(closed: Gateway, path: str) -> None:
     assert closed.get(path, f"auth.{HOST}") == (200, path)
 
 
+@pytest.mark.system
 def test_every_host_has_the_icon_of_the_main_one(tmp_path: Path, upstream: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as found:
         away = f"http://127.0.0.1:{found.getsockname()[1]}"
@@ -220,12 +226,14 @@ def test_every_host_has_the_icon_of_the_main_one(tmp_path: Path, upstream: str) 
             assert one.get("/favicon.ico", f"{host}{HOST}") == (200, "/favicon.ico"), host
 
 
+@pytest.mark.system
 def test_the_pages_keep_to_themselves_how_they_are(closed: Gateway) -> None:
     assert closed.get("/en/explore") == (200, "/en/explore")
     for path in ("/metrics", "/health/ready", "/HEALTH/live", "//metrics", "/internal/x"):
         assert closed.get(path)[0] == 404, path
 
 
+@pytest.mark.system
 def test_the_main_host_has_other_names(tmp_path: Path, upstream: str) -> None:
     one = Gateway(tmp_path, upstream)
     with one.running():
@@ -234,6 +242,7 @@ def test_the_main_host_has_other_names(tmp_path: Path, upstream: str) -> None:
             assert [one.get(path, host)[0] for path in ("/", "/api/users/health")] == [status] * 2
 
 
+@pytest.mark.system
 def test_a_switch_opens_the_administration(tmp_path: Path, upstream: str) -> None:
     one = Gateway(tmp_path, upstream, identity_admin=True)
     with one.running():
@@ -244,6 +253,7 @@ def test_a_switch_opens_the_administration(tmp_path: Path, upstream: str) -> Non
             assert one.get(path, f"auth.{HOST}")[0] == 404
 
 
+@pytest.mark.system
 def test_the_root_of_keycloaks_host_leads_home(tmp_path: Path, upstream: str) -> None:
     one = Gateway(tmp_path, upstream)
     with one.running():
@@ -296,6 +306,7 @@ def test_pages_may_send_every_method_that_notifications_have() -> None:
     assert {"DELETE", "PUT"} <= wanted <= set(headers["accessControlAllowMethods"])
 
 
+@pytest.mark.system
 def test_keycloaks_forms_stay_closed_to_a_guesser_who_pauses(closed: Gateway) -> None:
     def guesses() -> list[int]:
         path = "/realms/eventonight/login-actions/authenticate"
@@ -306,6 +317,7 @@ def test_keycloaks_forms_stay_closed_to_a_guesser_who_pauses(closed: Gateway) ->
     assert set(guesses()) == {429}
 
 
+@pytest.mark.system
 @pytest.mark.parametrize("path", ["/", "/api/users/x"])
 @pytest.mark.parametrize(
     "body",
@@ -325,5 +337,6 @@ def test_a_broken_body_opens_no_breaker(closed: Gateway, path: str, body: str) -
     assert closed.get(path)[0] == 200
 
 
+@pytest.mark.system
 def test_caught_mail_is_not_for_pages_of_other_origins(closed: Gateway) -> None:
     assert closed.header("/api", f"mail.{HOST}", "Access-Control-Allow-Origin") is None

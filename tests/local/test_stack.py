@@ -28,7 +28,8 @@ from local.monitoring import prometheus
 from local.running import alone, stop
 from machine_speed import Deadline
 from services import catalogue
-from turns import turn
+
+pytestmark = pytest.mark.system
 
 PARTS = {"mongod", "rabbitmq", "redis", "keycloak", "s3", "gateway", *catalogue.CONTEXTS}
 
@@ -112,6 +113,7 @@ def running() -> Iterator[Command]:
     made.forget()
 
 
+@pytest.mark.long
 def test_every_part_runs_and_a_second_up_changes_nothing(running: Command) -> None:
     code, table = running("status")
     assert code == 0, table
@@ -128,6 +130,7 @@ def test_every_part_runs_and_a_second_up_changes_nothing(running: Command) -> No
     assert {name: running.part(name)["pid"] for name in PARTS} == before
 
 
+@pytest.mark.long
 def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: Command) -> None:
     assert running("diff") == (0, "Nothing differs.\n")
     assert running.broker("DELETE", "queues/eventonight/media_queue").is_success
@@ -149,6 +152,7 @@ def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: C
     assert running("reconcile") == (0, "Nothing to repair.\n")
 
 
+@pytest.mark.long
 def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> None:
     keys, port = running.setup.site.secret("mongodb-admin"), running.ports["mongod"]
     login: Any = {"username": keys["username"], "password": keys["password"]}
@@ -163,6 +167,7 @@ def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> No
     waited(lambda: running.part("chat")["state"] == "running")
 
 
+@pytest.mark.long
 def test_keycloak_counts_as_down_while_its_database_hangs(running: Command) -> None:
     def is_up() -> bool:
         place = f"http://127.0.0.1:{running.ports['users']}"
@@ -182,6 +187,7 @@ def test_keycloak_counts_as_down_while_its_database_hangs(running: Command) -> N
     waited(lambda: running("status")[0] == 0)
 
 
+@pytest.mark.long
 def test_a_part_that_hangs_is_named_and_restarted(running: Command) -> None:
     os.kill(running.part("redis")["pid"], signal.SIGSTOP)
     try:
@@ -193,6 +199,7 @@ def test_a_part_that_hangs_is_named_and_restarted(running: Command) -> None:
     assert (code, "expected one of" in said) == (1, True)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["users", "redis", "mongod", "rabbitmq", "gateway", "s3"])
 def test_a_killed_part_is_started_again_and_status_says_so(running: Command, name: str) -> None:
     restarts = running.part(name)["restarts"]
@@ -223,6 +230,7 @@ def test_a_killed_part_is_started_again_and_status_says_so(running: Command, nam
     waited(answers)
 
 
+@pytest.mark.long
 def test_a_fresh_shell_is_told_of_what_was_started(running: Command) -> None:
     code, table = running("status", fresh=True)
     assert code == 0, table
@@ -234,7 +242,7 @@ def test_a_fresh_shell_is_told_of_what_was_started(running: Command) -> None:
     assert f"runs at http://localhost:{running.ports['gateway']}" in said
 
 
-@turn(0, 2)
+@pytest.mark.long
 def test_after_the_supervisor_was_killed_up_starts_everything_anew_on_its_ports(
     running: Command,
 ) -> None:
@@ -253,7 +261,7 @@ def test_after_the_supervisor_was_killed_up_starts_everything_anew_on_its_ports(
     assert running("status", fresh=True)[0] == 0
 
 
-@turn(1, 2)
+@pytest.mark.long
 def test_an_up_that_died_is_followed_by_the_next(command: Command) -> None:
     first = command.start("up", "--no-seed")
     waited((command.state / "state.json").exists)
@@ -274,6 +282,7 @@ def test_an_up_that_died_is_followed_by_the_next(command: Command) -> None:
     assert supervisor.orphans(str(command.state)) == []
 
 
+@pytest.mark.long
 def test_a_part_that_hangs_is_told_of(running: Command) -> None:
     pid = running.part("mongod")["pid"]
     os.kill(pid, signal.SIGSTOP)
@@ -287,6 +296,7 @@ def test_a_part_that_hangs_is_told_of(running: Command) -> None:
     assert (code, unready) == (1, {"mongod", *stored})
 
 
+@pytest.mark.long
 def test_logs_are_shown_and_an_unknown_part_is_named(running: Command) -> None:
     assert "info     serving  address=" in running("logs", "users", fresh=True)[1]
     code, said = running("logs", "nobody")
@@ -294,6 +304,7 @@ def test_logs_are_shown_and_an_unknown_part_is_named(running: Command) -> None:
     assert "users" in said
 
 
+@pytest.mark.long
 def test_dead_letters_are_looked_after_by_queue(running: Command) -> None:
     code, said = running("dlq", "list", fresh=True)
     assert code == 0
@@ -391,6 +402,7 @@ def test_a_wrong_port_is_named(command: Command) -> None:
     assert said.startswith("ETN_PORT_USERS: expected a port")
 
 
+@pytest.mark.long
 def test_ctrl_c_leaves_nothing_running(command: Command) -> None:
     process = command.start("up", "--no-seed")
     waited((command.state / "state.json").exists)
@@ -410,7 +422,7 @@ def dashboard_queries() -> Iterator[str]:
                 yield chosen.replace("$__rate_interval", "1m")
 
 
-@turn(0, 3)
+@pytest.mark.long
 def test_an_idle_stack_alerts_nobody_and_a_service_that_hangs_does(command: Command) -> None:
     code, said = command("up", "--no-seed", "--monitoring")
     assert code == 0, said

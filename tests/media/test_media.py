@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 from PIL import Image
 
-from client import Client, Person, eventually, local_date, picture
+from client import Person, eventually, local_date, picture
+from in_process.backend import Backend
 from services.kit.runtime.settings import load
 from services.media import domain
 from services.media.app import Settings
@@ -16,8 +17,8 @@ KEEPS = "status: a completed event keeps its poster"
 
 
 @pytest.fixture(scope="module")
-async def organizer(product: Client) -> Person:
-    return await product.register("organization")
+async def organizer(backend: Backend) -> Person:
+    return await backend.register("organization")
 
 
 @pytest.mark.parametrize(
@@ -31,59 +32,59 @@ async def organizer(product: Client) -> Person:
     ],
 )
 async def test_a_missing_picture_is_a_default_one(
-    product: Client, path: str, size: tuple[int, int]
+    backend: Backend, path: str, size: tuple[int, int]
 ) -> None:
-    answer = await product.media("GET", path, headers={"Origin": "http://x"})
+    answer = await backend.media("GET", path, headers={"Origin": "http://x"})
     assert answer.status_code == 200
     assert answer.headers["content-type"] == "image/png"
     assert answer.headers["access-control-allow-origin"] == "*"
     assert Image.open(io.BytesIO(answer.content)).size == size
 
 
-async def test_health(product: Client) -> None:
-    assert (await product.media("GET", "/health")).json() == {"status": "ok"}
+async def test_health(backend: Backend) -> None:
+    assert (await backend.media("GET", "/health")).json() == {"status": "ok"}
 
 
-async def test_pictures_are_revalidated_cheaply(product: Client) -> None:
-    person, service = await product.register(), await product.service()
+async def test_pictures_are_revalidated_cheaply(backend: Backend) -> None:
+    person, service = await backend.register(), await backend.service()
     files = {"file": ("avatar.jpg", picture(), "text/plain")}
-    stored = await product.media("POST", f"/users/{person.id}", files=files, headers=service)
+    stored = await backend.media("POST", f"/users/{person.id}", files=files, headers=service)
     assert stored.json() == {"url": f"users/{person.id}/avatar.jpg"}
-    first = await product.media("GET", f"/users/{person.id}/avatar.jpg")
+    first = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
     assert first.headers["content-type"] == "image/jpeg"
     assert "no-cache" in first.headers["cache-control"]
     headers = {"If-None-Match": first.headers["etag"]}
-    again = await product.media("GET", f"/users/{person.id}/avatar.jpg", headers=headers)
+    again = await backend.media("GET", f"/users/{person.id}/avatar.jpg", headers=headers)
     assert (again.status_code, again.content) == (304, b"")
-    head = await product.media("HEAD", f"/users/{person.id}/avatar.jpg")
+    head = await backend.media("HEAD", f"/users/{person.id}/avatar.jpg")
     assert head.headers["content-length"] == str(len(picture()))
 
 
-async def test_only_services_write(product: Client, organizer: Person) -> None:
+async def test_only_services_write(backend: Backend, organizer: Person) -> None:
     """The services that have people and events say who may change their pictures."""
-    event_id = await product.create_event(organizer)
+    event_id = await backend.create_event(organizer)
     for place, name in ((f"users/{organizer.id}", "avatar"), (f"events/{event_id}", "poster")):
         files = {"file": (f"{name}.jpg", picture())}
         for method in ("POST", "PUT"):
-            refused = await product.media(method, f"/{place}", files=files)
+            refused = await backend.media(method, f"/{place}", files=files)
             assert refused.status_code == 401
-            refused = await product.media(method, f"/{place}", files=files, headers=organizer.auth)
+            refused = await backend.media(method, f"/{place}", files=files, headers=organizer.auth)
             assert refused.status_code == 403
         path = f"/{place}/{name}.jpg"
-        assert (await product.media("DELETE", path, headers=organizer.auth)).status_code == 403
+        assert (await backend.media("DELETE", path, headers=organizer.auth)).status_code == 403
 
 
-async def test_replacing_and_deleting(product: Client) -> None:
-    service, user_id = await product.service(), uuid.uuid4()
+async def test_replacing_and_deleting(backend: Backend) -> None:
+    service, user_id = await backend.service(), uuid.uuid4()
     path, files = f"/users/{user_id}", {"file": ("avatar.png", picture("PNG"))}
-    missing = await product.media("PUT", path, files=files, headers=service)
+    missing = await backend.media("PUT", path, files=files, headers=service)
     assert missing.status_code == 404
-    await product.media("POST", path, files=files, headers=service)
-    assert (await product.media("PUT", path, files=files, headers=service)).status_code == 200
-    gone = await product.media("DELETE", f"{path}/avatar.png", headers=service)
+    await backend.media("POST", path, files=files, headers=service)
+    assert (await backend.media("PUT", path, files=files, headers=service)).status_code == 200
+    gone = await backend.media("DELETE", f"{path}/avatar.png", headers=service)
     assert gone.status_code == 200
     assert "message" in gone.json()
-    assert (await product.media("DELETE", f"{path}/avatar.png", headers=service)).status_code == 404
+    assert (await backend.media("DELETE", f"{path}/avatar.png", headers=service)).status_code == 404
 
 
 def _bomb() -> bytes:
@@ -105,32 +106,32 @@ def _bomb() -> bytes:
     ids=["empty", "svg", "polyglot", "cut", "pdf", "bomb"],
 )
 async def test_what_is_no_picture_is_refused_by_its_content(
-    product: Client, content: bytes
+    backend: Backend, content: bytes
 ) -> None:
-    files, service = {"file": ("avatar.jpg", content, "image/jpeg")}, await product.service()
-    answer = await product.media("POST", "/users/anna", files=files, headers=service)
+    files, service = {"file": ("avatar.jpg", content, "image/jpeg")}, await backend.service()
+    answer = await backend.media("POST", "/users/anna", files=files, headers=service)
     assert answer.status_code == 400, answer.text
     assert "file" in answer.text
 
 
 @pytest.mark.parametrize("size", [5_000_001, 5_100_000, 6_400_000, 7_000_000, 20_000_000])
 async def test_a_picture_that_is_too_large_is_refused_with_the_limit(
-    product: Client, organizer: Person, size: int
+    backend: Backend, organizer: Person, size: int
 ) -> None:
-    event_id = await product.create_event(organizer, status="DRAFT")
-    content, headers, service = b"x" * size, organizer.auth, await product.service()
+    event_id = await backend.create_event(organizer, status="DRAFT")
+    content, headers, service = b"x" * size, organizer.auth, await backend.service()
     for field, answer in (
-        ("file", product.media("POST", "/users/anna", **_one("file", content, service))),
-        ("file", product.media("PUT", "/users/anna", **_one("file", content, service))),
+        ("file", backend.media("POST", "/users/anna", **_one("file", content, service))),
+        ("file", backend.media("PUT", "/users/anna", **_one("file", content, service))),
         (
             "avatar",
-            product.users("POST", f"/{organizer.id}/avatar", **_one("avatar", content, headers)),
+            backend.users("POST", f"/{organizer.id}/avatar", **_one("avatar", content, headers)),
         ),
         (
             "poster",
-            product.events("POST", f"/{event_id}/poster", **_one("poster", content, headers)),
+            backend.events("POST", f"/{event_id}/poster", **_one("poster", content, headers)),
         ),
-        ("poster", product.post_event(organizer, poster=content)),
+        ("poster", backend.post_event(organizer, poster=content)),
     ):
         refused = await answer
         assert refused.status_code == 413, refused.text
@@ -141,56 +142,56 @@ def _one(field: str, content: bytes, headers: dict[str, str]) -> dict[str, Any]:
     return {"files": {field: ("avatar.jpg", content)}, "headers": headers}
 
 
-async def test_a_person_has_the_pictures_that_have_a_name_and_no_more(product: Client) -> None:
-    service, user_id = await product.service(), uuid.uuid4()
+async def test_a_person_has_the_pictures_that_have_a_name_and_no_more(backend: Backend) -> None:
+    service, user_id = await backend.service(), uuid.uuid4()
     path = f"/users/{user_id}"
     for name in [f"{n}.jpg" for n in range(8)] + ["avatar.svg", "Avatar.jpg", "poster.jpg"]:
         files = {"file": (name, picture())}
-        answer = await product.media("POST", path, files=files, headers=service)
+        answer = await backend.media("POST", path, files=files, headers=service)
         assert answer.status_code == 400, name
         assert "file: expected the file name avatar.jpg" in answer.text
-    store = object_store(product)
+    store = object_store(backend)
     assert [one async for one in store.listed(f"users/{user_id}/")] == []
     await store.put(f"users/{user_id}/other.jpg", picture(), "image/jpeg")
-    gone = await product.media("DELETE", f"{path}/other.jpg", headers=service)
+    gone = await backend.media("DELETE", f"{path}/other.jpg", headers=service)
     assert gone.status_code == 200
 
 
-async def test_a_completed_event_keeps_its_poster(product: Client, organizer: Person) -> None:
-    event_id = await product.create_event(organizer, date=local_date(seconds=3))
+async def test_a_completed_event_keeps_its_poster(backend: Backend, organizer: Person) -> None:
+    event_id = await backend.create_event(organizer, date=local_date(seconds=3))
     headers = organizer.auth
 
     async def completed() -> bool:
-        shown = await product.events("GET", f"/{event_id}")
+        shown = await backend.events("GET", f"/{event_id}")
         return bool(shown.json()["status"] == "COMPLETED")
 
     await eventually(completed)
     for method in ("POST", "DELETE"):
         options = {"files": {"poster": ("p.jpg", picture())}} if method == "POST" else {}
-        refused = await product.events(method, f"/{event_id}/poster", headers=headers, **options)
+        refused = await backend.events(method, f"/{event_id}/poster", headers=headers, **options)
         assert refused.status_code == 400
         assert KEEPS in refused.text
 
 
-async def test_no_file_is_400(product: Client) -> None:
-    service = await product.service()
+async def test_no_file_is_400(backend: Backend) -> None:
+    service = await backend.service()
     bodies: tuple[dict[str, Any], ...] = ({"files": {"other": ("a", b"x")}}, {"json": {}}, {})
     for options in bodies:
-        answer = await product.media("POST", "/users/anna", headers=service, **options)
+        answer = await backend.media("POST", "/users/anna", headers=service, **options)
         assert answer.status_code == 400, answer.text
 
 
-def object_store(product: Client) -> ObjectStore:
-    told = load(Settings, product.servers.environment("media"))
+def object_store(backend: Backend) -> ObjectStore:
+    told = load(Settings, backend.servers.environment("media"))
     keys = told.s3_access_key, told.s3_secret_key
     return ObjectStore(told.s3_endpoint, told.s3_bucket, *keys, told.s3_region)
 
 
-async def test_default_pictures_that_are_lost_come_back(product: Client) -> None:
-    store = object_store(product)
+async def test_default_pictures_that_are_lost_come_back(backend: Backend) -> None:
+    store = object_store(backend)
     lost = domain.DEFAULTS[0]
     await store.delete(lost)
     assert await store.head(lost) is None
     await store_defaults(store)
-    again = await product.media("GET", "/anything")
+    again = await backend.media("GET", "/anything")
     assert (again.status_code, again.headers["content-type"]) == (200, "image/png")

@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from client import Client, Person, eventually, picture
+from in_process.backend import Backend
 from media.image_samples import SECRET, moving, opened, soft, telling
 from services.kit.runtime.settings import load
 from services.media import domain
@@ -25,19 +26,19 @@ PLAIN = {"Accept": "image/jpeg,image/png"}
 
 
 @pytest.fixture(scope="module")
-async def person(product: Client) -> Person:
-    return await product.register()
+async def person(backend: Backend) -> Person:
+    return await backend.register()
 
 
 @pytest.fixture(scope="module")
-async def shown(product: Client) -> str:
+async def shown(backend: Backend) -> str:
     """The path of a photograph that nobody changes: of a person with no other picture."""
-    return await put(product, await product.register(), photo())
+    return await put(backend, await backend.register(), photo())
 
 
 @pytest.fixture
-def store(product: Client) -> ObjectStore:
-    told = load(Settings, product.servers.environment("media"))
+def store(backend: Backend) -> ObjectStore:
+    told = load(Settings, backend.servers.environment("media"))
     keys = told.s3_access_key, told.s3_secret_key
     return ObjectStore(told.s3_endpoint, told.s3_bucket, *keys, told.s3_region)
 
@@ -48,10 +49,10 @@ def photo(size: tuple[int, int] = (1500, 1000)) -> bytes:
     return content.getvalue()
 
 
-async def put(product: Client, person: Person, content: bytes, name: str = "") -> str:
+async def put(client: Client, person: Person, content: bytes, name: str = "") -> str:
     files = {"file": (name or "avatar.jpg", content)}
-    service = await product.service()
-    answer = await product.media("POST", f"/users/{person.id}", files=files, headers=service)
+    service = await client.service()
+    answer = await client.media("POST", f"/users/{person.id}", files=files, headers=service)
     assert answer.status_code == 200, answer.text
     return f"/{answer.json()['url']}"
 
@@ -61,10 +62,10 @@ async def keys(store: ObjectStore, prefix: str) -> list[str]:
 
 
 async def test_an_upload_is_stored_upright_and_tells_nothing(
-    product: Client, person: Person
+    backend: Backend, person: Person
 ) -> None:
-    path = await put(product, person, telling("JPEG", orientation=6))
-    shown = (await product.media("GET", path)).content
+    path = await put(backend, person, telling("JPEG", orientation=6))
+    shown = (await backend.media("GET", path)).content
     assert SECRET.encode() not in shown
     assert opened(shown).size == (64, 96)
     assert dict(opened(shown).getexif()) == {}
@@ -76,11 +77,11 @@ async def test_an_upload_is_stored_upright_and_tells_nothing(
     [(AVIF, "image/avif"), (WEBP, "image/webp"), (PLAIN, "image/jpeg"), ({}, "image/webp")],
 )
 async def test_a_sized_picture_comes_in_the_form_that_suits(
-    product: Client, shown: str, width: int, accept: dict[str, str], media_type: str
+    backend: Backend, shown: str, width: int, accept: dict[str, str], media_type: str
 ) -> None:
     path = shown
-    original = await product.media("HEAD", path)
-    sized = await product.media("GET", path, params={"width": width}, headers=accept)
+    original = await backend.media("HEAD", path)
+    sized = await backend.media("GET", path, params={"width": width}, headers=accept)
     assert (sized.status_code, sized.headers["content-type"]) == (200, media_type)
     assert opened(sized.content).size == (width, round(width * 2 / 3))
     assert sized.headers["vary"] == "Accept"
@@ -88,47 +89,47 @@ async def test_a_sized_picture_comes_in_the_form_that_suits(
     assert "no-cache" in sized.headers["cache-control"]
     assert "vary" not in original.headers
     known = {**accept, "If-None-Match": sized.headers["etag"]}
-    again = await product.media("GET", path, params={"width": width}, headers=known)
+    again = await backend.media("GET", path, params={"width": width}, headers=known)
     assert (again.status_code, again.content) == (304, b"")
     assert again.headers["vary"] == "Accept"
     other = {**accept, "If-None-Match": original.headers["etag"]}
-    whole = await product.media("GET", path, params={"width": width}, headers=other)
+    whole = await backend.media("GET", path, params={"width": width}, headers=other)
     assert whole.content == sized.content
-    head = await product.media("HEAD", path, params={"width": width}, headers=accept)
+    head = await backend.media("HEAD", path, params={"width": width}, headers=accept)
     assert head.headers["content-length"] == str(len(sized.content))
 
 
-async def test_a_small_picture_is_never_enlarged(product: Client, person: Person) -> None:
-    path = await put(product, person, picture())
-    sized = await product.media("GET", path, params={"width": 1280}, headers=AVIF)
+async def test_a_small_picture_is_never_enlarged(backend: Backend, person: Person) -> None:
+    path = await put(backend, person, picture())
+    sized = await backend.media("GET", path, params={"width": 1280}, headers=AVIF)
     assert opened(sized.content).size == (60, 80)
     assert sized.headers["content-type"] == "image/avif"
 
 
 @pytest.mark.parametrize("width", ["321", "0", "-1", "x", "", "1e3", "640.0"])
 async def test_another_width_is_refused_and_fills_nothing(
-    product: Client, person: Person, store: ObjectStore, width: str
+    backend: Backend, person: Person, store: ObjectStore, width: str
 ) -> None:
-    path = await put(product, person, picture())
-    answer = await product.media("GET", path, params={"width": width})
+    path = await put(backend, person, picture())
+    answer = await backend.media("GET", path, params={"width": width})
     assert answer.status_code == 400
     assert "width" in answer.text
     assert answer.headers["access-control-allow-origin"] == "*"
     assert await keys(store, f"variants{path}") == []
 
 
-async def test_other_parameters_change_nothing(product: Client, person: Person) -> None:
-    path = await put(product, person, picture())
-    plain = await product.media("GET", path)
-    busted = await product.media("GET", path, params={"t": "123", "height": "9"})
+async def test_other_parameters_change_nothing(backend: Backend, person: Person) -> None:
+    path = await put(backend, person, picture())
+    plain = await backend.media("GET", path)
+    busted = await backend.media("GET", path, params={"t": "123", "height": "9"})
     assert busted.content == plain.content == picture()
     assert busted.headers["etag"] == plain.headers["etag"]
 
 
-async def test_defaults_are_sized_once_for_everybody(product: Client, store: ObjectStore) -> None:
+async def test_defaults_are_sized_once_for_everybody(backend: Backend, store: ObjectStore) -> None:
     for _ in range(3):
         path = f"/events/{uuid.uuid4()}/poster.jpg"
-        sized = await product.media("GET", path, params={"width": 320}, headers=WEBP)
+        sized = await backend.media("GET", path, params={"width": 320}, headers=WEBP)
         assert opened(sized.content).size == (320, 427)
         assert sized.headers["cache-control"] == "public, max-age=60"
         assert await keys(store, f"variants{path}") == []
@@ -136,41 +137,41 @@ async def test_defaults_are_sized_once_for_everybody(product: Client, store: Obj
     assert len([key for key in made if key.endswith("/320.webp")]) == 1
 
 
-async def test_a_moving_picture_is_sent_as_it_is(product: Client, person: Person) -> None:
+async def test_a_moving_picture_is_sent_as_it_is(backend: Backend, person: Person) -> None:
     content = moving("GIF")
-    path = await put(product, person, content, "avatar.gif")
-    sized = await product.media("GET", path, params={"width": 320}, headers=AVIF)
+    path = await put(backend, person, content, "avatar.gif")
+    sized = await backend.media("GET", path, params={"width": 320}, headers=AVIF)
     assert sized.headers["content-type"] == "image/gif"
     assert sized.headers["vary"] == "Accept"
     assert getattr(opened(sized.content), "n_frames", 1) == 6
 
 
 async def test_variants_go_with_the_version_they_show(
-    product: Client, person: Person, store: ObjectStore
+    backend: Backend, person: Person, store: ObjectStore
 ) -> None:
-    path = await put(product, person, photo())
-    first = await product.media("GET", path, params={"width": 320}, headers=WEBP)
+    path = await put(backend, person, photo())
+    first = await backend.media("GET", path, params={"width": 320}, headers=WEBP)
     kept = {"If-None-Match": first.headers["etag"], **WEBP}
-    await put(product, person, picture("PNG", (700, 70)), path)
+    await put(backend, person, picture("PNG", (700, 70)), path)
     assert await keys(store, f"variants{path}") == []
-    second = await product.media("GET", path, params={"width": 320}, headers=kept)
+    second = await backend.media("GET", path, params={"width": 320}, headers=kept)
     assert second.status_code == 200
     assert opened(second.content).size == (320, 32)
     assert len(await keys(store, f"variants{path}")) == 1
-    await product.media("DELETE", path, headers=await product.service())
+    await backend.media("DELETE", path, headers=await backend.service())
     assert await keys(store, f"variants{path}") == []
-    gone = await product.media("GET", path, params={"width": 320}, headers=kept)
+    gone = await backend.media("GET", path, params={"width": 320}, headers=kept)
     assert opened(gone.content).size == (320, 320)
 
 
 async def test_nobody_reads_variants_or_farewells_by_their_keys(
-    product: Client, person: Person, store: ObjectStore
+    backend: Backend, person: Person, store: ObjectStore
 ) -> None:
-    path = await put(product, person, photo((400, 300)))
-    await product.media("GET", path, params={"width": 320}, headers=WEBP)
+    path = await put(backend, person, photo((400, 300)))
+    await backend.media("GET", path, params={"width": 320}, headers=WEBP)
     made = await keys(store, f"variants{path}")
     for key in (made[0], made[0].replace("variants/", "%76ariants/")):
-        shown = await product.media("GET", f"/{key}")
+        shown = await backend.media("GET", f"/{key}")
         assert shown.headers["content-type"] == "image/png"
         assert opened(shown.content).size == (512, 512)
 
@@ -272,9 +273,9 @@ async def test_a_picture_that_took_too_long_is_not_tried_by_each_guest(store: Ob
     assert pool.made == 1
 
 
-async def test_a_part_of_a_picture(product: Client, shown: str) -> None:
+async def test_a_part_of_a_picture(backend: Backend, shown: str) -> None:
     path = shown
-    whole = await product.media("GET", path)
+    whole = await backend.media("GET", path)
     assert whole.headers["accept-ranges"] == "bytes"
     size = len(whole.content)
     for wanted, span in (
@@ -282,54 +283,55 @@ async def test_a_part_of_a_picture(product: Client, shown: str) -> None:
         ("bytes=100-", (100, size)),
         ("bytes=-7", (size - 7, size)),
     ):
-        part = await product.media("GET", path, headers={"Range": wanted})
+        part = await backend.media("GET", path, headers={"Range": wanted})
         assert part.status_code == 206
         assert part.content == whole.content[slice(*span)]
         assert part.headers["content-range"] == f"bytes {span[0]}-{span[1] - 1}/{size}"
         assert part.headers["content-length"] == str(span[1] - span[0])
-    beyond = await product.media("GET", path, headers={"Range": f"bytes={size}-"})
+    beyond = await backend.media("GET", path, headers={"Range": f"bytes={size}-"})
     assert (beyond.status_code, beyond.text) == (416, f"Range: the picture has {size} bytes")
     assert beyond.headers["content-range"] == f"bytes */{size}"
-    both = await product.media("GET", path, headers={"Range": "bytes=0-1,4-5"})
+    both = await backend.media("GET", path, headers={"Range": "bytes=0-1,4-5"})
     assert (both.status_code, both.content) == (200, whole.content)
     stale = {"Range": "bytes=0-9", "If-Range": '"older"'}
-    assert (await product.media("GET", path, headers=stale)).content == whole.content
+    assert (await backend.media("GET", path, headers=stale)).content == whole.content
     fresh = {"Range": "bytes=0-9", "If-Range": whole.headers["etag"]}
-    assert (await product.media("GET", path, headers=fresh)).status_code == 206
-    head = await product.media("HEAD", path, headers={"Range": "bytes=0-9"})
+    assert (await backend.media("GET", path, headers=fresh)).status_code == 206
+    head = await backend.media("HEAD", path, headers={"Range": "bytes=0-9"})
     assert (head.status_code, head.headers["content-length"]) == (200, str(size))
     sized = {"Range": "bytes=0-9", **WEBP}
-    part = await product.media("GET", path, params={"width": 320}, headers=sized)
+    part = await backend.media("GET", path, params={"width": 320}, headers=sized)
     assert (part.status_code, len(part.content)) == (206, 10)
 
 
 async def test_a_picture_has_a_date_once_no_other_can_have_the_same(
-    product: Client, person: Person
+    backend: Backend, person: Person
 ) -> None:
     """Dates are exact to a second, in which it may be replaced."""
 
     async def dated() -> httpx.Response | None:
-        answer = await product.media("GET", path)
+        answer = await backend.media("GET", path)
         return answer if "last-modified" in answer.headers else None
 
-    path = await put(product, person, photo((80, 60)))
+    path = await put(backend, person, photo((80, 60)))
     first = await eventually(dated)
-    await put(product, person, picture(), path)
+    await put(backend, person, picture(), path)
     assert await dated() is None
     second = await eventually(dated)
     dates = [parsedate_to_datetime(one.headers["last-modified"]) for one in (first, second)]
     assert dates[0] < dates[1]
     since = {"If-Modified-Since": first.headers["last-modified"]}
-    assert (await product.media("GET", path, headers=since)).content == picture()
+    assert (await backend.media("GET", path, headers=since)).content == picture()
     since = {"If-Modified-Since": format_datetime(dates[1], usegmt=True)}
-    assert (await product.media("GET", path, headers=since)).status_code == 304
-    await product.media("DELETE", path, headers=await product.service())
-    gone = await product.media("GET", path, headers=since)
+    assert (await backend.media("GET", path, headers=since)).status_code == 304
+    await backend.media("DELETE", path, headers=await backend.service())
+    gone = await backend.media("GET", path, headers=since)
     assert (gone.status_code, gone.headers["content-type"]) == (200, "image/png")
 
 
-async def test_the_gateway_passes_parts_and_conditions_on(product: Client, person: Person) -> None:
-    path = await put(product, person, photo((400, 300)))
+@pytest.mark.journey
+async def test_the_gateway_passes_parts_and_conditions_on(product: Client) -> None:
+    path = await put(product, await product.register(), photo((400, 300)))
     part = await product.gateway("GET", path, host="media", headers={"Range": "bytes=0-9"})
     assert (part.status_code, len(part.content)) == (206, 10)
     sized = await product.gateway("GET", f"{path}?width=320", host="media", headers=AVIF)
@@ -339,8 +341,9 @@ async def test_the_gateway_passes_parts_and_conditions_on(product: Client, perso
     assert again.status_code == 304
 
 
-async def test_encoding_does_not_keep_others_waiting(product: Client, person: Person) -> None:
+async def test_encoding_does_not_keep_others_waiting(product: Client) -> None:
     """Large pictures are made while the service answers as before."""
+    person = await product.register()
     paths = [await put(product, person, photo((2400, 1600 + at))) for at in range(2)]
     asked = [
         asyncio.create_task(product.media("GET", path, params={"width": 1280}, headers=accept))

@@ -7,6 +7,7 @@ import pytest
 
 from client import PASSWORD, Client, Person, eventually, from_elsewhere
 from hostile.keycloak_admin import Keycloak
+from in_process.backend import Backend
 from phone import Phone, phone
 from services.kit.storage.mongo import Mongo
 
@@ -35,6 +36,7 @@ async def two(product: Client) -> AsyncIterator[Two]:
         yield Two(organizer, member, theirs, mine)
 
 
+@pytest.mark.journey
 async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -> None:
     organizer, member = two.organizer, two.member
     path = f"/users/{member.id}/following"
@@ -69,6 +71,7 @@ async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -
     assert (await product.notifications("GET", "/unread-count", **ask)).json() == 0
 
 
+@pytest.mark.journey
 async def test_the_newer_list_is_the_clients_to_read_and_to_choose(
     product: Client, two: Two
 ) -> None:
@@ -164,11 +167,13 @@ async def _refused(one: Phone) -> bool:
 
 
 @pytest.mark.parametrize("query", ["limit=0", "limit=101", "offset=-1", "limit=x", "unreadOnly=no"])
-async def test_a_bad_page_is_refused(product: Client, two: Two, query: str) -> None:
-    answer = await product.notifications("GET", f"/?{query}", headers=two.member.auth)
+async def test_a_bad_page_is_refused(backend: Backend, query: str) -> None:
+    member = await backend.register()
+    answer = await backend.notifications("GET", f"/?{query}", headers=member.auth)
     assert (answer.status_code, query.partition("=")[0] in answer.json()["error"]) == (400, True)
 
 
+@pytest.mark.journey
 async def test_the_gateway_keeps_a_client_on_one_replica_and_lets_pages_in(
     product: Client, two: Two
 ) -> None:

@@ -43,6 +43,7 @@ async def complete(product: Client, path: str) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.journey
 async def test_nothing_of_a_person_is_left_in_any_store(product: Client) -> None:
     known = await somebody(product)
     before = Traces(product.servers, known.texts)

@@ -40,6 +40,7 @@ def opened(content: bytes) -> zipfile.ZipFile:
     return found
 
 
+@pytest.mark.journey
 async def test_a_person_gets_everything_from_every_service(product: Client, known: Known) -> None:
     person = known.person
     answer = await product.users("GET", f"/{person.id}/export", headers=person.auth)

@@ -28,6 +28,8 @@ from services.notifications.domain import Interest, notification
 from services.ticketing.domain.events import Event
 from ticketing.test_orders import order_of
 
+pytestmark = pytest.mark.system
+
 GONE, ROWS_PER_PASS = "who-leaves", 40
 MANY, SOME = [f"m{n}" for n in range(50)], [f"s{n}" for n in range(5)]
 

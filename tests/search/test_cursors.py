@@ -10,14 +10,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from alone import started
 from search.corpus import NOW, Stocked
+from services import catalogue
 from services.contracts.errors import InvalidError
+from services.events.app import Settings, build
 from services.events.application.ports import TicketType
 from services.events.domain.event import Event, Location, Status, first_popularity
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import text_query
+from services.kit.runtime.settings import load
 from services.kit.storage.mongo import Mongo
 from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Page, Window
@@ -252,9 +254,16 @@ def test_a_cursor_of_another_search_or_secret_is_refused() -> None:
 
 
 async def test_a_cursor_outlives_the_client_secret(mongo_url: str) -> None:
-    services = [(await started(mongo_url, number))[0] for number in range(2)]
-    dependencies: list[Any] = [one.app.dependencies["search"] for one in services]
-    before, after = (one.dependency().cursors for one in dependencies)
+    async def cursors_with(secret: str) -> Any:
+        variables = {"MONGO_URL": mongo_url, "CLIENT_SECRET": secret}
+        service = build(load(Settings, catalogue.EXAMPLE_ENVIRONMENT | variables))
+        for step in (*service.prepare, *service.close):
+            await step()
+        provider: Any = service.app.dependencies["search"]
+        return provider.dependency().cursors
+
+    before = await cursors_with("old")
+    after = await cursors_with("new")
     assert after.open(b"asked", before.seal(b"asked", b"position")) == b"position"
 
 

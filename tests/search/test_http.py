@@ -5,24 +5,24 @@ from typing import Any
 
 import pytest
 
-from alone import Alone
 from client import local_date
+from in_process.backend import Backend
 
 
-async def search(alone: Alone, **query: str) -> dict[str, Any]:
-    answer = await alone.events("GET", "/search", params=query)
+async def search(events_api: Backend, **query: str) -> dict[str, Any]:
+    answer = await events_api.events("GET", "/search", params=query)
     assert answer.status_code == 200, answer.text
     found: dict[str, Any] = answer.json()
     return found
 
 
 @pytest.fixture(scope="module")
-async def night(alone: Alone) -> dict[str, str]:
+async def night(events_api: Backend) -> dict[str, str]:
     """The title and the organization of five events."""
-    organizer = await alone.register("organization")
+    organizer = await events_api.register("organization")
     title = f"Ricerca{uuid.uuid4().hex[:8]}"
     for number in range(5):
-        await alone.create_event(
+        await events_api.create_event(
             organizer,
             title=f"{title} {number}",
             date=local_date(days=number + 1),
@@ -32,11 +32,13 @@ async def night(alone: Alone) -> dict[str, str]:
     return {"title": title, "organizationId": organizer.id}
 
 
-async def test_a_cursor_goes_on_where_a_page_ended(alone: Alone, night: dict[str, str]) -> None:
-    whole = await search(alone, **night, sortBy="date")
+async def test_a_cursor_goes_on_where_a_page_ended(
+    events_api: Backend, night: dict[str, str]
+) -> None:
+    whole = await search(events_api, **night, sortBy="date")
     titles, cursor = [], {"offset": "0"}
     for _ in range(3):
-        page = await search(alone, **night, sortBy="date", limit="2", **cursor)
+        page = await search(events_api, **night, sortBy="date", limit="2", **cursor)
         titles += [event["title"] for event in page["items"]]
         assert page["hasMore"] is ("nextCursor" in page)
         cursor = {"cursor": page.get("nextCursor", "")}
@@ -45,8 +47,10 @@ async def test_a_cursor_goes_on_where_a_page_ended(alone: Alone, night: dict[str
     assert "nextCursor" not in whole
 
 
-async def test_a_forged_or_foreign_cursor_is_refused(alone: Alone, night: dict[str, str]) -> None:
-    cursor = (await search(alone, **night, limit="2"))["nextCursor"]
+async def test_a_forged_or_foreign_cursor_is_refused(
+    events_api: Backend, night: dict[str, str]
+) -> None:
+    cursor = (await search(events_api, **night, limit="2"))["nextCursor"]
     other = "B" if cursor[9] == "A" else "A"
     for query in (
         {**night, "cursor": cursor[:9] + other + cursor[10:]},
@@ -54,15 +58,15 @@ async def test_a_forged_or_foreign_cursor_is_refused(alone: Alone, night: dict[s
         {**night, "cursor": "made up"},
         {**night, "cursor": cursor, "offset": "2"},
     ):
-        answer = await alone.events("GET", "/search", params=query)
+        answer = await events_api.events("GET", "/search", params=query)
         assert answer.status_code == 400
         assert "cursor" in answer.json()["error"]
 
 
 async def test_facets_tell_what_the_same_parameters_would_find(
-    alone: Alone, night: dict[str, str]
+    events_api: Backend, night: dict[str, str]
 ) -> None:
-    page = await search(alone, **night, facets="tags,cities,price,date", limit="1")
+    page = await search(events_api, **night, facets="tags,cities,price,date", limit="1")
     assert (page["total"], page["totalIsExact"], len(page["items"])) == (5, True, 1)
     facets = page["facets"]
     assert facets["tags"] == [{"value": "Rock", "count": 4}, {"value": "Pop", "count": 1}]
@@ -73,23 +77,23 @@ async def test_facets_tell_what_the_same_parameters_would_find(
     assert facets["price"][0] == {"value": "0,0", "count": 5}
     upcoming = next(one for one in facets["date"] if one["value"] == "upcoming")
     assert upcoming["count"] == 5
-    again = await search(alone, **night, startDate=upcoming["startDate"], facets="")
+    again = await search(events_api, **night, startDate=upcoming["startDate"], facets="")
     assert again["total"] == 5
-    cesena = await search(alone, **night, cities="cesena", facets="cities")
+    cesena = await search(events_api, **night, cities="cesena", facets="cities")
     assert len(cesena["items"]) == cesena["total"] == 3
     assert len(cesena["facets"]["cities"]) == 2
 
 
 async def test_where_nothing_fits_the_least_change_is_named(
-    alone: Alone, night: dict[str, str]
+    events_api: Backend, night: dict[str, str]
 ) -> None:
-    hint = (await search(alone, **night, price="500,600"))["didYouMean"]
+    hint = (await search(events_api, **night, price="500,600"))["didYouMean"]
     assert hint == {"price": ""}
-    hint = (await search(alone, **night, query="cesena zzyzx"))["didYouMean"]
+    hint = (await search(events_api, **night, query="cesena zzyzx"))["didYouMean"]
     assert hint == {"query": "cesena"}
-    hint = (await search(alone, **night, tags="No such tag"))["didYouMean"]
+    hint = (await search(events_api, **night, tags="No such tag"))["didYouMean"]
     assert hint == {"tags": ""}
-    assert "didYouMean" not in await search(alone, **night)
+    assert "didYouMean" not in await search(events_api, **night)
 
 
 @pytest.mark.parametrize(
@@ -100,16 +104,18 @@ async def test_where_nothing_fits_the_least_change_is_named(
         ({"cursor": "x" * 5_000}, "cursor"),
     ],
 )
-async def test_a_wrong_parameter_is_named(alone: Alone, query: dict[str, str], field: str) -> None:
-    answer = await alone.events("GET", "/search", params=query)
+async def test_a_wrong_parameter_is_named(
+    events_api: Backend, query: dict[str, str], field: str
+) -> None:
+    answer = await events_api.events("GET", "/search", params=query)
     assert answer.status_code == 400
     assert field in answer.json()["error"]
 
 
 @pytest.fixture(scope="module")
-async def scripts(alone: Alone) -> dict[str, str]:
+async def scripts(events_api: Backend) -> dict[str, str]:
     """An organization, with an event for each of several scripts and for emoji."""
-    organizer = await alone.register("organization")
+    organizer = await events_api.register("organization")
     titles = (
         "🎉 Festa 👨‍👩‍👧",
         "東京の夜",
@@ -119,7 +125,7 @@ async def scripts(alone: Alone) -> dict[str, str]:
         "Chi\u00adosco",
     )
     for number, title in enumerate(titles):
-        await alone.create_event(
+        await events_api.create_event(
             organizer,
             title=title,
             date=local_date(days=number + 1),
@@ -134,12 +140,14 @@ UNREADABLE = ("(", "???", "🦑", "\u200b\u200b", "\u0301", "\u3164", "\u2800", 
 @pytest.mark.parametrize("name", ["title", "query", "city", "location_name", "cities", "tags"])
 @pytest.mark.parametrize("text", UNREADABLE)
 async def test_a_filter_that_cannot_be_read_finds_nothing(
-    alone: Alone, scripts: dict[str, str], name: str, text: str
+    events_api: Backend, scripts: dict[str, str], name: str, text: str
 ) -> None:
-    page = await search(alone, **scripts, **{name: text}, facets="cities")
+    page = await search(events_api, **scripts, **{name: text}, facets="cities")
     assert (page["items"], page["total"], page["hasMore"]) == ([], 0, False)
     assert text == "🦑" or page["didYouMean"] == {name: ""}
-    assert await search(alone, **scripts, **{name: "  "}) == await search(alone, **scripts)
+    assert await search(events_api, **scripts, **{name: "  "}) == await search(
+        events_api, **scripts
+    )
 
 
 @pytest.mark.parametrize(
@@ -155,18 +163,18 @@ async def test_a_filter_that_cannot_be_read_finds_nothing(
     ],
 )
 async def test_neither_does_a_date_or_a_list_that_cannot_be_read(
-    alone: Alone, scripts: dict[str, str], query: dict[str, str]
+    events_api: Backend, scripts: dict[str, str], query: dict[str, str]
 ) -> None:
-    assert (await search(alone, **{**scripts, **query}))["items"] == []
+    assert (await search(events_api, **{**scripts, **query}))["items"] == []
 
 
-async def test_an_organization_s_own_search_is_not_widened_either(alone: Alone) -> None:
-    organizer = await alone.register("organization")
-    await alone.create_event(organizer, status="DRAFT")
+async def test_an_organization_s_own_search_is_not_widened_either(events_api: Backend) -> None:
+    organizer = await events_api.register("organization")
+    await events_api.create_event(organizer, status="DRAFT")
     own: dict[str, Any] = {"headers": organizer.auth}
     for status, count in (("", 1), ("NOPE", 0), (",", 0)):
         query = {"organizationId": organizer.id, "status": status}
-        answer = await alone.events("GET", "/search", params=query, **own)
+        answer = await events_api.events("GET", "/search", params=query, **own)
         assert len(answer.json()["items"]) == count
 
 
@@ -184,36 +192,42 @@ async def test_an_organization_s_own_search_is_not_widened_either(alone: Alone) 
     ],
 )
 async def test_emoji_and_every_script_find_their_titles(
-    alone: Alone, scripts: dict[str, str], text: str, title: str
+    events_api: Backend, scripts: dict[str, str], text: str, title: str
 ) -> None:
     for name in ("title", "query"):
-        page = await search(alone, **scripts, **{name: text})
+        page = await search(events_api, **scripts, **{name: text})
         assert [event["title"] for event in page["items"]] == [title]
 
 
-async def test_all_words_count_however_many_there_are(alone: Alone, night: dict[str, str]) -> None:
+async def test_all_words_count_however_many_there_are(
+    events_api: Backend, night: dict[str, str]
+) -> None:
     many = " ".join([night["title"], *["cesena"] * 3, *"abcdefghijklmnop"])
     for name in ("query", "title"):
-        found = await search(alone, **{**night, name: f"{many} nowhere"})
+        found = await search(events_api, **{**night, name: f"{many} nowhere"})
         assert found["items"] == []
     asked = {"title": night["title"], "query": "sala in cesena con rock", "city": "Ferrara"}
-    assert (await search(alone, **{**night, **asked}))["items"] == []
+    assert (await search(events_api, **{**night, **asked}))["items"] == []
 
 
 async def test_a_city_with_a_comma_is_found_as_its_facet_names_it(
-    alone: Alone, scripts: dict[str, str]
+    events_api: Backend, scripts: dict[str, str]
 ) -> None:
-    page = await search(alone, **scripts, facets="cities")
+    page = await search(events_api, **scripts, facets="cities")
     values = [one["value"] for one in page["facets"]["cities"]]
     assert "Paris, TX" in values
     for value in values:
-        assert (await search(alone, **scripts, cities=value, facets=""))["total"] == 1
-    assert len((await search(alone, **scripts, cities="Città1,Paris, TX,Città2"))["items"]) == 3
-    assert len((await search(alone, **scripts, cities='"Paris, TX",Città2'))["items"]) == 2
-    assert (await search(alone, **scripts, cities="Paris,TX"))["items"] == []
+        assert (await search(events_api, **scripts, cities=value, facets=""))["total"] == 1
+    assert (
+        len((await search(events_api, **scripts, cities="Città1,Paris, TX,Città2"))["items"]) == 3
+    )
+    assert len((await search(events_api, **scripts, cities='"Paris, TX",Città2'))["items"]) == 2
+    assert (await search(events_api, **scripts, cities="Paris,TX"))["items"] == []
     query = [*scripts.items(), ("cities", "Paris, TX"), ("cities", "Città3")]
-    answer = await alone.events("GET", "/search", params=query)
+    answer = await events_api.events("GET", "/search", params=query)
     assert len(answer.json()["items"]) == 2
-    cursor = (await search(alone, **scripts, cities="Paris, TX,Città1", limit="1"))["nextCursor"]
-    rest = await search(alone, **scripts, cities="Paris, TX,Città1", limit="1", cursor=cursor)
+    cursor = (await search(events_api, **scripts, cities="Paris, TX,Città1", limit="1"))[
+        "nextCursor"
+    ]
+    rest = await search(events_api, **scripts, cities="Paris, TX,Città1", limit="1", cursor=cursor)
     assert len(rest["items"]) == 1

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from alone import Alone
 from client import Person, local_date
+from in_process.backend import Backend
 from services.events.application.search import SearchEvents
 from services.events.domain.event import Event, Location, Status
 from services.events.domain.search.criteria import Criteria
@@ -19,7 +19,7 @@ from services.kit.web.paging import Window
 FRIDAY = datetime(2026, 6, 5, 21, tzinfo=UTC)
 
 
-async def add(alone: Alone, organizer: str, date: datetime, **fields: Any) -> str:
+async def add(events_api: Backend, organizer: str, date: datetime, **fields: Any) -> str:
     whole: dict[str, Any] = {
         "id": str(uuid.uuid4()),
         "creator_id": organizer,
@@ -31,7 +31,7 @@ async def add(alone: Alone, organizer: str, date: datetime, **fields: Any) -> st
         "time_zone": "Europe/Rome",
     }
     event = Event(**{**whole, **fields})
-    await alone.use_cases.events.insert(event, 1.0)
+    await events_api.dependency("events", "events").events.insert(event, 1.0)
     return event.id
 
 
@@ -56,32 +56,36 @@ WEEKEND = TONIGHT | {"saturday's", "sunday's", "sunday's, after midnight"}
 
 
 @pytest.fixture(scope="module")
-async def organizer(alone: Alone) -> str:
+async def organizer(events_api: Backend) -> str:
     organizer = f"org-{uuid.uuid4()}"
     for title, (hours, fields) in NIGHTS.items():
-        await add(alone, organizer, FRIDAY + timedelta(hours=hours), title=title, **fields)
+        await add(events_api, organizer, FRIDAY + timedelta(hours=hours), title=title, **fields)
     return organizer
 
 
-async def found(alone: Alone, **criteria: Any) -> set[str]:
-    finding = SearchEvents(events=alone.use_cases.events, cursors=OURS, clock=lambda: FRIDAY)
+async def found(events_api: Backend, **criteria: Any) -> set[str]:
+    finding = SearchEvents(
+        events=events_api.dependency("events", "events").events, cursors=OURS, clock=lambda: FRIDAY
+    )
     asked = Criteria(**{"statuses": None, **criteria})
     result = await finding.search(None, asked, Window(20, 0))
     assert all(event.ongoing is (event.title in ON) for event in result.page.items)
     return {event.title or "" for event in result.page.items}
 
 
-async def test_what_is_on_tonight_and_at_the_weekend_is_found(alone: Alone, organizer: str) -> None:
+async def test_what_is_on_tonight_and_at_the_weekend_is_found(
+    events_api: Backend, organizer: str
+) -> None:
     for when, expected in (("now", ON), ("tonight", TONIGHT), ("weekend", WEEKEND)):
-        assert await found(alone, organization_id=organizer, when=when) == expected, when
+        assert await found(events_api, organization_id=organizer, when=when) == expected, when
     begun = frozenset({Status.COMPLETED})
     tonight = {"organization_id": organizer, "when": "tonight"}
-    assert await found(alone, **tonight, statuses=begun) == ON
+    assert await found(events_api, **tonight, statuses=begun) == ON
     both = frozenset({Status.PUBLISHED, Status.CANCELLED})
-    assert await found(alone, **tonight, statuses=both) == {"after midnight", "cancelled"}
+    assert await found(events_api, **tonight, statuses=both) == {"after midnight", "cancelled"}
     gone = frozenset({Status.CANCELLED})
-    assert await found(alone, organization_id=organizer, when="now", statuses=gone) == set()
-    assert await found(alone, organization_id=organizer) == TONIGHT - ON | {
+    assert await found(events_api, organization_id=organizer, when="now", statuses=gone) == set()
+    assert await found(events_api, organization_id=organizer) == TONIGHT - ON | {
         "saturday's",
         "sunday's",
         "sunday's, after midnight",
@@ -89,22 +93,26 @@ async def test_what_is_on_tonight_and_at_the_weekend_is_found(alone: Alone, orga
     }
 
 
-async def test_tonight_is_that_of_the_zone_that_is_named(alone: Alone, organizer: str) -> None:
+async def test_tonight_is_that_of_the_zone_that_is_named(
+    events_api: Backend, organizer: str
+) -> None:
     # In Tokyo it is six on Saturday morning: the next night begins twelve hours later.
     tokyo = {"organization_id": organizer, "when": "tonight", "time_zone": "Asia/Tokyo"}
-    assert await found(alone, **tokyo) == set()
+    assert await found(events_api, **tokyo) == set()
 
 
-async def test_the_endpoint_knows_what_is_on(alone: Alone) -> None:
+async def test_the_endpoint_knows_what_is_on(events_api: Backend) -> None:
     organizer = f"org-{uuid.uuid4()}"
-    on = await add(alone, organizer, utc_now() - timedelta(minutes=5))
-    await add(alone, organizer, utc_now() + timedelta(days=30))
-    page = await alone.events("GET", "/search", params={"organizationId": organizer, "when": "now"})
+    on = await add(events_api, organizer, utc_now() - timedelta(minutes=5))
+    await add(events_api, organizer, utc_now() + timedelta(days=30))
+    page = await events_api.events(
+        "GET", "/search", params={"organizationId": organizer, "when": "now"}
+    )
     (event,) = page.json()["items"]
     assert (event["eventId"], event["ongoing"], event["status"]) == (on, True, "COMPLETED")
     assert page.json()["timeZone"] == "Europe/Rome"
-    assert (await alone.events("GET", f"/{on}")).json()["ongoing"] is True
-    usual = await alone.events("GET", "/search", params={"organizationId": organizer})
+    assert (await events_api.events("GET", f"/{on}")).json()["ongoing"] is True
+    usual = await events_api.events("GET", "/search", params={"organizationId": organizer})
     assert [on == one["eventId"] for one in usual.json()["items"]] == [False]
     assert "ongoing" not in usual.json()["items"][0]
     assert "timeZone" not in usual.json()
@@ -114,31 +122,35 @@ async def test_the_endpoint_knows_what_is_on(alone: Alone) -> None:
     ("query", "field"),
     [({"when": "yesterday"}, "when"), ({"timeZone": "Rome"}, "timeZone"), ({"when": "("}, "when")],
 )
-async def test_a_wrong_time_is_named(alone: Alone, query: dict[str, str], field: str) -> None:
-    answer = await alone.events("GET", "/search", params=query)
+async def test_a_wrong_time_is_named(
+    events_api: Backend, query: dict[str, str], field: str
+) -> None:
+    answer = await events_api.events("GET", "/search", params=query)
     assert (answer.status_code, answer.json()["error"].startswith(f"{field}: ")) == (400, True)
 
 
 @pytest.fixture(scope="module")
-async def maker(alone: Alone) -> Person:
-    return await alone.register("organization")
+async def maker(events_api: Backend) -> Person:
+    return await events_api.register("organization")
 
 
-async def test_an_event_has_an_end_and_the_zone_of_its_place(alone: Alone, maker: Person) -> None:
+async def test_an_event_has_an_end_and_the_zone_of_its_place(
+    events_api: Backend, maker: Person
+) -> None:
     first = datetime.fromisoformat(local_date(days=3))
     start, end, later, later_end = (
         (first + timedelta(hours=n)).isoformat() for n in (0, 6, 24, 30)
     )
-    event_id = await alone.create_event(maker, date=start, endDate=end)
+    event_id = await events_api.create_event(maker, date=start, endDate=end)
 
     async def after(**fields: Any) -> dict[str, Any]:
         body = {"status": "PUBLISHED", "date": start, **fields}
-        answer = await alone.events("PUT", f"/{event_id}", json=body, headers=maker.auth)
+        answer = await events_api.events("PUT", f"/{event_id}", json=body, headers=maker.auth)
         assert answer.status_code == 200, answer.text
-        seen: dict[str, Any] = (await alone.events("GET", f"/{event_id}")).json()
+        seen: dict[str, Any] = (await events_api.events("GET", f"/{event_id}")).json()
         return seen
 
-    seen = (await alone.events("GET", f"/{event_id}")).json()
+    seen = (await events_api.events("GET", f"/{event_id}")).json()
     assert (seen["endDate"], seen["timeZone"]) == (end, "Europe/Rome")
     assert (await after())["endDate"] == end
     assert (await after(date=later))["endDate"] == later_end
@@ -160,16 +172,18 @@ async def test_an_event_has_an_end_and_the_zone_of_its_place(alone: Alone, maker
     ],
 )
 async def test_a_wrong_end_is_named(
-    alone: Alone, maker: Person, fields: dict[str, Any], field: str
+    events_api: Backend, maker: Person, fields: dict[str, Any], field: str
 ) -> None:
-    answer = await alone.post_event(maker, **fields)
+    answer = await events_api.post_event(maker, **fields)
     assert (answer.status_code, answer.json()["error"].startswith(f"{field}: ")) == (400, True)
 
 
-async def test_days_are_those_of_the_caller_or_of_the_place(alone: Alone) -> None:
+async def test_days_are_those_of_the_caller_or_of_the_place(events_api: Backend) -> None:
     organizer = f"org-{uuid.uuid4()}"
     for number in range(3):
-        await add(alone, organizer, utc_now() + timedelta(days=number + 1), time_zone="Asia/Tokyo")
+        await add(
+            events_api, organizer, utc_now() + timedelta(days=number + 1), time_zone="Asia/Tokyo"
+        )
     asked = {"organizationId": organizer, "facets": "date"}
     for query, zone in (
         ({}, "Asia/Tokyo"),
@@ -177,14 +191,14 @@ async def test_days_are_those_of_the_caller_or_of_the_place(alone: Alone) -> Non
         ({"near": "44.14,12.24"}, "Europe/Rome"),
         ({"title": "nowhere"}, "UTC"),
     ):
-        page = (await alone.events("GET", "/search", params={**asked, **query})).json()
+        page = (await events_api.events("GET", "/search", params={**asked, **query})).json()
         assert page["timeZone"] == zone
         days = {one["value"]: one for one in page["facets"]["date"]}
         for name, day in days.items():
             if name in {"upcoming", "past"} or zone == "UTC":
                 continue
             narrowed = {**asked, "startDate": day["startDate"], "endDate": day["endDate"]}
-            total = (await alone.events("GET", "/search", params=narrowed)).json()["total"]
+            total = (await events_api.events("GET", "/search", params=narrowed)).json()["total"]
             assert total == day["count"], name
 
 
@@ -199,11 +213,11 @@ async def test_days_are_those_of_the_caller_or_of_the_place(alone: Alone) -> Non
     ],
 )
 async def test_a_city_is_labelled_as_it_is_written_most(
-    alone: Alone, maker: Person, spellings: list[str], label: str
+    events_api: Backend, maker: Person, spellings: list[str], label: str
 ) -> None:
     title = f"Citta{uuid.uuid4().hex[:8]}"
     for city in spellings:
-        await alone.create_event(maker, title=title, location={"city": city})
+        await events_api.create_event(maker, title=title, location={"city": city})
     asked = {"title": title, "facets": "cities"}
-    page = (await alone.events("GET", "/search", params=asked)).json()
+    page = (await events_api.events("GET", "/search", params=asked)).json()
     assert page["facets"]["cities"] == [{"value": label, "count": len(spellings)}]

@@ -5,6 +5,8 @@ import sys
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+import pytest
+
 from client import Client, eventually
 from local.configuration import ROOT
 from services.events.domain.event import TAGS
@@ -100,6 +102,7 @@ async def check_reviews(product: Client) -> None:
     ) == sorted(REVIEWS.values())
 
 
+@pytest.mark.long
 async def test_it_goes_in_once_whole(product: Client) -> None:
     gateway = f"http://{product.servers.setup.site.host}"
     code, said = await run(gateway)

@@ -189,6 +189,7 @@ async def test_ten_tickets_cost_less_than_counting_to_five_million(printer: PdfP
     assert min(ratios) < 5, ratios
 
 
+@pytest.mark.system
 def test_large_documents_leave_no_memory_behind(printer: PdfPrinter) -> None:
     sizes = []
     for run in range(6):

@@ -51,7 +51,7 @@ def built() -> Path:
     if not program.exists():
         go = shutil.which("go")
         if go is None:
-            pytest.skip("there is no Go to build Stripe's mock with")
+            pytest.fail("go is not on the PATH: install Go, which builds stripe-mock")
         folder.mkdir(parents=True, exist_ok=True)
         environment = {**os.environ, "GOBIN": str(folder)}
         subprocess.run(
@@ -107,6 +107,7 @@ def paid_order() -> Order:
     return replace(order, checkout=checkout, payment=payment, refund_due=1_000)
 
 
+@pytest.mark.system
 async def test_stripe_takes_every_parameter_that_is_sent(provider: StripePayments) -> None:
     order = paid_order()
     page = await provider.open(order, CANCEL)
@@ -118,6 +119,7 @@ async def test_stripe_takes_every_parameter_that_is_sent(provider: StripePayment
     assert (await provider._with_outcome(Payment(id="pi_1", is_processing=True))).has_ended
 
 
+@pytest.mark.system
 async def test_a_parameter_that_stripe_does_not_know_is_refused(
     provider: StripePayments, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -131,6 +133,7 @@ async def test_a_parameter_that_stripe_does_not_know_is_refused(
     assert await provider._find_page(paid_order(), CANCEL) is None
 
 
+@pytest.mark.system
 async def test_the_provider_is_down_from_a_call_that_fails_until_it_answers() -> None:
     async with provider_at(port := free_port()) as provider:
         await provider.ping()

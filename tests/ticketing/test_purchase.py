@@ -11,7 +11,6 @@ import sys
 import time
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import httpx
 import pypdfium2
@@ -20,7 +19,8 @@ import zxingcpp
 from joserfc.jwk import KeySet
 
 from benchmarks.measuring.http_client import connections, request
-from client import Client, Person, eventually
+from client import Person, eventually
+from in_process.backend import Backend
 from services.kit.storage.mongo import Mongo
 from services.ticketing.__main__ import statement
 
@@ -28,20 +28,20 @@ ROOT = Path(__file__).parents[2]
 
 
 @pytest.fixture(scope="module")
-async def night(product: Client) -> tuple[Person, str, str]:
+async def night(backend: Backend) -> tuple[Person, str, str]:
     """An organization, its event, and what it sells."""
-    club = await product.register("organization")
+    club = await backend.register("organization")
 
     async def posted() -> httpx.Response | None:
-        answer = await product.post_event(club, title="Notte Bianca")
+        answer = await backend.post_event(club, title="Notte Bianca")
         return answer if answer.status_code == 201 else None
 
     event_id = str((await eventually(posted)).json()["eventId"])
-    return club, event_id, await product.sell(club, event_id)
+    return club, event_id, await backend.sell(club, event_id)
 
 
-async def pdf(product: Client, path: str, buyer: Person) -> bytes:
-    answer = await product.ticketing("GET", path, headers=buyer.auth)
+async def pdf(backend: Backend, path: str, buyer: Person) -> bytes:
+    answer = await backend.ticketing("GET", path, headers=buyer.auth)
     assert (answer.status_code, answer.headers["content-type"]) == (200, "application/pdf")
     return answer.content
 
@@ -54,55 +54,52 @@ def codes(document: bytes) -> list[str]:
 
 
 async def test_two_tickets_are_bought_after_a_declined_card_and_let_in_once(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     club, event_id, type_id = night
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, type_id, count=2)).json()
-    page = await product.http.get(
-        begun["redirectUrl"].replace("payments.localhost", "127.0.0.1"),
-        headers={"Host": begun["redirectUrl"].split("/")[2]},
-    )
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, type_id, count=2)).json()
+    page = await backend.payment_page("GET", begun["redirectUrl"])
     assert "30.00 USD" in page.text
-    declined = await product.choose(begun["redirectUrl"], "decline")
+    declined = await backend.choose(begun["redirectUrl"], "decline")
     assert "declined=1" in declined.headers["location"]
-    clicks = [product.choose(begun["redirectUrl"], "pay") for _ in range(2)]
+    clicks = [backend.choose(begun["redirectUrl"], "pay") for _ in range(2)]
     paid = await asyncio.gather(*clicks)
     assert {one.headers["location"] for one in paid} == {
-        f"http://{product.servers.setup.site.host}/event"
+        f"http://{backend.servers.setup.site.host}/event"
     }
-    order = await product.order(buyer, begun["orderId"], "COMPLETED")
+    order = await backend.order(buyer, begun["orderId"], "COMPLETED")
     assert len(order["ticketIds"]) == 2
-    found = codes(await pdf(product, f"/users/{buyer.id}/events/{event_id}/pdf", buyer))
+    found = codes(await pdf(backend, f"/users/{buyer.id}/events/{event_id}/pdf", buyer))
     assert len(set(found)) == 2
     place, _, signature = found[0].partition("?s=")
     ticket = place.rpartition("/")[2]
     for signed, expected in ((signature[:-4] + "AAAA", 403), (signature, 200)):
-        answer = await product.ticketing(
+        answer = await backend.ticketing(
             "PUT", f"/tickets/{ticket}/verify", params={"s": signed}, headers=club.auth
         )
         assert answer.status_code == expected, answer.text
-    again = await product.ticketing("PUT", f"/tickets/{ticket}/verify", headers=club.auth)
+    again = await backend.ticketing("PUT", f"/tickets/{ticket}/verify", headers=club.auth)
     assert (again.status_code, again.json()) == (200, False)
-    told = await product.ticketing(
+    told = await backend.ticketing(
         "POST", f"/tickets/{ticket}/admission", json={}, headers=club.auth
     )
     assert (told.json()["refusal"], told.json()["attendeeName"]) == ("used", buyer.username)
 
 
 async def test_a_check_whose_answer_was_lost_admits_again_and_no_other_does(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     club, _, type_id = night
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, type_id)).json()
-    await product.choose(begun["redirectUrl"], "pay")
-    order = await product.order(buyer, begun["orderId"], "COMPLETED")
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, type_id)).json()
+    await backend.choose(begun["redirectUrl"], "pay")
+    order = await backend.order(buyer, begun["orderId"], "COMPLETED")
 
     async def check(key: str | None) -> tuple[int, bool | None]:
         headers = club.auth | ({} if key is None else {"Idempotency-Key": key})
         path = f"/tickets/{order['ticketIds'][0]}/admission"
-        answer = await product.ticketing("POST", path, json={}, headers=headers)
+        answer = await backend.ticketing("POST", path, json={}, headers=headers)
         return answer.status_code, answer.json().get("admitted")
 
     assert await check("k" * 256) == (400, None)
@@ -113,40 +110,38 @@ async def test_a_check_whose_answer_was_lost_admits_again_and_no_other_does(
 
 @pytest.mark.parametrize(("is_paid", "status"), [(False, "CANCELLED"), (True, "COMPLETED")])
 async def test_an_order_that_is_given_up_frees_its_place_unless_it_was_just_paid(
-    product: Client, night: tuple[Person, str, str], *, is_paid: bool, status: str
+    backend: Backend, night: tuple[Person, str, str], *, is_paid: bool, status: str
 ) -> None:
     club, event_id, _ = night
-    buyer = await product.register()
-    type_id = await product.sell(club, event_id, type=f"Only one, {status}", quantity=1)
-    begun = (await product.checkout(buyer, type_id)).json()
+    buyer = await backend.register()
+    type_id = await backend.sell(club, event_id, type=f"Only one, {status}", quantity=1)
+    begun = (await backend.checkout(buyer, type_id)).json()
     if is_paid:
-        await product.choose(begun["redirectUrl"], "pay")
+        await backend.choose(begun["redirectUrl"], "pay")
     path = f"/orders/{begun['orderId']}/cancellation"
     for _ in range(2):
-        answer = await product.ticketing("POST", path, headers=buyer.auth)
+        answer = await backend.ticketing("POST", path, headers=buyer.auth)
         assert answer.json()["status"]["value"] == status
-    another = await product.checkout(await product.register(), type_id)
+    another = await backend.checkout(await backend.register(), type_id)
     assert another.status_code == (409 if is_paid else 201)
 
 
 async def test_who_gives_up_frees_the_tickets_by_the_pages_own_link(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     club, event_id, _ = night
-    buyer = await product.register()
-    type_id = await product.sell(club, event_id, type="Last one", quantity=1)
-    begun = (await product.checkout(buyer, type_id)).json()
-    assert (await product.checkout(buyer, type_id)).json()["orderId"] == begun["orderId"]
-    assert (await product.checkout(await product.register(), type_id)).status_code == 409
-    host = {"Host": begun["redirectUrl"].split("/")[2]}
-    address = begun["redirectUrl"].replace("payments.localhost", "127.0.0.1")
-    page = (await product.http.get(address, headers=host)).text
+    buyer = await backend.register()
+    type_id = await backend.sell(club, event_id, type="Last one", quantity=1)
+    begun = (await backend.checkout(buyer, type_id)).json()
+    assert (await backend.checkout(buyer, type_id)).json()["orderId"] == begun["orderId"]
+    assert (await backend.checkout(await backend.register(), type_id)).status_code == 409
+    page = (await backend.payment_page("GET", begun["redirectUrl"])).text
     link = page.partition("<p><a href='")[2].partition("'")[0].replace("&amp;", "&")
     path = "/checkout-sessions/" + link.partition("/checkout-sessions/")[2]
-    left = await product.ticketing("GET", path)
+    left = await backend.ticketing("GET", path)
     assert left.headers["location"].endswith("/event/purchase")
-    assert (await product.order(buyer, begun["orderId"], "CANCELLED"))["ticketIds"]
-    assert (await product.checkout(buyer, type_id)).status_code == 201
+    assert (await backend.order(buyer, begun["orderId"], "CANCELLED"))["ticketIds"]
+    assert (await backend.checkout(buyer, type_id)).status_code == 201
 
 
 @pytest.mark.parametrize(
@@ -155,14 +150,14 @@ async def test_who_gives_up_frees_the_tickets_by_the_pages_own_link(
         ({"saleStart": "0001-01-01T00:00:00+23:59"}, "saleStart"),
         ({"saleEnd": "9999-12-31T23:59:59-23:00"}, "saleEnd"),
         ({"phases": [{"until": "9999-12-31T23:59:59-23:00", "price": 1}]}, "phases"),
-        ({"phases": [{"until": "2027-01-01T00:00:00Z", "price": 1000.01}]}, "phases"),
+        ({"phases": [{"until": "2099-01-01T00:00:00Z", "price": 1000.01}]}, "phases"),
     ],
 )
 async def test_a_new_type_has_real_dates_and_prices(
-    product: Client, night: tuple[Person, str, str], change: dict[str, Any], field: str
+    backend: Backend, night: tuple[Person, str, str], change: dict[str, Any], field: str
 ) -> None:
     club, event_id, _ = night
-    answer = await product.ticketing(
+    answer = await backend.ticketing(
         "POST",
         f"/events/{event_id}/ticket-types",
         headers=club.auth,
@@ -172,7 +167,7 @@ async def test_a_new_type_has_real_dates_and_prices(
     assert field in answer.text
 
 
-async def test_nobody_is_led_to_a_foreign_host(product: Client) -> None:
+async def test_nobody_is_led_to_a_foreign_host(backend: Backend) -> None:
     for foreign in (
         "https://evil.example/",
         "//evil.example",
@@ -181,17 +176,17 @@ async def test_nobody_is_led_to_a_foreign_host(product: Client) -> None:
         "http://localhost:80\\.evil.example/",
         "http://localhost:abc/",
     ):
-        answer = await product.ticketing(
+        answer = await backend.ticketing(
             "GET", "/checkout-sessions/cs_x/cancel", params={"redirect_to": foreign}
         )
         assert answer.status_code == 302
-        assert answer.headers["location"] == f"http://{product.servers.setup.site.host}/"
+        assert answer.headers["location"] == f"http://{backend.servers.setup.site.host}/"
 
 
 async def test_who_has_paid_is_not_led_to_a_foreign_host(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
-    buyer = await product.register()
+    buyer = await backend.register()
     body = {
         "userId": buyer.id,
         "items": [{"ticketTypeId": night[2], "attendeeName": "Ada"}],
@@ -199,82 +194,82 @@ async def test_who_has_paid_is_not_led_to_a_foreign_host(
         "cancelUrl": "http://localhost/",
     }
     path = "/checkout-sessions"
-    begun = await product.ticketing("POST", path, json=body, headers=buyer.auth)
+    begun = await backend.ticketing("POST", path, json=body, headers=buyer.auth)
     assert begun.status_code == 201, begun.text
-    paid = await product.choose(begun.json()["redirectUrl"], "pay")
+    paid = await backend.choose(begun.json()["redirectUrl"], "pay")
     assert "evil.example" not in paid.text
 
 
 async def test_a_look_at_the_way_out_of_a_purchase_ends_nothing(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, night[2])).json()
-    page = await product.gateway("GET", urlsplit(begun["redirectUrl"]).path, host="payments")
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, night[2])).json()
+    page = await backend.payment_page("GET", begun["redirectUrl"])
     (token,) = re.findall(r"token=([^'&]+)'", page.text)
     for method, status in (("HEAD", "PENDING"), ("GET", "CANCELLED")):
         path = f"/checkout-sessions/cs_x/cancel?token={token}"
-        assert (await product.ticketing(method, path)).status_code == 302
+        assert (await backend.ticketing(method, path)).status_code == 302
         order = f"/orders/{begun['orderId']}"
-        shown = await product.ticketing("GET", order, headers=buyer.auth)
+        shown = await backend.ticketing("GET", order, headers=buyer.auth)
         assert shown.json()["status"]["value"] == status
 
 
 async def test_slow_money_and_a_refund_at_the_provider_are_followed(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     _, _, type_id = night
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, type_id)).json()
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, type_id)).json()
     page = begun["redirectUrl"]
-    await product.choose(page, "slow")
+    await backend.choose(page, "slow")
 
     async def waits() -> bool:
         path = f"/orders/{begun['orderId']}"
         return bool(
-            (await product.ticketing("GET", path, headers=buyer.auth)).json().get("isProcessing")
+            (await backend.ticketing("GET", path, headers=buyer.auth)).json().get("isProcessing")
         )
 
     await eventually(waits)
-    await product.choose(page, "arrive")
-    order = await product.order(buyer, begun["orderId"], "COMPLETED")
-    await product.choose(page, "refund")
-    order = await product.order(buyer, begun["orderId"], "CANCELLED")
+    await backend.choose(page, "arrive")
+    order = await backend.order(buyer, begun["orderId"], "COMPLETED")
+    await backend.choose(page, "refund")
+    order = await backend.order(buyer, begun["orderId"], "CANCELLED")
     assert order["refunded"] == {"amount": 15.0, "currency": "USD"}
-    ticket = await product.ticketing("GET", f"/tickets/{order['ticketIds'][0]}", headers=buyer.auth)
+    ticket = await backend.ticketing("GET", f"/tickets/{order['ticketIds'][0]}", headers=buyer.auth)
     assert ticket.json()["status"] == {"value": "REFUNDED"}
 
 
 async def test_an_organization_pays_a_ticket_back(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     club, _, type_id = night
-    buyer = await product.register()
-    order = await product.buy(buyer, type_id, 2)
+    buyer = await backend.register()
+    order = await backend.buy(buyer, type_id, 2)
     path, body = f"/orders/{order['id']}/refund", {"ticketIds": order["ticketIds"][:1]}
-    done = await product.ticketing("POST", path, json=body, headers=club.auth)
+    done = await backend.ticketing("POST", path, json=body, headers=club.auth)
     assert done.json()["refunded"] == {"amount": 15.0, "currency": "USD"}
-    again = await product.ticketing("POST", path, json=body, headers=club.auth)
+    again = await backend.ticketing("POST", path, json=body, headers=club.auth)
     assert again.status_code == 409
 
 
-async def test_an_empty_body_asks_for_all(product: Client, night: tuple[Person, str, str]) -> None:
+async def test_an_empty_body_asks_for_all(backend: Backend, night: tuple[Person, str, str]) -> None:
     club, _, type_id = night
-    order = await product.buy(await product.register(), type_id, 2)
+    order = await backend.buy(await backend.register(), type_id, 2)
     headers = {**club.auth, "Content-Type": "application/json"}
     let_in = f"/tickets/{order['ticketIds'][0]}/admission"
-    assert (await product.ticketing("POST", let_in, headers=headers)).json()["admitted"]
-    done = await product.ticketing("POST", f"/orders/{order['id']}/refund", headers=headers)
+    assert (await backend.ticketing("POST", let_in, headers=headers)).json()["admitted"]
+    done = await backend.ticketing("POST", f"/orders/{order['id']}/refund", headers=headers)
     assert done.json()["refunded"] == {"amount": 15.0, "currency": "USD"}
 
 
 async def test_many_changes_of_a_type_at_once_are_made_or_put_off(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     club, event_id, _ = night
-    type_id = await product.sell(club, event_id, type="CHANGED")
+    type_id = await backend.sell(club, event_id, type="CHANGED")
     asked = [
-        product.ticketing(
+        backend.ticketing(
             "PUT",
             f"/ticket-types/{type_id}",
             headers=club.auth,
@@ -285,47 +280,47 @@ async def test_many_changes_of_a_type_at_once_are_made_or_put_off(
     assert {answer.status_code for answer in await asyncio.gather(*asked)} <= {200, 429}
 
 
-async def test_a_misspelt_parameter_is_told_which_there_are(product: Client) -> None:
-    answer = await product.ticketing("GET", "/events", params={"price": "1"})
+async def test_a_misspelt_parameter_is_told_which_there_are(backend: Backend) -> None:
+    answer = await backend.ticketing("GET", "/events", params={"price": "1"})
     assert answer.status_code == 400
     assert "expected one of currency, limit, maxPrice, minPrice, offset" in answer.text
     assert "types" not in answer.text
 
 
 async def test_a_disputed_ticket_is_told_from_one_that_was_paid_back(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, night[2])).json()
-    await product.choose(begun["redirectUrl"], "pay")
-    await product.order(buyer, begun["orderId"], "COMPLETED")
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, night[2])).json()
+    await backend.choose(begun["redirectUrl"], "pay")
+    await backend.order(buyer, begun["orderId"], "COMPLETED")
 
     async def disputed() -> list[str]:
-        answer = await product.ticketing("GET", f"/users/{buyer.id}/tickets", headers=buyer.auth)
+        answer = await backend.ticketing("GET", f"/users/{buyer.id}/tickets", headers=buyer.auth)
         return [one["status"]["value"] for one in answer.json()["items"] if one.get("isDisputed")]
 
     assert await disputed() == []
-    await product.choose(begun["redirectUrl"], "dispute")
+    await backend.choose(begun["redirectUrl"], "dispute")
     assert await eventually(disputed) == ["CANCELLED"]
 
 
-async def webhook(product: Client, body: str, *, age: int = 0, key: str = "") -> int:
+async def webhook(backend: Backend, body: str, *, age: int = 0, key: str = "") -> int:
     """Send a body that was signed `age` seconds ago, and return the status."""
-    key = key or product.servers.setup.site.secret("payments")["webhookSecret"]
+    key = key or backend.servers.setup.site.secret("payments")["webhookSecret"]
     at = int(time.time()) - age
     signed = hmac.digest(key.encode(), f"{at}.{body}".encode(), hashlib.sha256).hex()
     headers = {"stripe-signature": f"t={at},v1={signed}"}
-    answer = await product.ticketing("POST", "/webhooks/stripe", content=body, headers=headers)
+    answer = await backend.ticketing("POST", "/webhooks/stripe", content=body, headers=headers)
     return answer.status_code
 
 
 @pytest.mark.parametrize("seed", range(3))
 async def test_webhooks_five_times_shuffled_and_a_week_late_give_one_set_of_tickets(
-    product: Client, night: tuple[Person, str, str], seed: int
+    backend: Backend, night: tuple[Person, str, str], seed: int
 ) -> None:
     _, event_id, type_id = night
-    buyer = await product.register()
-    begun = (await product.checkout(buyer, type_id, count=2)).json()
+    buyer = await backend.register()
+    begun = (await backend.checkout(buyer, type_id, count=2)).json()
     order_id = begun["orderId"]
     session = {
         "id": begun["sessionId"],
@@ -345,8 +340,8 @@ async def test_webhooks_five_times_shuffled_and_a_week_late_give_one_set_of_tick
         for kind, status in (("completed", "unpaid"), ("async_payment_succeeded", "paid"))
     ]
     bodies = random.Random(seed).sample([*map(json.dumps, events)] * 5, 10)  # noqa: S311 - no secret
-    assert set(await asyncio.gather(*(webhook(product, body) for body in bodies))) == {200}
-    url = product.servers.environment("ticketing")["MONGO_URL"]
+    assert set(await asyncio.gather(*(webhook(backend, body) for body in bodies))) == {200}
+    url = backend.servers.environment("ticketing")["MONGO_URL"]
     database = Mongo(url, service="test")
 
     async def is_taken_in() -> bool:
@@ -359,42 +354,42 @@ async def test_webhooks_five_times_shuffled_and_a_week_late_give_one_set_of_tick
         assert await database["outbox"].count_documents(confirmed) == 1
     finally:
         await database.close()
-    assert len((await product.order(buyer, order_id, "COMPLETED"))["ticketIds"]) == 2
+    assert len((await backend.order(buyer, order_id, "COMPLETED"))["ticketIds"]) == 2
     assert (await statement(url, event_id)).problems == []
 
 
-async def test_news_is_taken_from_the_provider_only(product: Client) -> None:
+async def test_news_is_taken_from_the_provider_only(backend: Backend) -> None:
     event = {"id": "evt_x", "object": "event", "type": "payout.paid", "data": {"object": {}}}
     body, now = json.dumps(event), int(time.time())
-    assert await webhook(product, body) == 200
-    assert await webhook(product, body, key="whsec_other") == 400
-    assert await webhook(product, body, age=3_600) == 400
+    assert await webhook(backend, body) == 200
+    assert await webhook(backend, body, key="whsec_other") == 400
+    assert await webhook(backend, body, age=3_600) == 400
     foreign = {"stripe-signature": f"t={now},v1=é".encode()}
-    answer = await product.ticketing("POST", "/webhooks/stripe", content=body, headers=foreign)
+    answer = await backend.ticketing("POST", "/webhooks/stripe", content=body, headers=foreign)
     assert answer.status_code == 400
 
 
-async def test_others_hear_of_an_order(product: Client, night: tuple[Person, str, str]) -> None:
+async def test_others_hear_of_an_order(backend: Backend, night: tuple[Person, str, str]) -> None:
     """Interactions knows who goes, and events that it is no free night."""
     _, event_id, type_id = night
-    buyer = await product.register()
-    await product.buy(buyer, type_id)
+    buyer = await backend.register()
+    await backend.buy(buyer, type_id)
 
     async def goes() -> bool:
-        answer = await product.interactions("GET", f"/users/{buyer.id}/participations/{event_id}")
+        answer = await backend.interactions("GET", f"/users/{buyer.id}/participations/{event_id}")
         found: dict[str, Any] = answer.json() if answer.is_success else {}
         return bool(found.get("hasParticipated", found.get("participated")))
 
     await eventually(goes)
-    assert (await product.events("GET", f"/{event_id}")).json()["isFree"] is False
+    assert (await backend.events("GET", f"/{event_id}")).json()["isFree"] is False
 
 
 async def test_an_events_accounts_are_printed(
-    product: Client, night: tuple[Person, str, str]
+    backend: Backend, night: tuple[Person, str, str]
 ) -> None:
     _, event_id, type_id = night
-    await product.buy(await product.register(), type_id)
-    place = {"MONGO_URL": product.servers.environment("ticketing")["MONGO_URL"]}
+    await backend.buy(await backend.register(), type_id)
+    place = {"MONGO_URL": backend.servers.environment("ticketing")["MONGO_URL"]}
     command = (sys.executable, "-m", "services", "statement", event_id)
     run = await asyncio.create_subprocess_exec(
         *command, cwd=ROOT, env={**os.environ, **place}, stdout=asyncio.subprocess.PIPE
@@ -407,12 +402,12 @@ async def test_an_events_accounts_are_printed(
 
 
 async def test_the_simulation_answers_beside_the_idle_connections_of_many_replicas(
-    product: Client,
+    backend: Backend,
 ) -> None:
-    port = product.servers.setup.site.ports["payments"]
+    port = backend.servers.setup.site.ports["payments"]
     async with connections(port, 300) as lines, asyncio.timeout(5):
         assert await lines[-1].status(request("GET", "/nothing", {})) == 404
 
 
-async def test_the_keys_of_tickets_are_a_jwk_set(product: Client) -> None:
-    assert KeySet.import_key_set((await product.ticketing("GET", "/ticket-keys")).json()).keys
+async def test_the_keys_of_tickets_are_a_jwk_set(backend: Backend) -> None:
+    assert KeySet.import_key_set((await backend.ticketing("GET", "/ticket-keys")).json()).keys

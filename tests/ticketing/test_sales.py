@@ -6,7 +6,8 @@ import io
 import pytest
 from msgspec.structs import replace
 
-from client import Client, eventually
+from client import eventually
+from in_process.backend import Backend
 from services.kit.storage.mongo import Mongo
 from services.kit.web.paging import Window
 from services.ticketing.domain.orders import SOLD, Dispute, Payment, balances, refunded
@@ -33,29 +34,29 @@ def test_no_cell_is_a_formula_wherever_a_spreadsheet_begins_one(name: str, writt
 
 
 async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
-    product: Client,
+    backend: Backend,
 ) -> None:
-    club, buyer = await product.register("organization"), await product.register()
-    event_id = await product.create_event(club)
-    regular = await product.sell(club, event_id, quantity=10)
-    free = await product.sell(club, event_id, type="=1+1", price=0, quantity=5)
-    used = (await product.buy(buyer, regular, 2))["ticketIds"][0]
-    back = await product.buy(buyer, regular)
-    assert (await product.checkout(buyer, free)).status_code == 201
-    assert (await product.checkout(buyer, regular, count=3)).status_code == 201
+    club, buyer = await backend.register("organization"), await backend.register()
+    event_id = await backend.create_event(club)
+    regular = await backend.sell(club, event_id, quantity=10)
+    free = await backend.sell(club, event_id, type="=1+1", price=0, quantity=5)
+    used = (await backend.buy(buyer, regular, 2))["ticketIds"][0]
+    back = await backend.buy(buyer, regular)
+    assert (await backend.checkout(buyer, free)).status_code == 201
+    assert (await backend.checkout(buyer, regular, count=3)).status_code == 201
     path = f"/tickets/{used}/verify"
-    assert (await product.ticketing("PUT", path, headers=club.auth)).json() is True
+    assert (await backend.ticketing("PUT", path, headers=club.auth)).json() is True
     path = f"/orders/{back['id']}/refund"
-    refund = await product.ticketing("POST", path, headers=club.auth)
+    refund = await backend.ticketing("POST", path, headers=club.auth)
     assert refund.status_code == 200, refund.text
 
     async def settled() -> bool:
-        shown = (await product.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
+        shown = (await backend.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
         return bool(shown["types"][0]["refunded"] == 1)
 
     night = f"/events/{event_id}"
     await eventually(settled)
-    sales = (await product.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
+    sales = (await backend.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
     first, second = sales["types"]
     assert first | {"id": regular, "capacity": 10, "free": 5, "held": 3, "sold": 2} == first
     assert (first["admitted"], first["refunded"], first["revenue"]["amount"]) == (1, 1, 30)
@@ -64,10 +65,10 @@ async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
     assert [(day["sold"], day["revenue"]["amount"]) for day in sales["days"]] == [(3, 30)]
 
     asked = {"limit": "2", "offset": "1"}
-    page = await product.ticketing("GET", f"{night}/attendees", params=asked, headers=club.auth)
+    page = await backend.ticketing("GET", f"{night}/attendees", params=asked, headers=club.auth)
     assert (page.json()["totalItems"], len(page.json()["items"])) == (3, 2)
     assert page.json()["items"][0]["orderId"] != back["id"]
-    answer = await product.ticketing("GET", f"{night}/attendees/csv", headers=club.auth)
+    answer = await backend.ticketing("GET", f"{night}/attendees/csv", headers=club.auth)
     assert answer.headers["content-type"] == "text/csv; charset=utf-8"
     assert answer.text.startswith("\ufeff")  # by which spreadsheets know the encoding
     rows = list(csv.DictReader(io.StringIO(answer.text.removeprefix("\ufeff"))))
@@ -77,35 +78,35 @@ async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
     assert [row["ticket"] for row in rows[1:]] == [one["ticketId"] for one in page.json()["items"]]
 
 
-async def test_who_was_let_in_and_paid_back_is_a_guest_in_every_figure(product: Client) -> None:
-    club, buyer = await product.register("organization"), await product.register()
-    event_id = await product.create_event(club)
-    order = await product.buy(buyer, await product.sell(club, event_id), 2)
+async def test_who_was_let_in_and_paid_back_is_a_guest_in_every_figure(backend: Backend) -> None:
+    club, buyer = await backend.register("organization"), await backend.register()
+    event_id = await backend.create_event(club)
+    order = await backend.buy(buyer, await backend.sell(club, event_id), 2)
     used, night = order["ticketIds"][0], f"/events/{event_id}"
-    await product.ticketing("PUT", f"/tickets/{used}/verify", headers=club.auth)
+    await backend.ticketing("PUT", f"/tickets/{used}/verify", headers=club.auth)
     path = f"/orders/{order['id']}/refund"
-    refund = await product.ticketing("POST", path, json={"ticketIds": [used]}, headers=club.auth)
+    refund = await backend.ticketing("POST", path, json={"ticketIds": [used]}, headers=club.auth)
     assert refund.status_code == 200, refund.text
-    sales = (await product.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
+    sales = (await backend.ticketing("GET", f"{night}/sales", headers=club.auth)).json()
     for figures in (sales, *sales["types"], *sales["days"]):
         assert (figures["sold"], figures["revenue"]["amount"]) == (2, 15)
-    guests = (await product.ticketing("GET", f"{night}/attendees", headers=club.auth)).json()
+    guests = (await backend.ticketing("GET", f"{night}/attendees", headers=club.auth)).json()
     assert [one["status"]["value"] for one in guests["items"]] == ["REFUNDED", "ACTIVE"]
 
 
-async def test_what_the_provider_paid_back_is_no_revenue(product: Client) -> None:
-    club, buyer = await product.register("organization"), await product.register()
-    event_id = await product.create_event(club)
-    type_id = await product.sell(club, event_id)
-    begun = (await product.checkout(buyer, type_id)).json()
-    await product.choose(begun["redirectUrl"], "pay")
-    ticket = (await product.order(buyer, begun["orderId"], "COMPLETED"))["ticketIds"][0]
-    verified = await product.ticketing("PUT", f"/tickets/{ticket}/verify", headers=club.auth)
+async def test_what_the_provider_paid_back_is_no_revenue(backend: Backend) -> None:
+    club, buyer = await backend.register("organization"), await backend.register()
+    event_id = await backend.create_event(club)
+    type_id = await backend.sell(club, event_id)
+    begun = (await backend.checkout(buyer, type_id)).json()
+    await backend.choose(begun["redirectUrl"], "pay")
+    ticket = (await backend.order(buyer, begun["orderId"], "COMPLETED"))["ticketIds"][0]
+    verified = await backend.ticketing("PUT", f"/tickets/{ticket}/verify", headers=club.auth)
     assert verified.json() is True
-    await product.choose(begun["redirectUrl"], "refund")
-    await product.order(buyer, begun["orderId"], "CANCELLED")
+    await backend.choose(begun["redirectUrl"], "refund")
+    await backend.order(buyer, begun["orderId"], "CANCELLED")
     night = f"/events/{event_id}/sales"
-    sales = (await product.ticketing("GET", night, headers=club.auth)).json()
+    sales = (await backend.ticketing("GET", night, headers=club.auth)).json()
     assert (sales["sold"], sales["revenue"]["amount"]) == (1, 0)
     assert [day["revenue"]["amount"] for day in sales["days"]] == [0]
 
@@ -135,20 +136,20 @@ async def test_revenue_is_what_the_ledger_has_for_good_tickets(
     assert (good, [day.amount for day in await sales.days("event", "UTC")]) == ([booked], [booked])
 
 
-async def test_a_type_that_was_withdrawn_has_no_places_left(product: Client) -> None:
-    club = await product.register("organization")
-    event_id = await product.create_event(club)
-    withdrawn = await product.sell(club, event_id, quantity=500)
-    await product.ticketing("DELETE", f"/ticket-types/{withdrawn}", headers=club.auth)
-    sales = await product.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
+async def test_a_type_that_was_withdrawn_has_no_places_left(backend: Backend) -> None:
+    club = await backend.register("organization")
+    event_id = await backend.create_event(club)
+    withdrawn = await backend.sell(club, event_id, quantity=500)
+    await backend.ticketing("DELETE", f"/ticket-types/{withdrawn}", headers=club.auth)
+    sales = await backend.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
     assert [one["free"] for one in sales.json()["types"]] == [0]
 
 
-async def test_days_are_counted_in_a_zone_that_is_newer_than_the_database(product: Client) -> None:
-    club, buyer = await product.register("organization"), await product.register()
-    event_id = await product.create_event(club, timeZone="America/Coyhaique")
-    await product.buy(buyer, await product.sell(club, event_id))
-    sales = await product.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
+async def test_days_are_counted_in_a_zone_that_is_newer_than_the_database(backend: Backend) -> None:
+    club, buyer = await backend.register("organization"), await backend.register()
+    event_id = await backend.create_event(club, timeZone="America/Coyhaique")
+    await backend.buy(buyer, await backend.sell(club, event_id))
+    sales = await backend.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)
     assert [day["sold"] for day in sales.json()["days"]] == [1]
 
 

@@ -1,7 +1,7 @@
 """Fakes of what users needs: its rows, Keycloak's accounts, counters, and other services."""
 
 import itertools
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
@@ -136,7 +136,7 @@ class Accounts(Remote):
     ``locked``, it takes every password for wrong.
     """
 
-    def __init__(self, database: Database, clock: Clock) -> None:
+    def __init__(self, database: Database, clock: Callable[[], datetime]) -> None:
         super().__init__(database)
         self._clock = clock
         self._numbers = itertools.count(1)

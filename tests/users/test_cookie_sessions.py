@@ -10,6 +10,7 @@ from litestar.testing import create_async_test_client
 
 from client import PASSWORD, Client, Person
 from fakes import Clock, Database
+from in_process.backend import Backend
 from services.users.application.sign_in import SignInUseCases
 from services.users.http.cookie_sessions import COOKIE, PageSessionController
 from users.fakes import Accounts
@@ -50,6 +51,7 @@ def check_secret(answer: httpx.Response) -> None:
     assert "refresh" not in answer.text.lower()
 
 
+@pytest.mark.journey
 async def test_signing_in_sets_a_cookie_for_these_routes_alone(product: Client) -> None:
     person = await product.register()
     site = product.servers.setup.site
@@ -69,23 +71,23 @@ async def test_signing_in_sets_a_cookie_for_these_routes_alone(product: Client) 
     check_secret(answer)
 
 
-async def test_the_cookie_is_for_https_alone_where_the_page_is(product: Client) -> None:
-    person = await product.register()
-    origin = product.servers.url("users").replace("http:", "https:")
+async def test_the_cookie_is_for_https_alone_where_the_page_is(backend: Backend) -> None:
+    person = await backend.register()
+    origin = backend.servers.url("users").replace("http:", "https:")
     body = {"username": person.username, "password": PASSWORD}
-    answer = await product.users("POST", "/session", json=body, headers={"Origin": origin})
+    answer = await backend.users("POST", "/session", json=body, headers={"Origin": origin})
     assert cookie(answer)["secure"] is True
-    assert not cookie(await begin(product, person))["secure"]
+    assert not cookie(await begin(backend, person))["secure"]
 
 
-async def test_registering_signs_the_page_in(product: Client) -> None:
+async def test_registering_signs_the_page_in(backend: Backend) -> None:
     name = f"u-{uuid.uuid4().hex[:10]}"
     body = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
-    answer = await ask(product, "POST", "/session/registration", **body, role="member")
+    answer = await ask(backend, "POST", "/session/registration", **body, role="member")
     assert answer.status_code == 201, answer.text
     assert answer.json()["account"]["username"] == name
     check_secret(answer)
-    renewed = await ask(product, "PUT", token=cookie(answer).value)
+    renewed = await ask(backend, "PUT", token=cookie(answer).value)
     assert renewed.json()["id"] == answer.json()["id"]
 
 
@@ -142,10 +144,10 @@ async def test_signing_out_takes_the_cookie_while_keycloak_is_away() -> None:
 @pytest.mark.parametrize("origin", ["http://elsewhere.example", "http://sub.127.0.0.1", "null", ""])
 @pytest.mark.parametrize(("method", "path"), ROUTES)
 async def test_pages_of_other_origins_are_refused(
-    product: Client, method: str, path: str, origin: str
+    backend: Backend, method: str, path: str, origin: str
 ) -> None:
     headers = {"Origin": origin} if origin else {}
-    answer = await product.users(method, path, headers=headers)
+    answer = await backend.users(method, path, headers=headers)
     assert (answer.status_code, answer.json()["code"]) == (403, "forbidden")
     assert "set-cookie" not in answer.headers
 

@@ -4,6 +4,7 @@ from typing import Any
 import pytest
 
 from client import PASSWORD, Client, eventually, picture
+from in_process.backend import Backend
 
 CHANGE: dict[str, Any] = {
     "accountDTO": {
@@ -18,35 +19,35 @@ CHANGE: dict[str, Any] = {
 }
 
 
-async def test_the_public_sees_the_name_and_the_owner_everything(product: Client) -> None:
-    person = await product.register()
-    public = (await product.users("GET", f"/{person.id}")).json()
+async def test_the_public_sees_the_name_and_the_owner_everything(backend: Backend) -> None:
+    person = await backend.register()
+    public = (await backend.users("GET", f"/{person.id}")).json()
     assert public["account"] == {"username": person.username}
-    own = (await product.users("GET", f"/{person.id}/", headers=person.auth)).json()
+    own = (await backend.users("GET", f"/{person.id}/", headers=person.auth)).json()
     assert own["account"]["email"] == person.email
-    other = await product.register()
-    seen = await product.users("GET", f"/{person.id}", headers=other.auth)
+    other = await backend.register()
+    seen = await backend.users("GET", f"/{person.id}", headers=other.auth)
     assert "email" not in seen.json()["account"]
 
 
-async def test_an_invalid_token_on_a_public_page_is_ignored(product: Client) -> None:
-    person = await product.register()
-    answer = await product.users("GET", f"/{person.id}", headers={"Authorization": "Bearer a.b.c"})
+async def test_an_invalid_token_on_a_public_page_is_ignored(backend: Backend) -> None:
+    person = await backend.register()
+    answer = await backend.users("GET", f"/{person.id}", headers={"Authorization": "Bearer a.b.c"})
     assert answer.status_code == 200
     assert "email" not in answer.json()["account"]
 
 
 @pytest.mark.parametrize("path", ["/nobody", "/%00", "/" + "x" * 300])
-async def test_unknown_and_malformed_ids_are_404(product: Client, path: str) -> None:
-    assert (await product.users("GET", path)).status_code == 404
+async def test_unknown_and_malformed_ids_are_404(backend: Backend, path: str) -> None:
+    assert (await backend.users("GET", path)).status_code == 404
 
 
-async def test_put_replaces_everything_right_after_registration(product: Client) -> None:
-    person = await product.register()
+async def test_put_replaces_everything_right_after_registration(backend: Backend) -> None:
+    person = await backend.register()
     path = f"/{person.id}"
-    done = await product.users("PUT", path, json=CHANGE, headers=person.auth)
+    done = await backend.users("PUT", path, json=CHANGE, headers=person.auth)
     assert (done.status_code, done.content) == (204, b"")
-    own = (await product.users("GET", path, headers=person.auth)).json()
+    own = (await backend.users("GET", path, headers=person.auth)).json()
     assert own["account"]["birthDate"] == "1990-01-01T00:00:00Z"
     assert own["account"]["gender"] == "other"
     assert own["account"]["username"] == person.username
@@ -56,8 +57,8 @@ async def test_put_replaces_everything_right_after_registration(product: Client)
         "accountDTO": {"darkMode": False, "language": "en", "birthDate": None},
         "profileDTO": {"name": "N", "contacts": []},
     }
-    assert (await product.users("PUT", path, json=bare, headers=person.auth)).status_code == 204
-    own = (await product.users("GET", path, headers=person.auth)).json()
+    assert (await backend.users("PUT", path, json=bare, headers=person.auth)).status_code == 204
+    own = (await backend.users("GET", path, headers=person.auth)).json()
     assert set(own["account"]) == {"username", "email", "darkMode", "language"}
     assert "bio" not in own["profile"]
 
@@ -84,36 +85,36 @@ async def test_put_replaces_everything_right_after_registration(product: Client)
     ],
 )
 async def test_a_wrong_change_names_the_field(
-    product: Client, change: dict[str, Any], word: str
+    backend: Backend, change: dict[str, Any], word: str
 ) -> None:
-    person = await product.register()
+    person = await backend.register()
     body = {**CHANGE, **change}
-    answer = await product.users("PUT", f"/{person.id}", json=body, headers=person.auth)
+    answer = await backend.users("PUT", f"/{person.id}", json=body, headers=person.auth)
     assert answer.status_code == 400
     assert word in answer.text
 
 
-async def test_only_the_owner_changes_a_profile(product: Client) -> None:
-    person, other = await product.register(), await product.register()
+async def test_only_the_owner_changes_a_profile(backend: Backend) -> None:
+    person, other = await backend.register(), await backend.register()
     path = f"/{person.id}"
-    assert (await product.users("PUT", path, json=CHANGE)).status_code == 401
-    assert (await product.users("PUT", path, json=CHANGE, headers=other.auth)).status_code == 403
-    assert (await product.users("DELETE", path)).status_code == 401
-    assert (await product.users("DELETE", path, headers=other.auth)).status_code == 403
+    assert (await backend.users("PUT", path, json=CHANGE)).status_code == 401
+    assert (await backend.users("PUT", path, json=CHANGE, headers=other.auth)).status_code == 403
+    assert (await backend.users("DELETE", path)).status_code == 401
+    assert (await backend.users("DELETE", path, headers=other.auth)).status_code == 403
 
 
-async def test_search_forgives_accents_and_its_has_more_is_true(product: Client) -> None:
+async def test_search_forgives_accents_and_its_has_more_is_true(backend: Backend) -> None:
     stem = "Ùltimo" + uuid.uuid4().hex[:8]
-    people = [await product.register("member", f"{stem} {n}") for n in range(3)]
-    await product.register("organization", f"{stem} org")
+    people = [await backend.register("member", f"{stem} {n}") for n in range(3)]
+    await backend.register("organization", f"{stem} org")
     query = {"prefix": f" {stem.upper().replace('Ù', 'u')} ", "limit": "2"}
-    first = (await product.users("GET", "/search", params=query)).json()
+    first = (await backend.users("GET", "/search", params=query)).json()
     assert [one["id"] for one in first["data"]] == [people[0].id, people[1].id]
     assert (first["limit"], first["offset"], first["hasMore"]) == (2, 0, True)
-    last = (await product.users("GET", "/search", params={**query, "offset": "2"})).json()
+    last = (await backend.users("GET", "/search", params={**query, "offset": "2"})).json()
     assert [one["role"] for one in last["data"]] == ["member", "organization"]
     assert last["hasMore"] is False
-    only = (await product.users("GET", "/search", params={**query, "role": "organization"})).json()
+    only = (await backend.users("GET", "/search", params={**query, "role": "organization"})).json()
     assert len(only["data"]) == 1
     assert only["hasMore"] is False
 
@@ -121,42 +122,43 @@ async def test_search_forgives_accents_and_its_has_more_is_true(product: Client)
 @pytest.mark.parametrize(
     "query", [{"limit": "0"}, {"limit": "x"}, {"offset": "-1"}, {"role": "admin"}]
 )
-async def test_a_wrong_search_is_400(product: Client, query: dict[str, str]) -> None:
-    answer = await product.users("GET", "/search", params=query)
+async def test_a_wrong_search_is_400(backend: Backend, query: dict[str, str]) -> None:
+    answer = await backend.users("GET", "/search", params=query)
     assert answer.status_code == 400
     assert next(iter(query)) in answer.text
 
 
-async def test_a_search_is_no_regular_expression_and_is_clamped(product: Client) -> None:
-    found = await product.users("GET", "/search", params={"prefix": ".*", "limit": "500"})
+async def test_a_search_is_no_regular_expression_and_is_clamped(backend: Backend) -> None:
+    found = await backend.users("GET", "/search", params={"prefix": ".*", "limit": "500"})
     assert found.json() == {"data": [], "limit": 20, "offset": 0, "hasMore": False}
 
 
-async def test_an_avatar_is_stored_shown_and_removed(product: Client) -> None:
-    person = await product.register()
+async def test_an_avatar_is_stored_shown_and_removed(backend: Backend) -> None:
+    person = await backend.register()
     path = f"/{person.id}/avatar"
     files = {"avatar": ("image.jpg", picture(), "image/jpeg")}
-    done = await product.users("POST", path, files=files, headers=person.auth)
+    done = await backend.users("POST", path, files=files, headers=person.auth)
     assert done.status_code == 200, done.text
     assert done.json()["avatarUrl"].endswith(f"/users/{person.id}/avatar.jpg")
-    seen = await product.media("GET", f"/users/{person.id}/avatar.jpg")
+    seen = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
     assert seen.content == picture()
     assert seen.headers["content-type"] == "image/jpeg"
     for _ in range(2):
-        assert (await product.users("DELETE", path, headers=person.auth)).status_code == 204
-    shown = (await product.users("GET", f"/{person.id}")).json()["profile"]["avatar"]
+        assert (await backend.users("DELETE", path, headers=person.auth)).status_code == 204
+    shown = (await backend.users("GET", f"/{person.id}")).json()["profile"]["avatar"]
     assert shown.endswith("/users/default.png")
 
 
 @pytest.mark.parametrize("content", [b"<svg onload=alert(1)>", b""])
-async def test_what_is_no_picture_is_no_avatar(product: Client, content: bytes) -> None:
-    person = await product.register()
+async def test_what_is_no_picture_is_no_avatar(backend: Backend, content: bytes) -> None:
+    person = await backend.register()
     files = {"avatar": ("image.jpg", content, "image/jpeg")}
-    answer = await product.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
+    answer = await backend.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
     assert answer.status_code == 400
     assert "avatar: expected an AVIF, GIF" in answer.text
 
 
+@pytest.mark.journey
 async def test_a_password_is_changed_by_who_knows_it(product: Client) -> None:
     person = await product.register()
     path, new = f"/{person.id}/password", "brand-new-pass-3!"
@@ -170,6 +172,7 @@ async def test_a_password_is_changed_by_who_knows_it(product: Client) -> None:
     assert (await product.users("POST", "/login", json=login)).status_code == 200
 
 
+@pytest.mark.journey
 async def test_a_deleted_user_is_gone_everywhere(product: Client) -> None:
     person = await product.register()
     files = {"avatar": ("image.jpg", picture(), "image/jpeg")}
@@ -190,16 +193,16 @@ async def test_a_deleted_user_is_gone_everywhere(product: Client) -> None:
 
 
 @pytest.mark.parametrize("prefix", ["\u0301", "🦑🦑", "(", "\u3164", "???"])
-async def test_a_prefix_that_no_name_has_finds_nobody(product: Client, prefix: str) -> None:
-    await product.register()
-    found = await product.users("GET", "/search", params={"prefix": prefix})
+async def test_a_prefix_that_no_name_has_finds_nobody(backend: Backend, prefix: str) -> None:
+    await backend.register()
+    found = await backend.users("GET", "/search", params={"prefix": prefix})
     assert (found.status_code, found.json()["data"]) == (200, [])
-    blank = await product.users("GET", "/search", params={"prefix": " "})
+    blank = await backend.users("GET", "/search", params={"prefix": " "})
     assert blank.json()["data"] != []
 
 
-async def test_a_name_is_found_without_its_own_keyboard(product: Client) -> None:
+async def test_a_name_is_found_without_its_own_keyboard(backend: Backend) -> None:
     mark = uuid.uuid4().hex[:8]
-    person = await product.register("member", f"Łukasz Søren {mark}")
-    found = await product.users("GET", "/search", params={"prefix": f"lukasz soren {mark}"})
+    person = await backend.register("member", f"Łukasz Søren {mark}")
+    found = await backend.users("GET", "/search", params={"prefix": f"lukasz soren {mark}"})
     assert [one["id"] for one in found.json()["data"]] == [person.id]

@@ -6,12 +6,14 @@ import pytest
 
 from client import PASSWORD, Client, Person, eventually
 from hostile.keycloak_admin import Keycloak
+from in_process.backend import Backend
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.session_check import ALIVE_SECONDS, SessionCheck
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
 
 
+@pytest.mark.journey
 async def test_registering_signs_in_with_the_whole_account(product: Client) -> None:
     name = f"Cocoricò & Co {uuid.uuid4().hex[:6]}"
     body = {"username": name, "email": f"{uuid.uuid4().hex}@example.com", "password": PASSWORD}
@@ -32,10 +34,10 @@ async def test_registering_signs_in_with_the_whole_account(product: Client) -> N
 
 
 @pytest.mark.parametrize("missing", ["username", "email", "password", "role"])
-async def test_a_missing_field_is_400_in_plain_text(product: Client, missing: str) -> None:
+async def test_a_missing_field_is_400_in_plain_text(backend: Backend, missing: str) -> None:
     body = {"username": "x", "email": "x@example.com", "password": PASSWORD, "role": "member"}
     del body[missing]
-    answer = await product.users("POST", "/register", json=body)
+    answer = await backend.users("POST", "/register", json=body)
     assert answer.status_code == 400
     assert answer.headers["content-type"].startswith("text/plain")
     assert answer.headers["access-control-allow-origin"] == "*"
@@ -67,6 +69,7 @@ async def test_a_name_is_taken_once_whatever_its_case(product: Client) -> None:
         assert answer.status_code == 400, answer.text
 
 
+@pytest.mark.journey
 async def test_sign_in_by_username_and_by_email(product: Client) -> None:
     person = await product.register()
     for name in (person.username, person.email):
@@ -86,6 +89,7 @@ async def test_a_wrong_password_is_401_and_a_bad_body_400(product: Client) -> No
     assert (await product.users("POST", "/login", content=b"{")).status_code == 400
 
 
+@pytest.mark.journey
 async def test_refresh_renews_and_a_refused_one_is_400(product: Client) -> None:
     person = await product.register()
     good = await product.users("POST", "/refresh", json={"refreshToken": person.refresh})
@@ -95,6 +99,7 @@ async def test_refresh_renews_and_a_refused_one_is_400(product: Client) -> None:
     assert bad.status_code == 400
 
 
+@pytest.mark.journey
 async def test_logout_ends_the_session_and_is_fine_twice(product: Client) -> None:
     person = await product.register()
     for _ in range(2):
@@ -145,6 +150,7 @@ async def test_public_keys_are_base64_spki(product: Client) -> None:
         load_der_public_key(base64.b64decode(key["publicKey"]))
 
 
+@pytest.mark.journey
 async def test_a_new_account_gets_the_verification_mail(product: Client) -> None:
     person = await product.register()
     mails = await eventually(lambda: product.mails(person.email))
@@ -152,6 +158,7 @@ async def test_a_new_account_gets_the_verification_mail(product: Client) -> None
     assert "/login-actions/action-token" in mails[0]["text"]
 
 
+@pytest.mark.journey
 async def test_a_forgotten_password_is_mailed_and_says_nothing_of_strangers(
     product: Client,
 ) -> None:

@@ -3,6 +3,7 @@
 import re
 
 import httpx
+import pytest
 
 from client import PASSWORD, Client
 from services.kit.runtime.settings import load
@@ -10,6 +11,7 @@ from services.users import __main__ as users_command
 from services.users import app as users_app
 
 
+@pytest.mark.journey
 async def test_the_host_answers_with_the_app(product: Client) -> None:
     address = f"http://127.0.0.1:{product.servers.setup.site.ports['gateway']}"
     async with httpx.AsyncClient(base_url=address) as browser:
@@ -22,6 +24,7 @@ async def test_the_host_answers_with_the_app(product: Client) -> None:
         assert (await browser.get("/api/events/tags")).json()
 
 
+@pytest.mark.journey
 async def test_an_event_is_previewed(product: Client) -> None:
     organizer = await product.register("organization")
     event_id = await product.create_event(organizer, title="Mezzanotte in Piazza")

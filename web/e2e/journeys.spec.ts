@@ -11,6 +11,9 @@ function nextWeek(): string {
   return new Date(Date.now() + 7 * 86_400_000).toISOString().slice(0, 10);
 }
 
+// CI selects these tests by their tag.
+const SMOKE = { tag: "@smoke" };
+
 test.describe.configure({ mode: "serial" });
 test.setTimeout(120_000);
 
@@ -33,7 +36,7 @@ function loseAnswers(page: Page, address: string, times = 1) {
   });
 }
 
-test("an organization publishes its first event", async () => {
+test("an organization publishes its first event", SMOKE, async () => {
   await organization.getByRole("link", { name: "Begin a draft" }).click();
   await loseAnswers(organization, "**/api/events/");
   await organization.getByLabel("Title").fill(TITLE);
@@ -60,7 +63,7 @@ test("an organization publishes its first event", async () => {
   eventPath = new URL(organization.url()).pathname;
 });
 
-test("a member finds it, likes it and follows who makes it", async () => {
+test("a member finds it, likes it and follows who makes it", SMOKE, async () => {
   await member.getByRole("link", { name: "Not now" }).click();
   await member.getByRole("searchbox").fill(mark);
   await member.getByRole("searchbox").press("Enter");
@@ -74,20 +77,27 @@ test("a member finds it, likes it and follows who makes it", async () => {
   await expect(member.getByRole("button", { name: "1 follower" })).toBeVisible();
 });
 
-test("a member who goes back and chooses anew holds only those, and can give them up", async () => {
-  await member.goto(`${eventPath}/tickets`);
-  // There are two: three could not be held.
-  for (const [change, price] of Object.entries({ "One more": /^Pay 31/, "One less": /^Pay 15/ })) {
-    await member.getByRole("button", { name: change }).click();
-    await member.getByRole("button", { name: "Go to payment" }).click();
-    await expect(member.getByRole("button", { name: price })).toBeVisible();
-    await member.goBack();
-  }
-  await member.getByRole("button", { name: "Give them up" }).click();
-  await expect(member.getByText("You did not pay, and nothing was charged.")).toBeVisible();
-});
+test(
+  "a member who goes back and chooses anew holds only those, and can give them up",
+  SMOKE,
+  async () => {
+    await member.goto(`${eventPath}/tickets`);
+    // There are two: three could not be held.
+    for (const [change, price] of Object.entries({
+      "One more": /^Pay 31/,
+      "One less": /^Pay 15/,
+    })) {
+      await member.getByRole("button", { name: change }).click();
+      await member.getByRole("button", { name: "Go to payment" }).click();
+      await expect(member.getByRole("button", { name: price })).toBeVisible();
+      await member.goBack();
+    }
+    await member.getByRole("button", { name: "Give them up" }).click();
+    await expect(member.getByText("You did not pay, and nothing was charged.")).toBeVisible();
+  },
+);
 
-test("a member declines once, comes back, pays, and has a code", async () => {
+test("a member declines once, comes back, pays, and has a code", SMOKE, async () => {
   await member.goto(eventPath);
   await member.getByRole("link", { name: "Get tickets" }).first().click();
   await member.getByRole("button", { name: "One more" }).click();
@@ -114,7 +124,7 @@ test("a member declines once, comes back, pays, and has a code", async () => {
   await expect(member.getByRole("img", { name: "Code for the door" })).toBeVisible();
 });
 
-test("a member asks, and the organization answers, both live", async () => {
+test("a member asks, and the organization answers, both live", SMOKE, async () => {
   await member.goto(eventPath);
   await member.getByRole("link", { name: "Ask a question" }).click();
   await member.getByLabel(/^Write to/).fill("Is there a cloakroom?");
@@ -131,7 +141,7 @@ test("a member asks, and the organization answers, both live", async () => {
   await expect(organization.getByText("Here now", { exact: true })).toBeVisible();
 });
 
-test("a change of a message that was not saved is not shown as made", async () => {
+test("a change of a message that was not saved is not shown as made", SMOKE, async () => {
   const field = organization.getByRole("textbox", { name: "Change this message" });
   await organization.route("**/api/chat/**", (route) => route.abort());
   await organization.getByLabel("Change this message").click();
@@ -144,7 +154,7 @@ test("a change of a message that was not saved is not shown as made", async () =
   await expect(organization.locator("article").getByText("Changed")).toBeVisible();
 });
 
-test("the door lets a ticket in once, on a bad line too", async () => {
+test("the door lets a ticket in once, on a bad line too", SMOKE, async () => {
   const answer = await member.evaluate(async () => {
     const session = await (await fetch("/api/users/session", { method: "PUT" })).json();
     const headers = { Authorization: `Bearer ${session.accessToken}` };
@@ -164,7 +174,7 @@ test("the door lets a ticket in once, on a bad line too", async () => {
   await expect(another.getByRole("heading", { name: "Already in" })).toBeVisible();
 });
 
-test("a preference whose answer was lost is shown as it is stored", async () => {
+test("a preference whose answer was lost is shown as it is stored", SMOKE, async () => {
   await member.goto("/en/notifications");
   await member.getByRole("button", { name: "What reaches you" }).click();
   const box = member.getByRole("checkbox", { name: /^Cancelled events/ }).last();
@@ -175,7 +185,7 @@ test("a preference whose answer was lost is shown as it is stored", async () => 
   await expect(box).toBeChecked({ checked });
 });
 
-test("a new password says that the calendar's address stays as it is", async () => {
+test("a new password says that the calendar's address stays as it is", SMOKE, async () => {
   await member.goto("/en/settings");
   await member.getByRole("button", { name: "Make an address" }).click();
   // It is shown, and told to screen readers.
@@ -186,7 +196,7 @@ test("a new password says that the calendar's address stays as it is", async () 
   await expect(member.getByText("Your calendar's address still works").first()).toBeVisible();
 });
 
-test("signing out in one tab leaves nothing in the other", async () => {
+test("signing out in one tab leaves nothing in the other", SMOKE, async () => {
   const other = await member.context().newPage();
   await other.goto("/en/tickets");
   await expect(other.getByText(TITLE)).toBeVisible();
@@ -196,7 +206,7 @@ test("signing out in one tab leaves nothing in the other", async () => {
   await expect(other.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
 });
 
-test("a cancellation whose answer was lost still leads to the refund", async () => {
+test("a cancellation whose answer was lost still leads to the refund", SMOKE, async () => {
   await organization.goto(`${eventPath}/edit`);
   await organization.getByRole("button", { name: "Cancel event" }).click();
   await loseAnswers(organization, "**/*ifStatus=PUBLISHED");

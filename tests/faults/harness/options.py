@@ -1,8 +1,6 @@
-"""What the person who runs the fault tests may choose: form, load, and the seed of all chance."""
+"""The load of the fault tests. These options never change which tests run."""
 
 import os
-import random
 
 SHORT = bool(os.environ.get("SHORT"))
 EACH = int(os.environ.get("FAULT_EACH") or (60 if SHORT else 500))
-SEED = int(os.environ.get("FAULT_SEED") or random.randrange(1_000_000))  # noqa: S311 - chance, not a secret

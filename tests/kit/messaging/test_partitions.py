@@ -149,6 +149,7 @@ async def recorded(
     return await replicas.logs(keys)
 
 
+@pytest.mark.system
 async def test_each_version_is_recorded_once_and_in_order_while_replicas_are_killed(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas
 ) -> None:
@@ -156,6 +157,7 @@ async def test_each_version_is_recorded_once_and_in_order_while_replicas_are_kil
     assert await recorded(replicas, broker, KEYS, kills=KILLS) == dict.fromkeys(KEYS, VERSIONS)
 
 
+@pytest.mark.long
 async def test_replicas_that_come_later_take_their_share_and_no_key_loses_its_order(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas
 ) -> None:
@@ -173,6 +175,7 @@ async def test_replicas_that_come_later_take_their_share_and_no_key_loses_its_or
     assert await replicas.logs(keys) == dict.fromkeys(keys, VERSIONS)
 
 
+@pytest.mark.long
 async def test_a_replica_that_hangs_soon_loses_its_partitions(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas, database: Mongo
 ) -> None:
@@ -189,6 +192,7 @@ async def test_a_replica_that_hangs_soon_loses_its_partitions(
     assert await replicas.logs(["k0"]) == {"k0": [*VERSIONS, VERSIONS[-1] + 1]}
 
 
+@pytest.mark.long
 async def test_versions_are_recorded_twice_without_the_inbox(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas
 ) -> None:
@@ -198,6 +202,7 @@ async def test_versions_are_recorded_twice_without_the_inbox(
     assert all(len(versions) > len(VERSIONS) for versions in logs.values())
 
 
+@pytest.mark.long
 async def test_versions_are_recorded_out_of_order_without_the_single_active_consumer(
     servers: Servers,
     vhost: str,

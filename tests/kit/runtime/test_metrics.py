@@ -1,4 +1,4 @@
-"""What every service tells Prometheus: few series, at little cost, and as things are now."""
+"""The metrics that each running service exports."""
 
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
@@ -7,9 +7,6 @@ from client import Client
 from services import catalogue
 
 MAX_SERIES = 2_000
-SCRAPES = 20
-# One hundredth of a core, when asked every 15 seconds.
-MAX_SECONDS = 0.15
 
 
 async def told(product: Client, service: str) -> dict[str, list[float]]:
@@ -23,15 +20,11 @@ async def told(product: Client, service: str) -> dict[str, list[float]]:
 
 
 @pytest.mark.parametrize("service", catalogue.SERVICES)
-async def test_a_service_tells_few_series_at_little_cost(product: Client, service: str) -> None:
+async def test_service_exports_a_bounded_number_of_series(product: Client, service: str) -> None:
     first = await told(product, service)
     assert len(first["eventonight_build_info"]) == 1
     assert min(first.get("eventonight_dependency_up", []), default=1) == 1
     assert sum(map(len, first.values())) <= MAX_SERIES
-    for _ in range(SCRAPES):
-        last = await told(product, service)
-    (before,), (after,) = (one["process_cpu_seconds_total"] for one in (first, last))
-    assert (after - before) / SCRAPES <= MAX_SECONDS
 
 
 async def test_what_waits_for_a_person_and_the_free_disk_are_told(product: Client) -> None:

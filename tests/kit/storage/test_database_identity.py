@@ -81,6 +81,7 @@ async def member(tmp_path: Path) -> AsyncIterator[Member]:
     made.kill()
 
 
+@pytest.mark.system
 @pytest.mark.parametrize("elections", [0, ELECTIONS])
 async def test_a_database_made_anew_ends_the_process_and_an_outage_does_not(
     member: Member, elections: int, monkeypatch: pytest.MonkeyPatch

@@ -29,6 +29,8 @@ from services.ticketing.storage.provider_news import MongoProviderNews
 from services.ticketing.storage.rush import RushCommit
 from ticketing.test_storage import EVENT, Replica, sell
 
+pytestmark = pytest.mark.system
+
 
 @pytest.fixture(autouse=True)
 def _short_transactions(monkeypatch: pytest.MonkeyPatch) -> None:

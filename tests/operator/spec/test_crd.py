@@ -10,7 +10,7 @@ from cluster.apiserver import ApiServer
 from cluster.resource_samples import DOCUMENT, RIGHT, ROOT, WRONG, changed
 from eventonight_operator.spec import rules
 
-pytestmark = pytest.mark.apiserver
+pytestmark = [pytest.mark.apiserver, pytest.mark.smoke]
 PATH = "/apis/eventonight.io/v1alpha1/namespaces/default/eventonights"
 
 

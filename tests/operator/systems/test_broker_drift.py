@@ -21,6 +21,8 @@ from servers import Servers
 from services import catalogue
 from services.contracts.topology import Queue
 
+pytestmark = pytest.mark.system
+
 OWNER = Ownership("default/local")
 
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}

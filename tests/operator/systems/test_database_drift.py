@@ -14,6 +14,8 @@ from eventonight_operator.reconcile import Outcome, Terms, attempt
 from eventonight_operator.systems.mongodb import Mongo
 from servers import Servers
 
+pytestmark = pytest.mark.system
+
 OWNER = Ownership("default/local")
 DATABASE = "eventonight_events"
 Client = AsyncMongoClient[dict[str, Any]]

@@ -20,6 +20,8 @@ from eventonight_operator.systems.mongodb import Mongo
 from eventonight_operator.systems.rabbitmq import RabbitMQ
 from servers import Servers
 
+pytestmark = pytest.mark.system
+
 SECRET = "rotating"
 
 

@@ -232,6 +232,7 @@ async def test_unknown_hosts_are_named() -> None:
         assert outcome.message == f"{url}: the host name no-such-host.invalid is not known"
 
 
+@pytest.mark.system
 @pytest.mark.parametrize(
     ("host", "words"),
     [

@@ -26,6 +26,8 @@ from eventonight_operator.systems.mongodb.replicaset import MAX_LEARNER_LAG
 from local import fetch
 from local.ports import free_ports
 
+pytestmark = pytest.mark.system
+
 OWNER = Ownership("default/test")
 MAX_MEMBERS = 5
 ADMIN = {"username": "admin", "password": "admin-of-the-test"}
@@ -152,7 +154,7 @@ async def pods(tmp_path: Path) -> AsyncIterator[Pods5]:
     found.stop()
 
 
-@pytest.mark.apiserver  # for its length: it runs with the long ones
+@pytest.mark.long
 async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
     store = Secrets(pods.key)
     await reach(pods, store, 3)
@@ -198,7 +200,7 @@ async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
     assert gap <= 20
 
 
-@pytest.mark.apiserver  # for its length
+@pytest.mark.long
 @pytest.mark.parametrize("lost", [(), (0,)], ids=["all volumes", "without the first volume"])
 async def test_three_members_come_back_after_a_reinstallation(
     pods: Pods5, lost: tuple[int, ...]
@@ -216,6 +218,7 @@ async def test_three_members_come_back_after_a_reinstallation(
         assert await client["d"]["rows"].count_documents({}) == 1
 
 
+@pytest.mark.long
 async def test_a_member_on_an_old_volume_votes_only_once_it_has_caught_up(pods: Pods5) -> None:
     """It is a secondary at once; with a vote, each write would wait for all that it has missed."""
     store = Secrets(pods.key)
@@ -272,6 +275,7 @@ async def test_a_lost_administrator_is_restored_by_the_key(pods: Pods5) -> None:
         await client.admin.command("connectionStatus")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("members", [1, 3])
 async def test_a_member_whose_address_was_changed_by_hand_has_it_again(
     pods: Pods5, members: int
@@ -294,6 +298,7 @@ async def test_a_member_whose_address_was_changed_by_hand_has_it_again(
         assert [one["host"] for one in config["members"]] == pods.hosts[:members]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("members", [1, 3])
 async def test_members_that_did_not_find_themselves_go_on_with_their_data(
     pods: Pods5, members: int

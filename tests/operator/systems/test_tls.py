@@ -97,6 +97,7 @@ def broker(port: int, trust: Trust) -> RabbitMQ:
     return RabbitMQ(msgspec.convert(wanted, Messaging), Unsafe(), trust.secrets)
 
 
+@pytest.mark.system
 async def test_broker_is_managed_if_its_authority_vouches_for_it(
     servers: Servers, right: Trust
 ) -> None:
@@ -193,6 +194,7 @@ async def until_told(system: Mongo, words: str) -> Outcome:
             await asyncio.sleep(0.2)
 
 
+@pytest.mark.system
 async def test_set_is_made_and_used_by_tls_if_its_authority_vouches_for_it(
     right: Trust, tmp_path: Path
 ) -> None:
@@ -212,6 +214,8 @@ async def test_set_is_made_and_used_by_tls_if_its_authority_vouches_for_it(
         assert f"127.0.0.1:{port}" in unencrypted.message
 
 
+@pytest.mark.long
+@pytest.mark.system
 async def test_set_that_nobody_vouches_for_is_refused(wrong: Trust, tmp_path: Path) -> None:
     port = free_ports()["mongod"]
     with member(tmp_path, wrong, port):

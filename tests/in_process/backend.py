@@ -1,0 +1,167 @@
+"""Runs any set of services inside the test process.
+
+Each service has its production wiring, HTTP server, background jobs and a database of its own on
+the real mongod. Only Keycloak and RabbitMQ are replaced, because they take most of the time that
+a full stack needs to start. There is no gateway and no Redis.
+"""
+
+import asyncio
+import uuid
+from collections.abc import AsyncIterator, Collection, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager
+from dataclasses import replace
+from typing import Any, cast
+from unittest.mock import patch
+from urllib.parse import urlsplit
+
+import httpx
+
+from client import Client, Person, eventually
+from in_process.broker import InMemoryBroker
+from in_process.identity import ISSUER, SignedAccounts, TokenIssuer
+from servers import Servers
+from services import catalogue
+from services.kit.messaging import outbox
+from services.kit.messaging.broker import Broker
+from services.kit.runtime.settings import load
+from services.kit.service import Service, _serve
+from services.kit.storage.mongo import Mongo
+from services.users.gateways.keycloak import Keycloak
+
+
+class _BackendServers(Servers):
+    """The ports and payment simulator of one backend, which shares the run's mongod and S3."""
+
+    def __init__(self, shared: Servers, mongodb_url: str, names: Sequence[str]) -> None:
+        super().__init__(parent=shared.folder)
+        self._shared = shared
+        self._mongodb_url = mongodb_url
+        self._names = names
+        self._database_prefix = f"t_{uuid.uuid4().hex[:12]}"
+
+    def environment(self, service: str) -> dict[str, str]:
+        site = self.setup.site
+        s3_keys = self._shared.setup.site.secret("object-store")
+        payment_keys = site.secret("payments")
+        database = f"{self._database_prefix}_{service}"
+        peers = [f"{name}={self.url(name)}" for name in self._names if name != service]
+        return {
+            **catalogue.EXAMPLE_ENVIRONMENT,
+            **{f"{name.upper()}_URL": self.url(name) for name in catalogue.CONTEXTS},
+            "PORT": str(site.ports[service]),
+            "HOST": site.host,
+            "TRUSTED_HOPS": "1",
+            "DRAIN_SECONDS": "1",
+            "PEERS": ",".join(peers),
+            "KEYCLOAK_URL": self.url("keycloak"),
+            "KEYCLOAK_REALM": "eventonight",
+            "TOKEN_ISSUER": ISSUER,
+            "MONGO_URL": f"{self._mongodb_url}/{database}?authSource=admin&replicaSet=rs0",
+            "S3_ENDPOINT": self._shared.url("s3"),
+            "S3_BUCKET": self.setup.resource.spec.object_store.bucket,
+            "S3_ACCESS_KEY": s3_keys["accessKey"],
+            "S3_SECRET_KEY": s3_keys["secretKey"],
+            "PAYMENTS_PROVIDER": "simulated",
+            "PAYMENTS_URL": self.url("payments"),
+            "PAYMENTS_SECRET_KEY": payment_keys["secretKey"],
+            "PAYMENTS_WEBHOOK_SECRET": payment_keys["webhookSecret"],
+        }
+
+
+class Backend(Client):
+    """A client of services that run in the test process.
+
+    Attributes:
+        broker: carries the messages between the services.
+        databases: a connection to each service's database, by service name.
+    """
+
+    def __init__(self, servers: Servers) -> None:
+        super().__init__(servers)
+        self.broker = InMemoryBroker()
+        self.databases: dict[str, Mongo] = {}
+        self._issuer = TokenIssuer()
+        self._services: dict[str, Service] = {}
+
+    def dependency(self, service: str, name: str) -> Any:
+        """Return an object that a service injects into its handlers, such as its use cases."""
+        provider: Any = self._services[service].app.dependencies[name]
+        return provider.dependency()
+
+    async def register(self, role: str = "member", username: str | None = None) -> Person:
+        """Register a user, and wait until every service has handled `user.created`."""
+        person = await super().register(role, username)
+        messages = self.databases["users"][outbox.COLLECTION]
+
+        async def is_delivered() -> bool:
+            return await messages.find_one({"key": person.id, "pending": True}) is None
+
+        await eventually(is_delivered, every=0.01)
+        return person
+
+    def _open_broker(self) -> Broker:
+        return cast("Broker", self.broker)
+
+    async def payment_page(self, method: str, url: str, **options: Any) -> httpx.Response:
+        direct_url = f"{self.servers.url('payments')}/pay{urlsplit(url).path}"
+        return await self.http.request(method, direct_url, **options)
+
+    def _build(self, name: str, disabled_jobs: Collection[str]) -> tuple[Service, Any]:
+        """Return a service whose consumers are bound to the in-memory broker, and its settings."""
+        module = catalogue.app_module(name)
+        settings = load(module.Settings, self.servers.environment(name))
+        with (
+            patch("services.kit.context.Broker", return_value=self.broker),
+            patch.object(Keycloak, "of", return_value=SignedAccounts(self._issuer)),
+        ):
+            service = module.build(settings)
+        jobs = {key: job for key, job in service.jobs.items() if key not in disabled_jobs}
+        for queue in catalogue.queues():
+            if queue.owner == name:
+                consumer_jobs = [jobs.pop(f"consumer {part}") for part in queue.physical_names]
+                self.broker.bind(queue, consumer_jobs[0].__self__)
+        self._services[name] = replace(service, jobs=jobs)
+        return self._services[name], settings
+
+    async def _is_ready(self) -> bool:
+        urls = [f"{self.servers.url(name)}/health/ready" for name in self._services]
+        try:
+            return all([(await self.http.get(url)).is_success for url in urls])
+        except httpx.ConnectError:
+            return False
+
+
+@asynccontextmanager
+async def running(
+    shared: Servers, names: Sequence[str], *, disabled_jobs: Collection[str] = ()
+) -> AsyncIterator[Backend]:
+    """Run services for the duration of a block.
+
+    Args:
+        shared: the servers of the test run.
+        names: the services to run. `Backend.register` needs users, and posters need media.
+        disabled_jobs: the names of background jobs that must not run.
+
+    Raises:
+        AssertionError: on exit, if a consumer failed to handle a message.
+    """
+    mongodb_url, _ = await asyncio.gather(shared.mongodb(), shared.object_store())
+    servers = _BackendServers(shared, mongodb_url, names)
+    async with AsyncExitStack() as cleanup:
+        cleanup.push_async_callback(servers.stop)
+        if "ticketing" in names:
+            await servers.need("payments")
+        backend = await cleanup.enter_async_context(Backend(servers))
+        issuer_port = servers.setup.site.ports["keycloak"]
+        await cleanup.enter_async_context(backend._issuer.serving(issuer_port))
+        stop = asyncio.Event()
+        for name in names:
+            backend.databases[name] = Mongo(servers.environment(name)["MONGO_URL"], service="test")
+            cleanup.push_async_callback(backend.databases[name].close)
+            service, settings = backend._build(name, disabled_jobs)
+            serving = asyncio.create_task(_serve(service, settings, stop))
+            cleanup.push_async_callback(asyncio.wait_for, serving, timeout=60)
+            cleanup.callback(stop.set)
+        await eventually(backend._is_ready, seconds=60)
+        yield backend
+        assert backend.broker.rejected == []
