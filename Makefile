@@ -123,6 +123,10 @@ SHORT := $(SMOKE)
 service :=
 tests :=
 suites := lint test-coverage test-hostile test-faults test-browser test-cluster
+unexport PYTEST_ADDOPTS
+ifneq ($(filter-out 1,$(LONG) $(SMOKE) $(SHORT)),)
+$(error LONG, SMOKE and SHORT: expected 1 or no value)
+endif
 
 INTEGRATION := service or broker or journey
 SYSTEM := system or hostile
@@ -168,21 +172,21 @@ test-system: test-tools ## test permissions, contract, privacy, Keycloak, socket
 test-hostile: test-tools ## run only the attacks of test-system [LONG=1]
 	@$(call pytest,hostile,hostile)
 
-test-faults: test-tools ## kill, freeze and fill components under load [SMOKE=1] [SHORT=1: less load]
-	@SHORT=$(SHORT) $(call pytest,faults,$(call smoke,faults)) $(if $(tests),,tests/faults)
+test-faults: test-tools ## kill, freeze and fill components under load [SMOKE=1] [SHORT=1: less load, fewer kills]
+	@SHORT=$(SHORT) $(call pytest,faults,$(call smoke,faults))
 
 test-browser: venv web ## run e2e-web against a temporary stack [SMOKE=1]
-	@scripts/with-stack $(MAKE) --no-print-directory e2e-web APP=
+	@scripts/with-stack make --no-print-directory e2e-web APP= RECORD=
 
 test-charts: venv ## check the rendered charts (needs helm and kubeconform)
 	@$(BIN)/python -m local prometheus
-	@$(call pytest,charts,charts) $(if $(tests),,tests/charts)
+	@$(call pytest,charts,charts)
 
 test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [SMOKE=1] [LONG=1]
 	@$(call pytest,apiserver,$(call smoke,apiserver))
 
 test-kind: venv web ## run e2e against a temporary kind cluster [SMOKE=1] [LONG=1]
-	@MONITORING=$(if $(SMOKE),,1) scripts/with-cluster $(MAKE) --no-print-directory e2e
+	@MONITORING=$(if $(SMOKE),,1) scripts/with-cluster make --no-print-directory e2e
 
 test-cluster: ## run test-charts, test-apiserver and test-kind [SMOKE=1] [LONG=1]
 	@.ci/cluster
@@ -217,7 +221,7 @@ kind-down: ## delete that cluster
 	@scripts/kind down
 
 e2e: venv ## test the cluster named by KUBECONFIG and E2E_CONTEXT, by default that of kind-up [SMOKE=1] [LONG=1]
-	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call smoke,e2e)) $(if $(tests),,e2e) --context $(E2E_CONTEXT)
+	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call smoke,e2e)) $(if $(filter e2e%,$(tests)),,e2e) --context $(E2E_CONTEXT)
 
 e2e-web: venv web ## test the web app at APP=URL, by default that of make up, in a browser [SMOKE=1]
 	@$(BIN)/python -m local browser

@@ -17,7 +17,6 @@ ROOT = Path(__file__).parents[2]
 CHART = ROOT / "charts/eventonight-operator"
 ACCOUNT = "eventonight-operator"
 RBAC = "apis/rbac.authorization.k8s.io/v1"
-pytestmark = pytest.mark.apiserver
 
 
 def helm(
@@ -39,6 +38,7 @@ def rendered(*words: str, namespace: str = "ns", release: str = "etn") -> dict[s
     return {one["kind"]: one for one in found}
 
 
+@pytest.mark.charts
 def test_it_renders_what_it_should() -> None:
     found = rendered("--set", "serviceMonitor.enabled=true")
     assert set(found) == {
@@ -62,6 +62,7 @@ def test_it_renders_what_it_should() -> None:
         assert "*" not in str(rule)
 
 
+@pytest.mark.charts
 def test_beyond_its_namespace_it_only_looks_under_a_name_of_its_own() -> None:
     found = rendered()
     verbs = {verb for rule in found["ClusterRole"]["rules"] for verb in rule["verbs"]}
@@ -77,6 +78,7 @@ def test_beyond_its_namespace_it_only_looks_under_a_name_of_its_own() -> None:
     assert {"ClusterRole", "ClusterRoleBinding"}.isdisjoint(closed)
 
 
+@pytest.mark.charts
 def test_its_metrics_are_for_the_monitoring_namespace_and_our_prometheus_only() -> None:
     (rule,) = rendered()["NetworkPolicy"]["spec"]["ingress"]
     labels = {"kubernetes.io/metadata.name": "monitoring"}
@@ -89,6 +91,7 @@ def test_its_metrics_are_for_the_monitoring_namespace_and_our_prometheus_only() 
     assert "ingress" not in closed
 
 
+@pytest.mark.charts
 def test_external_metrics_are_one_api_service_and_no_more_rights_than_that_takes() -> None:
     done = helm("--set", "externalMetrics.enabled=true")
     objects = [one for one in yaml.safe_load_all(done.stdout) if one]
@@ -110,6 +113,7 @@ def test_external_metrics_are_one_api_service_and_no_more_rights_than_that_takes
     assert "APIService" not in rendered()
 
 
+@pytest.mark.charts
 def test_its_pods_are_restricted() -> None:
     pod = rendered()["Deployment"]["spec"]["template"]["spec"]
     (container,) = pod["containers"]
@@ -121,6 +125,7 @@ def test_its_pods_are_restricted() -> None:
     assert {"startupProbe", "livenessProbe", "readinessProbe", "resources"} <= set(container)
 
 
+@pytest.mark.charts
 @pytest.mark.parametrize("wrong", ["replicas=-1", "logLevel=loud", "nonsense=1", "image.tags=x"])
 def test_wrong_values_are_refused(wrong: str) -> None:
     done = helm("--set", wrong)
@@ -145,6 +150,7 @@ async def allowed(installation: Installation, *values: str) -> str:
     return token
 
 
+@pytest.mark.apiserver
 async def test_its_role_is_enough_and_has_no_star(installation: Installation) -> None:
     token = await allowed(installation)
     await installation.create()
@@ -195,6 +201,7 @@ async def made_anew(installation: Installation) -> str:
     return first
 
 
+@pytest.mark.apiserver
 async def test_its_role_lets_it_see_that_what_was_left_is_its_own(
     installation: Installation,
 ) -> None:
@@ -203,6 +210,7 @@ async def test_its_role_lets_it_see_that_what_was_left_is_its_own(
     await installation.holds("Ready", "True")
 
 
+@pytest.mark.apiserver
 async def test_without_the_right_to_look_what_was_left_waits_for_a_word(
     installation: Installation,
 ) -> None:

@@ -3,4 +3,4 @@
 import os
 
 SHORT = bool(os.environ.get("SHORT"))
-EACH = int(os.environ.get("FAULT_EACH") or (60 if SHORT else 500))
+EACH = 60 if SHORT else 500
