@@ -129,6 +129,14 @@ async def rush(replicas: list[Replica], type_id: str, buyers: int) -> Counter[st
     return Counter(await asyncio.gather(*map(one, range(buyers))))
 
 
+async def test_take_rejects_more_tickets_than_are_free(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0])
+    stock = MongoTicketTypes(replicas[0].database)
+    assert not await stock.take(StockChange(ticket_type.id, held=51, sold=0))
+    assert await stock.take(StockChange(ticket_type.id, held=50, sold=0))
+    assert not await stock.take(StockChange(ticket_type.id, held=0, sold=1))
+
+
 async def test_a_rush_on_three_replicas_sells_each_ticket_once(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0])
     outcomes = await rush(replicas, sold.id, 300)
