@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually
+from client import PASSWORD, Client, Person, eventually, from_elsewhere
 
 pytestmark = pytest.mark.hostile
 
@@ -161,7 +161,9 @@ async def test_an_address_that_is_more_than_one_is_refused(product: Client, addr
 @pytest.mark.parametrize("address", [*ADDRESSES, "*", "%", "a@b.c&exact=false", "../x"])
 async def test_a_forgotten_password_is_mailed_to_nobody_else(product: Client, address: str) -> None:
     before = await _resets(product)
-    answer = await product.users("POST", "/password/forgotten", json={"email": address})
+    answer = await product.users(
+        "POST", "/password/forgotten", json={"email": address}, headers=from_elsewhere()
+    )
     assert answer.status_code in {202, 400}
     assert await _resets(product) == before
 

@@ -14,7 +14,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually
+from client import PASSWORD, Client, Person, eventually, from_elsewhere
 from eventonight_operator.runtime import authorities
 from hostile import forgeries
 from hostile.keycloak_admin import Keycloak
@@ -314,7 +314,9 @@ async def test_a_verification_is_mailed_a_few_times(product: Client) -> None:
 
 async def test_a_link_that_sets_a_new_password_is_open_for_an_hour(product: Client) -> None:
     person = await product.register()
-    await product.users("POST", "/password/forgotten", json={"email": person.email})
+    await product.users(
+        "POST", "/password/forgotten", json={"email": person.email}, headers=from_elsewhere()
+    )
 
     async def mailed() -> dict[str, Any] | None:
         texts = [one["text"] for one in await product.mails(person.email)]

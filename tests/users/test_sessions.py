@@ -4,7 +4,7 @@ import uuid
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually
+from client import PASSWORD, Client, Person, eventually, from_elsewhere
 from hostile.keycloak_admin import Keycloak
 from in_process.backend import Backend
 from services.contracts.errors import UnauthenticatedError
@@ -165,7 +165,9 @@ async def test_a_forgotten_password_is_mailed_and_says_nothing_of_strangers(
     person = await product.register()
     await eventually(lambda: product.mails(person.email))
     for email in (person.email, f"{uuid.uuid4().hex}@example.com"):
-        answer = await product.users("POST", "/password/forgotten", json={"email": email})
+        answer = await product.users(
+            "POST", "/password/forgotten", json={"email": email}, headers=from_elsewhere()
+        )
         assert answer.status_code == 202
 
     async def reset() -> bool:
