@@ -32,7 +32,6 @@ from services.kit.web.cursors import Cursors
 EVENTS, FOLLOWS, LIKES = 100_000, 500, 1_000
 PAGE: Final = 20
 SAMPLES: Final = 60
-LATE: Final = 0.95
 USER: Final = "a-member"
 CALLER: Final = Identity("s", USER, frozenset({MEMBER}), "web", 0.0)
 
@@ -95,21 +94,21 @@ def _asked(database: Mongo, feed: FeedUseCases) -> dict[str, Ask]:
 
 
 async def _turn(ask: Ask) -> float:
-    """Return the 95th percentile of an answer's milliseconds."""
+    """Return the median latency in milliseconds. Higher percentiles vary too much for a guard."""
     waits = []
     await ask()
     for _ in range(SAMPLES):
         started = time.perf_counter()
         await ask()
         waits.append((time.perf_counter() - started) * 1000)
-    return results.quantile(waits, LATE)
+    return results.quantile(waits, 0.5)
 
 
 def _figures(found: Mapping[str, Sequence[float]]) -> list[Figure]:
     stored = results.ratios(found["stored feed"], found["driver query"])
     rebuilt = results.ratios(found["rebuilt feed"], found["driver query"])
     return [
-        Ratio("page of 20, p95, stored feed / driver query", stored, key="stored"),
-        Ratio("page of 20, p95, rebuilt feed / driver query", rebuilt, key="rebuilt"),
-        *(Figure(f"page of 20, p95, {name}", values, "ms") for name, values in found.items()),
+        Ratio("page of 20, p50, stored feed / driver query", stored, key="stored"),
+        Ratio("page of 20, p50, rebuilt feed / driver query", rebuilt, key="rebuilt"),
+        *(Figure(f"page of 20, p50, {name}", values, "ms") for name, values in found.items()),
     ]

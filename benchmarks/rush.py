@@ -21,14 +21,13 @@ from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.interleave import ROUNDS
 from benchmarks.measuring.plain_app import plain_app
 from benchmarks.measuring.results import Check, Figure, Ratio
-from benchmarks.sales import Sale
+from benchmarks.sales import OTHER_SERVICES, Sale
 from services.kit.identity.session_check import ALIVE_SECONDS
 
 BUYERS, PLACES = 1_000, 100
 LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
 LATE = 0.95
 BOUGHT, SOLD_OUT = 201, 409
-OTHERS = ("users", "events", "media", "interactions", "chat", "notifications")
 
 
 class Kind(NamedTuple):
@@ -38,7 +37,7 @@ class Kind(NamedTuple):
     label: str
     price: int
     keyed: bool
-    held: Sequence[str] = OTHERS
+    held: Sequence[str] = OTHER_SERVICES
     own_sessions: bool = False
 
 

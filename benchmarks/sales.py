@@ -18,6 +18,7 @@ COUNT, LINES = 400, 32
 ROUNDS = 5
 BUYERS = 20
 MANY = 900_000
+OTHER_SERVICES = ("users", "events", "media", "interactions", "chat", "notifications")
 
 
 class Sale:
@@ -92,7 +93,9 @@ async def _beside_the_driver(env: Environment, database: Mongo, sale: Sale) -> l
             "product": partial(_purchases, env, sale, type_id),
             "driver": partial(_driver, program),
         }
-        found = await interleave.interleaved(sides, ROUNDS)
+        # Consumers of the product's orders would take CPU time from the driver's rounds.
+        with processes.held(*map(env.pid, OTHER_SERVICES)):
+            found = await interleave.interleaved(sides, ROUNDS)
     speeds = {name: [COUNT / seconds for seconds in one] for name, one in found.items()}
     ratio = results.ratios(speeds["product"], speeds["driver"])
     what = f"free tickets of one type, concurrency {LINES}, throughput"
