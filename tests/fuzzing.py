@@ -18,16 +18,16 @@ CHECKS = (
     "ignored_auth",
     "negative_data_rejection",
 )
-
-
+PHASES = "examples,coverage,fuzzing,stateful"
+EXAMPLES = 30
+# Stops a fuzzer that hangs. It is not a performance threshold.
+TIMEOUT_SECONDS = 20 * 60
 # How often an id in an address is that of something there is, rather than made up.
 KNOWN_SHARE = 0.8
 
 
-async def fuzz(
-    product: Client, service: str, folder: Path, *, phases: str, examples: int, seconds: float
-) -> None:
-    """Run phases against a service as the owner of a new scene; fail with what was found.
+async def fuzz(product: Client, service: str, folder: Path) -> None:
+    """Fuzz a service as the owner of a new scene, and fail with the fuzzer's findings.
 
     The fuzzer learns ids from answers: it may delete the account that it is signed in with.
     """
@@ -40,9 +40,9 @@ async def fuzz(
         f"{url}/openapi.json",
         f"--header=Authorization:Bearer {caller.access}",
         *(f"--header={name}:{value}" for name, value in from_elsewhere().items()),
-        f"--phases={phases}",
+        f"--phases={PHASES}",
         f"--checks={','.join(CHECKS)}",
-        f"--max-examples={examples}",
+        f"--max-examples={EXAMPLES}",
         f"--seed={seed()}",
         "--suppress-health-check=all",
         "--warnings=off",
@@ -51,9 +51,14 @@ async def fuzz(
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.STDOUT,
     )
-    async with asyncio.timeout(seconds):
-        said, _ = await process.communicate()
-    assert process.returncode == 0, said.decode()
+    try:
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            output, _ = await process.communicate()
+    finally:
+        if process.returncode is None:
+            process.kill()
+            await process.wait()
+    assert process.returncode == 0, output.decode()
 
 
 async def _known_ids(scene: Scene, service: str) -> str:

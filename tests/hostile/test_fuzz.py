@@ -25,16 +25,13 @@ from services import catalogue
 
 pytestmark = pytest.mark.hostile
 
-EXAMPLES = 30
-PHASES = "examples,coverage,fuzzing,stateful"
-
 
 @pytest.mark.long
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
 async def test_a_service_keeps_to_its_document_call_after_call(
     product: Client, tmp_path: Path, service: str
 ) -> None:
-    await fuzz(product, service, tmp_path, phases=PHASES, examples=EXAMPLES, seconds=420)
+    await fuzz(product, service, tmp_path)
 
 
 texts = st.text(max_size=220) | st.sampled_from(
