@@ -534,6 +534,30 @@ async def test_a_page_that_meets_a_failing_database_keeps_its_bookmark(
             await back.has_heard("like", seconds=5)
 
 
+@pytest.mark.parametrize("retry_seconds", [0.1, 2.0], ids=["overlapping retry", "later retry"])
+async def test_older_client_abandoning_slow_reconnect_misses_nothing(
+    monkeypatch: pytest.MonkeyPatch, retry_seconds: float
+) -> None:
+    journal = Journal()
+    take_bookmark = journal.take_bookmark
+
+    async def take_slowly_once(session: str, replica: str) -> Bookmark | None:
+        monkeypatch.setattr(journal, "take_bookmark", take_bookmark)
+        bookmark = await take_bookmark(session, replica)
+        # When it reconnects, python-socketio's client waits one second for the handshake.
+        await asyncio.sleep(1.5)
+        return bookmark
+
+    async with replicas(journal, "", 1) as (replica,), phone(replica.url, token="anna") as client:
+        monkeypatch.setattr(journal, "take_bookmark", take_slowly_once)
+        client.line.reconnection_delay = client.line.reconnection_delay_max = retry_seconds
+        client.line.randomization_factor = 0
+        client.lose_line()
+        journal.append("anna")
+        await client.has_heard("like")
+        assert numbers(client) == [1]
+
+
 async def test_sockets_are_not_compressed_though_browsers_offer_it(cache: str) -> None:
     async with replicas(Journal(), cache, 1) as (only,), aiohttp.ClientSession() as session:
         place = f"{only.url}/socket.io/?EIO=4&transport=websocket"

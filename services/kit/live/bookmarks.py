@@ -89,6 +89,7 @@ class Acknowledgements:
         self._queue, self._write, self._read = engine.queue, engine.send, engine.receive
         engine.send, engine.receive = self._send, self._receive
         self._sent = self.confirmed = 0
+        self.has_received_pong = False
         # Of each ping without an answer: the last push before it, and whether it is one of ours.
         self._pings = [(0, False)] if engine.last_ping else []
         self._answered = asyncio.Event()
@@ -124,6 +125,8 @@ class Acknowledgements:
             self._ask()
 
     async def _receive(self, packet: Packet) -> None:
+        if packet.packet_type == PONG:
+            self.has_received_pong = True
         is_answer = packet.packet_type == PONG and self._pings
         number, is_ours = self._pings.pop(0) if is_answer else (0, False)
         self.confirmed = max(self.confirmed, number)

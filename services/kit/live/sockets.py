@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
 from typing import Any
+from weakref import WeakValueDictionary
 
 import msgspec
 import socketio
@@ -82,9 +83,17 @@ class _Connection:
     ends_at: float
     renews: bool
     acknowledgements: Acknowledgements | None = None
+    took_bookmark: bool = False
     requests: int = 0
     correspondents: set[str] = field(default_factory=set)
     replaying: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+    @property
+    def is_resuming(self) -> bool:
+        """Whether the client took a bookmark and has not yet confirmed the new connection."""
+        if self.acknowledgements is None:
+            return False
+        return self.took_bookmark and not self.acknowledgements.has_received_pong
 
     def bookmark(self, replica: str = "") -> Bookmark | None:
         """Return where its page is, if that is an older client's."""
@@ -128,6 +137,7 @@ class Sockets:
         self._strangers: dict[str, float] = {}
         self._bookmarks = Bookmarks(journal)
         self._kept: dict[str, Bookmark] = {}
+        self._handshake_locks = WeakValueDictionary[str, asyncio.Lock]()
         self._sweeps = 0
         self._is_draining = False
         self._server = Engine(PING_SECONDS, PONG_SECONDS, MAX_BYTES)
@@ -256,6 +266,7 @@ class Sockets:
         metrics.SOCKETS.labels(self._service).set(len(self._connections))
         start = newest if cursor is None else min(cursor, newest)
         if not renews:
+            connection.took_bookmark = cursor is not None
             connection.acknowledgements = self._server.acknowledgements(connection.engine_id, start)
             self._begin(self._keep_first_bookmark(socket))
         # It runs once this has returned and the client knows that it is connected.
@@ -269,10 +280,15 @@ class Sockets:
         """Return up to which number an older client had everything, if it comes back."""
         if not session:
             return None
-        found = [await self._bookmarks.take(session)]
-        is_known_lost = found[0] is not None and not found[0].replica
-        if not is_known_lost and await self._notice_lost(user_id, session):
-            found.append(await self._bookmarks.take(session))
+        # A retry can overlap the handshake that it replaces, which still holds the bookmark.
+        lock = self._handshake_locks.setdefault(session, asyncio.Lock())
+        overlaps = lock.locked()
+        async with lock:
+            found = [await self._bookmarks.take(session)]
+            is_known_lost = found[0] is not None and not found[0].replica
+            may_be_returned = overlaps and found[0] is None
+            if not is_known_lost and (await self._notice_lost(user_id, session) or may_be_returned):
+                found.append(await self._bookmarks.take(session))
         return min((one.number for one in found if one), default=None)
 
     async def _notice_lost(self, user_id: str, session: str) -> bool:
@@ -344,7 +360,8 @@ class Sockets:
         self._readers.remove(connection.user_id, socket)
         self._audit.discard(socket)
         if bookmark := connection.bookmark():
-            has_left = self._server.has_left(connection.engine_id)
+            # A client that abandons a slow handshake also closes normally, but it will retry.
+            has_left = self._server.has_left(connection.engine_id) and not connection.is_resuming
             with suppress(*mongo.FAILURES):
                 await self._bookmarks.keep({socket: None if has_left else bookmark})
         if not self._is_draining:  # who moves to another replica is not away
