@@ -13,7 +13,7 @@ from pathlib import Path
 
 import msgspec
 import pytest
-from prometheus_client import start_http_server
+from prometheus_client import REGISTRY, Metric, start_http_server
 
 from client import Client, eventually
 from eventonight_operator.engine import metrics
@@ -34,7 +34,7 @@ from services.sale_health.gateways import HttpPrometheus
 DASHBOARDS = Path(__file__).parents[2] / "charts/eventonight/files/dashboards"
 # What Grafana puts in; a rate needs two looks.
 CHOSEN = {"$__rate_interval": "30s", "$namespace": ".*", "$service": "ticketing"}
-INTERVAL = "2s"
+INTERVAL = "4s"
 TIMEOUT_SECONDS = 150
 # It answers whatever is asked before it; with `and`, both sides have to.
 FALLBACK = re.compile(r"\bor (?=vector\(0\)|0 \*)")
@@ -52,6 +52,29 @@ def queries() -> Iterator[tuple[str, str]]:
                 yield f"{path.stem}, {panel['title']}: {target['legendFormat']}", query
     for name, query in QUERIES.items():
         yield f"tonight's page, {name}", query.replace("@", 'namespace=""')
+
+
+class OperatorMetrics:
+    """A snapshot of the operator's metrics and of the failed request.
+
+    The global registry also holds the series of all earlier in-process tests. Rendering those can
+    take longer than the scrape interval, and the scrapes then pile up until the test starves.
+    """
+
+    def __init__(self) -> None:
+        (requests,) = REQUESTS.collect()
+        requests.samples = [
+            sample
+            for sample in requests.samples
+            if (sample.labels["route"], sample.labels["status"]) == ("/orders", "503")
+        ]
+        operator = [
+            metric for metric in REGISTRY.collect() if metric.name.startswith(metrics.PREFIX)
+        ]
+        self._metrics = [*operator, requests]
+
+    def collect(self) -> list[Metric]:
+        return self._metrics
 
 
 def be_the_operator() -> int:
@@ -74,7 +97,7 @@ def be_the_operator() -> int:
     REQUESTS.labels("ticketing", "GET", "/orders", "503").inc()
     metrics.LOOKED.labels("etn").set(time.time())
     port = free_port()
-    start_http_server(port, "127.0.0.1")
+    start_http_server(port, "127.0.0.1", OperatorMetrics())
     return port
 
 
@@ -86,10 +109,7 @@ def watching_the_operator(part: ManagedProcess, folder: Path, port: int) -> Mana
         path = folder / "prometheus/prometheus.json"
         told = json.loads(path.read_text())
         (folder / "prometheus/rules/always.yaml").write_text(json.dumps(ALWAYS))
-        kept = "eventonight_operator_.*|eventonight_http_requests_total;/orders;503"
-        own = {"source_labels": ["__name__", "route", "status"], "regex": kept, "action": "keep"}
-        job = {"job_name": "operator", "metric_relabel_configs": [own]}
-        job |= {"static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
+        job = {"job_name": "operator", "static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
         told["scrape_configs"].append(job)
         path.write_text(json.dumps(told))
 
