@@ -45,7 +45,16 @@ async def send(broker: Broker, key: str, version: int) -> None:
     body = encode(
         UserDeleted(id=key), occurred_at="2026-01-01T00:00:00Z", id=name, key=key, version=version
     )
-    await broker.publish(UserDeleted.routing_key, body, message_id=name, key=key)
+
+    async def is_confirmed() -> bool:
+        try:
+            await broker.publish(UserDeleted.routing_key, body, message_id=name, key=key)
+        except TimeoutError:
+            return False
+        return True
+
+    # Like the outbox relay, publish again when a busy broker confirms too late.
+    await eventually(is_confirmed, seconds=60)
 
 
 async def send_all(broker: Broker, keys: Sequence[str]) -> None:
