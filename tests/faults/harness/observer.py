@@ -15,6 +15,8 @@ from services.contracts.topology import EXCHANGE
 from services.kit.runtime.clock import instant_text
 
 QUEUE = "faults-observer"
+# One read also drains what earlier tests published, which can be over 10,000 messages.
+READ_TIMEOUT_SECONDS = 600
 
 
 @dataclass(frozen=True)
@@ -73,7 +75,7 @@ class Observer:
     async def read(self) -> list[Heard]:
         """Read to the end and return all that was heard since the start."""
         connection = await aio_pika.connect(self.url, timeout=10)
-        async with connection, asyncio.timeout(120):
+        async with connection, asyncio.timeout(READ_TIMEOUT_SECONDS):
             channel = await connection.channel()
             await channel.set_qos(prefetch_count=500)
             queue = await channel.get_queue(QUEUE, ensure=True)
