@@ -25,6 +25,9 @@ async function unfold(page: Page): Promise<void> {
   }
 }
 
+// axe inspects every element, and unfolding loads a list to its end.
+test.slow();
+
 for (const role of Object.keys(PAGES) as Role[]) {
   for (const colorScheme of ["dark", "light"] as const) {
     test.describe(`${role}, ${colorScheme}`, () => {
