@@ -286,8 +286,9 @@ class Sockets:
         async with lock:
             found = [await self._bookmarks.take(session)]
             is_known_lost = found[0] is not None and not found[0].replica
-            may_be_returned = overlaps and found[0] is None
-            if not is_known_lost and (await self._notice_lost(user_id, session) or may_be_returned):
+            # The abandoned connection may store its bookmark just after the first lookup.
+            must_recheck = overlaps and found[0] is None
+            if not is_known_lost and (await self._notice_lost(user_id, session) or must_recheck):
                 found.append(await self._bookmarks.take(session))
         return min((one.number for one in found if one), default=None)
 
