@@ -29,7 +29,8 @@ MESSAGES, PAIRS = (200, 2) if SHORT else (5_000, 8)
 PARTS = (SERVICE, "redis", *(() if SHORT else (f"{SERVICE}-2", "chat", "rabbitmq", "mongod")))
 WITHOUT_REDIS_SECONDS = 4.0 if SHORT else 30.0
 # Chat accepts messages faster than notifications consumes them, so a backlog remains at the end.
-BACKLOG_SECONDS = SETTLED_SECONDS + 0.1 * MESSAGES
+SECONDS_PER_MESSAGE = 0.1
+BACKLOG_SECONDS = SETTLED_SECONDS + SECONDS_PER_MESSAGE * MESSAGES
 FAN_OUT_BATCHES = 12
 FAN_OUT_WRITES = (
     "mongodb insert notifications",
@@ -185,7 +186,7 @@ async def test_a_fan_out_that_is_killed_tells_each_follower_once(
     assert sorted(stored) == [(user_id, 1) for user_id in followers]
 
 
-async def test_without_redis_each_message_is_heard_within_seconds(
+async def test_messages_without_redis_reach_every_socket_once(
     stack: FaultStack, crowd: Crowd, pairs: list[Pair]
 ) -> None:
     async def write(pair: Pair, until: float) -> None:
