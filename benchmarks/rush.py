@@ -4,7 +4,7 @@ The reference is the same load on three plain applications that always respond w
 Except in one scenario, the other services are suspended, which leaves both cores to ticketing.
 
 Three scenarios share twenty new tokens. In the fourth, as in a real sale, each buyer has a separate
-session that the replica must verify with Keycloak. That scenario takes six minutes.
+session that the replica must verify with Keycloak.
 """
 
 import asyncio
@@ -18,7 +18,6 @@ from typing import NamedTuple
 from benchmarks.measuring import http_client, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.http_client import Connection
-from benchmarks.measuring.interleave import ROUNDS
 from benchmarks.measuring.plain_app import plain_app
 from benchmarks.measuring.results import Check, Figure, Ratio
 from benchmarks.sales import OTHER_SERVICES, Sale
@@ -27,6 +26,7 @@ from services.kit.identity.session_check import ALIVE_SECONDS
 BUYERS, PLACES = 1_000, 100
 LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
 LATE = 0.95
+ROUNDS = 5
 BOUGHT, SOLD_OUT = 201, 409
 
 
@@ -89,8 +89,7 @@ async def _figures(
             ports = [*ports[1:], ports[0]]
             await asyncio.sleep(ALIVE_SECONDS / (len(ports) if rushes else 1))
         purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
-        await env.calm()
-        with processes.held(*map(env.pid, kind.held)):
+        async with env.without_consumers(*kind.held):
             floors.append((await _rush(plain, purchases, look)).losers)
             rushes.append(await _rush(ports, purchases, look))
     # In the first one, the replicas open their connections to the database.

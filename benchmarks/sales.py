@@ -94,7 +94,7 @@ async def _beside_the_driver(env: Environment, database: Mongo, sale: Sale) -> l
             "driver": partial(_driver, program),
         }
         # Consumers of the product's orders would take CPU time from the driver's rounds.
-        with processes.held(*map(env.pid, OTHER_SERVICES)):
+        async with env.without_consumers(*OTHER_SERVICES):
             found = await interleave.interleaved(sides, ROUNDS)
     speeds = {name: [COUNT / seconds for seconds in one] for name, one in found.items()}
     ratio = results.ratios(speeds["product"], speeds["driver"])

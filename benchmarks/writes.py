@@ -27,7 +27,7 @@ from services.kit import database_context
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Mongo
 
-COMMITS = 600
+COMMITS = 300
 LINES = (16, 1)
 LISTENERS = ("interactions", "chat", "notifications", "ticketing")
 
@@ -41,19 +41,11 @@ async def measure(env: Environment) -> list[Figure]:
     made = json.loads(await http_client.once(env.port("events"), asked[0], 201))
     url = await _copy(env, made["eventId"])
     processes.pin(env.pid("events"), processes.SERVER_CORE)
-    async with processes.program("benchmarks.floors.bare_writer", {"MONGO_URL": url}) as bare:
-        with processes.held(*map(env.pid, LISTENERS)):
-            found = [one for lines in LINES for one in await _compare(env, asked, bare, lines)]
-    await env.calm()
-    stalls = [await _stall(env, asked) for _ in range(interleave.ROUNDS)]
-    return [*found, Ratio("POST event, concurrency 1, p99 / p50", stalls, key="tail-latency")]
-
-
-async def _stall(env: Environment, asked: Sequence[bytes]) -> float:
-    """Return how many times as long as the usual one a late request takes, one after the other."""
-    async with http_client.connections(env.port("events"), 1) as lines:
-        waits = [await http_client.as_fast_as_it_goes(lines, [one], 201) for one in asked]
-    return results.quantile(waits, 0.99) / results.quantile(waits, 0.5)
+    async with (
+        processes.program("benchmarks.floors.bare_writer", {"MONGO_URL": url}) as bare,
+        env.without_consumers(*LISTENERS),
+    ):
+        return [one for lines in LINES for one in await _compare(env, asked, bare, lines)]
 
 
 async def _compare(

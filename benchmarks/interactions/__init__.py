@@ -65,7 +65,7 @@ async def _commits(env: Environment, database: Mongo) -> list[Figure]:
             "driver": partial(_driver, bare),
         }
         # Who hears of the likes would work on the same two cores.
-        with processes.held(*map(env.pid, LISTENERS)):
+        async with env.without_consumers(*LISTENERS):
             found = await interleave.interleaved(sides)
     speeds = {name: [COMMITS / seconds for seconds in one] for name, one in found.items()}
     ratio = results.ratios(speeds["product"], speeds["driver"])

@@ -11,12 +11,12 @@ from benchmarks import ROOT
 from benchmarks.measuring import http_client, processes
 from client import PASSWORD, Client, Person, eventually
 from servers import Servers, free_port
+from services import catalogue
 from services.catalogue import SERVICES
 
 STORES = ("mongod", "rabbitmq")
 # Of one core, for all services together.
 CALM_SHARE = 0.15
-# The thousands of orders of `sales` take a slow machine minutes to tell of.
 CALM_SECONDS = 600
 
 
@@ -69,6 +69,22 @@ class Environment:
             yield port, process.pid
         finally:
             await processes.end(process)
+
+    @asynccontextmanager
+    async def without_consumers(self, *services: str) -> AsyncIterator[None]:
+        """Suspend services for a block, and discard the messages that queue up for them.
+
+        Consuming that backlog would take many times as long as the measurement.
+        """
+        await self.calm()
+        vhost = self.servers.setup.resource.spec.messaging.vhost
+        queues = [queue for queue in catalogue.queues() if queue.owner in services]
+        with processes.held(*map(self.pid, services)):
+            yield
+            await self.calm()
+            async with await self.servers.rabbitmq() as broker:
+                for name in (name for queue in queues for name in queue.physical_names):
+                    (await broker.delete(f"queues/{vhost}/{name}/contents")).raise_for_status()
 
     async def reset(self) -> None:
         """Undo the CPU pinning of the previous benchmark and wait for its backlog to drain."""
