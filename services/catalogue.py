@@ -33,6 +33,7 @@ EXAMPLE_ENVIRONMENT = {
     "MEDIA_URL": "http://localhost:9020",
     "USERS_URL": "http://localhost:9000",
     "EVENTS_URL": "http://localhost:9010",
+    "TICKETING_URL": "http://localhost:9050",
     "PEERS": "events=http://localhost:9010,media=http://localhost:9020",
     "S3_ENDPOINT": "http://localhost:8333",
     "S3_BUCKET": "eventonight-media",

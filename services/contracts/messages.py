@@ -115,7 +115,7 @@ class EventCancelled(EventRef, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventCompleted(EventRef, frozen=True, kw_only=True, rename="camel"):
-    """A published event's date has passed."""
+    """A published event reached its end date, or its start if it has no end date."""
 
     routing_key: ClassVar[str] = "event.completed"
 
@@ -126,23 +126,36 @@ class EventDeleted(EventRef, frozen=True, kw_only=True, rename="camel"):
     routing_key: ClassVar[str] = "event.deleted"
 
 
-class TicketTypeCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """A ticket type is for sale; ``price`` in major units."""
+class CollaboratorInvited(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """An event's creator invited another organization to collaborate."""
+
+    routing_key: ClassVar[str] = "event.collaborator.invited"
+    event_name: str
+    creator_id: str
+    creator_name: str
+    invitee_id: str
+
+
+class TicketOffer(Message, frozen=True, kw_only=True, rename="camel"):
+    """The current price of a ticket type, in major units, and whether it can be bought now."""
+
+    ticket_type_id: str
+    price: float
+    currency: str = "USD"
+    is_available: bool = True
+
+
+class TicketTypeCreated(TicketOffer, frozen=True, kw_only=True, rename="camel"):
+    """A ticket type was created. ``price`` is in major units."""
 
     routing_key: ClassVar[str] = "ticket-type.created"
-
     event_id: str
-    ticket_type_id: str
-    price: float
 
 
-class TicketTypeUpdated(Message, frozen=True, kw_only=True, rename="camel"):
-    """A ticket type's price changed; ``price`` in major units."""
+class TicketTypeUpdated(TicketOffer, frozen=True, kw_only=True, rename="camel"):
+    """The price or availability of a ticket type changed. ``price`` is in major units."""
 
     routing_key: ClassVar[str] = "ticket-type.updated"
-
-    ticket_type_id: str
-    price: float
 
 
 class TicketTypeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
@@ -199,6 +212,7 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     whose event it is for, and only there where the refund was made at the provider: they know
     nothing of it yet.
     `is_whole` says that no ticket of this order is left; earlier versions did not tell.
+    `amount` is the refunded amount in major units of `currency`, and 0 for free tickets.
     """
 
     routing_key: ClassVar[str] = "payments.order.refunded"
@@ -206,6 +220,17 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     keeps_tickets: bool
     is_whole: bool = False
     creator_id: str | None = None
+    amount: float | None = None
+    currency: str | None = None
+
+
+class OrderRefundFailed(Order, frozen=True, kw_only=True, rename="camel"):
+    """A refund did not reach the buyer. `amount`, in major units, is still owed."""
+
+    routing_key: ClassVar[str] = "payments.order.refund-failed"
+    creator_id: str | None = None
+    amount: float
+    currency: str
 
 
 class LikeCreated(Message, frozen=True, kw_only=True, rename="camel"):
@@ -335,6 +360,7 @@ class PrivacyUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     user_id: str
     hides_likes: bool
     hides_attendance: bool
+    shows_future_attendance: bool = False
 
 
 class MessageCreated(Message, frozen=True, kw_only=True, rename="camel"):
@@ -422,6 +448,8 @@ MESSAGES: tuple[type[Message], ...] = (
     ReviewDeleted,
     OrderRefunded,
     OrderDisputed,
+    OrderRefundFailed,
+    CollaboratorInvited,
     AttendanceCreated,
     BlockCreated,
     BlockDeleted,

@@ -9,6 +9,8 @@ NAMES: Final = {"users": "avatar", "events": "poster", "messages": "picture"}
 # Shown by the services that have them, to whom they let in; media shows them to nobody.
 PRIVATE: Final = frozenset({"messages"})
 EXTENSIONS: Final = ("jpg", "jpeg", "png", "webp", "gif", "avif")
+# On the media service. PUT requires a preview token for the poster, and DELETE makes it public.
+POSTER_RESTRICTION_PATH: Final = "/internal/poster-restrictions/events/{event_id}"
 # Of an aggregate's own picture, or of its kind's default one.
 PATH: Final = re.compile(rf"/({'|'.join(NAMES)})/([^/]+/)?[^/]+$")
 

@@ -105,8 +105,9 @@ class DatabaseContext(Context):
         group_commit: Transaction | None = None,
     ) -> list[Consumer]:
         """Return what reads the context's queue; a message has its effect once."""
-        queue, shares = subscriptions.queue, None
-        if queue.partitions > 1:
+        shares = None
+        if partitioned := [queue for queue in subscriptions.queues if queue.partitions > 1]:
+            (queue,) = partitioned  # A service has at most one partitioned queue.
             readers = Replicas(self.database, queue.name)
             shares = PartitionShares(queue.partitions, readers.count)
             self._shares["partitions"] = shares.run

@@ -23,7 +23,7 @@ from phone import Phone, phone, refusal
 from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.identity.verifier import Identity
-from services.kit.live import presence, presence_updates
+from services.kit.live import presence
 from services.kit.live import sockets as live
 from services.kit.live.bookmarks import Bookmark, Changes
 from services.kit.live.broadcasts import CHANNEL, Broadcasts, Expelled, Signal, open_cache
@@ -87,8 +87,9 @@ class Journal:
     async def ended_sessions(self) -> Collection[str]:
         return self.ended
 
-    async def apart(self, user_id: str) -> Collection[str]:
-        return [one for pair in self.blocks if user_id in pair for one in pair - {user_id}]
+    async def partners(self, user_id: str) -> Collection[str]:
+        others = {"anna", "bruno", "carla", "dora"} - {user_id}
+        return [other for other in others if frozenset({user_id, other}) not in self.blocks]
 
     async def have_written(self, one: str, other: str) -> bool:
         return {one, other} == {"anna", "bruno"}
@@ -565,7 +566,7 @@ async def test_sockets_are_not_compressed_though_browsers_offer_it(cache: str) -
             assert not opened.compress
 
 
-async def test_everybody_hears_who_comes_and_goes(cache: str) -> None:
+async def test_presence_changes_reach_partner_on_another_replica(cache: str) -> None:
     async with (
         replicas(Journal(), cache) as (first, second),
         phone(second.url, token="bruno") as other,
@@ -596,23 +597,6 @@ async def test_who_subscribes_to_some_hears_of_no_others(cache: str) -> None:
         await one.has_heard("user-offline")  # the one who went last
         assert arrivals(one) == ["dora"]
         assert [data["userId"] for data in one.events("user-offline")] == ["anna"]
-
-
-async def test_pushes_and_subscribers_do_not_wait_until_everybody_is_told_who_came(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(presence_updates, "PACKETS_PER_SECOND", 0.001)
-    journal = Journal()
-    async with (
-        replicas(journal, "", 1) as (only,),
-        phone(only.url, token="anna") as older,
-        phone(only.url, token="bruno", presence=["carla"]) as subscriber,
-        phone(only.url, token="carla"),
-    ):
-        await subscriber.has_heard("user-online")
-        only.sockets.push({"anna": journal.append("anna")})
-        await older.has_heard("like")
-        assert "carla" not in arrivals(older)
 
 
 async def test_nothing_is_kept_of_sockets_that_went_or_were_refused() -> None:
@@ -1073,7 +1057,7 @@ async def test_a_replica_stays_alive_while_it_tells_who_went_with_a_dead_one(
         telling.set()
         await asyncio.Event().wait()
 
-    monkeypatch.setattr(journal, "apart", slowly)
+    monkeypatch.setattr(journal, "partners", slowly)
     async with Redis.from_url(cache) as redis:
         await redis.sadd(presence.REPLICAS, "dead")
         await redis.sadd("live:users:dead", "anna")

@@ -271,7 +271,9 @@ def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
         verifier=Verdict(),
         sessions=sessions,
         health=Health("changed", {}),
-        dependencies=dict.fromkeys(("calendars", "events", "tickets", "checkouts", "refunds")),
+        dependencies=dict.fromkeys(
+            ("calendars", "events", "orders", "tickets", "checkouts", "refunds")
+        ),
     )
     with TestClient(app) as opened:
         yield opened

@@ -35,6 +35,7 @@ class Identity(msgspec.Struct, frozen=True):
         expires_at: epoch seconds.
         session: Keycloak's id of the session; empty for service accounts.
         issued_at: epoch seconds.
+        has_verified_email: the token's ``email_verified`` claim.
     """
 
     subject: str
@@ -44,6 +45,17 @@ class Identity(msgspec.Struct, frozen=True):
     expires_at: float
     session: str = ""
     issued_at: float = 0.0
+    has_verified_email: bool = False
+
+    def check_verified_email(self) -> None:
+        """Check that the caller's email address was verified when the token was issued.
+
+        Raises:
+            ForbiddenError: with the code ``email-not-verified``.
+        """
+        if not self.has_verified_email:
+            message = "email: verify your address, then refresh your token or sign in again"
+            raise ForbiddenError(message, code="email-not-verified", field="email")
 
     def check_self(self, user_id: str) -> None:
         """Check that the caller is the user in question.
@@ -104,6 +116,7 @@ class _Claims(msgspec.Struct, frozen=True):
     nbf: float = 0.0
     typ: str = ""
     user_id: str | None = None
+    email_verified: bool = False
     realm_access: _Access = _Access()
 
 
@@ -220,6 +233,7 @@ class TokenVerifier:
             claims.exp,
             claims.sid,
             claims.iat,
+            claims.email_verified,
         )
 
     def _remember(self, digest: bytes, identity: Identity) -> None:

@@ -37,12 +37,12 @@ class Pushed(msgspec.Struct, frozen=True, tag=True):
 
 
 class Announced(msgspec.Struct, frozen=True, tag=True):
-    """What everybody hears about one user, except they themselves and who is apart from them."""
+    """A change of a user's presence, and the IDs of the users who may see it."""
 
     event: str
     user_id: str
     timestamp: str
-    apart: Collection[str]
+    audience: Collection[str] = ()
 
 
 class Signalled(msgspec.Struct, frozen=True, tag=True):

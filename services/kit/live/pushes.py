@@ -60,12 +60,12 @@ class Journal(BookmarkStore, Protocol):
         """Return the sessions that ended since the last call that succeeded, or just before."""
         ...
 
-    async def apart(self, user_id: str) -> Collection[str]:
-        """Return who is not to know when a user comes and goes."""
+    async def partners(self, user_id: str) -> Collection[str]:
+        """Return the IDs of a user's conversation partners, except where a block applies."""
         ...
 
     async def have_written(self, one: str, other: str) -> bool:
-        """Tell whether two users have written to each other lately."""
+        """Return whether two users are conversation partners and neither blocks the other."""
         ...
 
 

@@ -207,7 +207,6 @@ class Sockets:
             **self._broadcasts.jobs,
             "presence heartbeat": self._presence.keep_alive,
             "presence sweep": lambda: self._presence.sweep(partial(self._announce, "user-offline")),
-            "presence updates": self._updates.tell_everybody,
             "garbage collection": collect_garbage,
         }
 
@@ -484,8 +483,8 @@ class Sockets:
     async def _announce(self, event: str, user_id: str) -> None:
         """Tell everybody who may know it that a user came or went; nobody while that is unclear."""
         with suppress(*mongo.FAILURES):
-            apart = await self._journal.apart(user_id)
-            self._broadcasts.tell(Announced(event, user_id, instant_text(utc_now()), apart))
+            audience = await self._journal.partners(user_id)
+            self._broadcasts.tell(Announced(event, user_id, instant_text(utc_now()), audience))
 
     async def _send(self, event: str, data: Mapping[str, Any], to: str) -> None:
         await self._server.emit(event, data, to=to)

@@ -48,13 +48,15 @@ class Subscriptions(Generic[U]):
         self._besides: list[Subscriptions[U]] = []
         self._batch_handlers: dict[str, BatchSubscriber[U]] = {}
 
-    def beside(self, queue: str) -> "Subscriptions[U]":
+    def beside(self, queue: str, *, partitions: int = 1) -> "Subscriptions[U]":
         """Return subscriptions by another queue, whose messages do not wait for those of this one.
 
         Each queue's consumer has the handlers of all: a message may still be in the queue by which
         it came before.
         """
-        other = Subscriptions[U](queue, owner=self._owner, transactional=self._transactional)
+        other = Subscriptions[U](
+            queue, owner=self._owner, transactional=self._transactional, partitions=partitions
+        )
         other._handlers, other._grouped = self._handlers, self._grouped
         self._besides.append(other)
         return other

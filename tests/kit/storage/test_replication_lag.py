@@ -27,6 +27,7 @@ from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment
 from services.ticketing.storage.provider_news import MongoProviderNews
 from services.ticketing.storage.rush import RushCommit
+from services.ticketing.storage.stores import INDEXES
 from ticketing.test_storage import EVENT, Replica, sell
 
 pytestmark = pytest.mark.system
@@ -42,7 +43,7 @@ def _short_transactions(monkeypatch: pytest.MonkeyPatch) -> None:
 @asynccontextmanager
 async def lagging(database: Mongo, collection: str) -> AsyncIterator[None]:
     """Keep the majority commit point where it is, as secondaries do that fall behind."""
-    await database.database.create_collection(collection)
+    await database.database.create_collection(collection, check_exists=False)
     admin = database.database.client.admin
     await admin.command("configureFailPoint", "disableSnapshotting", mode="alwaysOn")
     try:
@@ -109,6 +110,7 @@ async def test_a_transaction_sees_copies_of_the_one_before_it(database: Mongo) -
 async def test_a_repeated_purchase_is_not_told_that_its_key_is_used_up(mongo_url: str) -> None:
     """A client would take a new key then, and buy twice."""
     shop = Replica(mongo_url)
+    await shop.database.ensure_indexes(INDEXES)
     await shop.ports["events"].put(EVENT, Event(creator_id="club", status="PUBLISHED"), 1)
     buy = partial(shop.buy, (await sell(shop)).id, "anna", key="the-same-key")
     async with lagging(shop.database, "orders"):
