@@ -3,11 +3,14 @@
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
+from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.events import EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.ports import POSTER, Privacy, Profile
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
+from services.events.gateways.media import HttpPosterAccess
+from services.events.gateways.ticketing import HttpOrders
 from services.events.http.api import API
 from services.events.http.controllers import MediaAddress
 from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendars
@@ -16,13 +19,18 @@ from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
 from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.runtime.settings import Url
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.replica import MongoReplica
 from services.kit.storage.shared_key import SharedKey
 from services.kit.web.cursors import Cursors
 
-Settings = PictureSettings
+
+class Settings(PictureSettings, frozen=True, kw_only=True):
+    """The settings of the events service."""
+
+    ticketing_url: Url
 
 
 def build(settings: Settings) -> Service:
@@ -31,12 +39,22 @@ def build(settings: Settings) -> Service:
     database, ports = context.database, context.ports
     events, profiles = MongoEvents(database), MongoReplica(database, PROFILES, Profile)
     commits, cursor_key = GroupCommit(database), SharedKey(database, "cursors")
-    use_cases = EventUseCases(events, profiles, context.pictures, group_commit=commits, **ports)
     tastes, calendars = MongoTastes(database), MongoCalendars(database)
+    user_events = MongoUserEvents(database)
+    use_cases = EventUseCases(
+        events,
+        profiles,
+        context.pictures,
+        group_commit=commits,
+        orders=HttpOrders(settings.ticketing_url, context.tokens, context.client),
+        poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
+        tastes=tastes,
+        **ports,
+    )
     hidden, cursors = MongoReplica(database, "privacy", Privacy), Cursors(cursor_key)
     feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
     background = BackgroundChanges(events, context.outbox, database.transaction)
-    data = UserData(MongoUserEvents(database), use_cases, background, feed, calendars)
+    data = UserData(user_events, use_cases, background, feed, calendars)
     erasures = context.erasure(data), context.event_erasure(feed.forget)
     rescheduling = context.multi_pass("rescheduling", feed.moved)
     handled = messaging.UseCases(background, feed, data, *erasures, rescheduling)
@@ -46,6 +64,13 @@ def build(settings: Settings) -> Service:
         export=data.export,
         dependencies={
             "events": use_cases,
+            "collaborations": CollaborationUseCases(
+                events=events,
+                user_events=user_events,
+                tastes=tastes,
+                outbox=context.outbox,
+                transaction=database.transaction,
+            ),
             "search": SearchEvents(events=events, cursors=cursors),
             "feed": feed,
             "calendars": CalendarUseCases(

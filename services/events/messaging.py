@@ -66,7 +66,9 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, delivery: Del
 
 @subscriptions.on(TicketTypeCreated)
 async def _price_added(use_cases: UseCases, message: TicketTypeCreated, delivery: Delivery) -> None:
-    ticket_type = TicketType(message.price, message.event_id)
+    ticket_type = TicketType(
+        message.price, message.event_id, message.currency, message.is_available
+    )
     await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
 
@@ -74,7 +76,7 @@ async def _price_added(use_cases: UseCases, message: TicketTypeCreated, delivery
 async def _price_changed(
     use_cases: UseCases, message: TicketTypeUpdated, delivery: Delivery
 ) -> None:
-    ticket_type = TicketType(message.price)
+    ticket_type = TicketType(message.price, None, message.currency, message.is_available)
     await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
 
@@ -132,7 +134,7 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
 
 @subscriptions.on(PrivacyUpdated)
 async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery) -> None:
-    hidden = Privacy(message.hides_attendance)
+    hidden = Privacy(message.hides_attendance, message.shows_future_attendance)
     await use_cases.feed.privacy.put(message.user_id, hidden, delivery.version)
 
 

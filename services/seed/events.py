@@ -111,9 +111,15 @@ def _night(index: int, now: datetime) -> DemoEvent:
         date=date,
         tags=tags,
         final_status=final_status,
-        end=date + SHORTEST if final_status == "over" else None,
+        end=_end(date, final_status),
         collaborators=(partner,) if index % TOGETHER_EVERY == 0 else (),
     )
+
+
+def _end(start: datetime, final_status: str) -> datetime | None:
+    if final_status == "completed":
+        return None  # As in an event from an old client, which completes at its start.
+    return start + (SHORTEST if final_status == "over" else timedelta(hours=6))
 
 
 def _final_status(index: int) -> str:

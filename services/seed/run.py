@@ -180,6 +180,10 @@ class Seed:
         self._event_ids[number] = event_id
         if night.final_status == "draft" or (stored and stored["status"] != "PUBLISHED"):
             return
+        # Invitations to drafts stay pending. A user of the demo may have declined this one.
+        for name in night.collaborators:
+            path = f"events/{event_id}/collaboration"
+            await self._call("PUT", path, headers=sessions[name].headers, expected={204, 404})
         path, headers = f"events/{event_id}", sessions[night.organizer].headers
         types = stored and await self._call(
             "GET", f"ticketing/{path}/ticket-types", headers=headers, expected={200}
@@ -254,6 +258,10 @@ class Seed:
             for event in found.json()["items"]:
                 await self._once_known(f"interactions/events/{event['eventId']}/likes", member)
                 liked += 1
+        if self.made["accounts"]:  # A later run must not undo a change of these settings.
+            privacy = {"hidesLikes": False, "hidesAttendance": False, "showsFutureAttendance": True}
+            path = f"interactions/users/{member.id}/privacy"
+            await self._call("PUT", path, json=privacy, headers=member.headers, expected={200})
         return liked
 
     async def _talk(self, talk: Talk, sessions: dict[str, Session]) -> None:

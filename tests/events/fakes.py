@@ -105,7 +105,11 @@ class Events:
 
     async def past(self, now: datetime, limit: int) -> Sequence[str]:
         published = [one for one in self._rows.values() if one.status is Status.PUBLISHED]
-        return [one.id for one in published if one.date and one.date <= naive(now)][:limit]
+        return [one.id for one in published if one.status_at(now) is Status.COMPLETED][:limit]
+
+    async def mark_ordered(self, event_id: str) -> None:
+        if event_id in self._rows:
+            self._rows[event_id] = replace(self._rows[event_id], has_orders=True)
 
     async def move(self, event_id: str, old: Status, new: Status) -> Event | None:
         event = self._rows.get(event_id)
@@ -159,6 +163,36 @@ class Events:
         for event in list(self._rows.values()):
             if user_id in event.collaborator_ids:
                 yield event
+
+    async def inviting(self, user_id: str) -> AsyncIterator[Event]:
+        for event in list(self._rows.values()):
+            if user_id in event.invited_ids:
+                yield event
+
+    async def invitations(
+        self, user_id: str, excluded_creators: Sequence[str], window: Window
+    ) -> Page[Event]:
+        events = [event async for event in self.inviting(user_id)]
+        return cut([event for event in events if event.creator_id not in excluded_creators], window)
+
+
+class Orders:
+    def __init__(self) -> None:
+        self.event_ids: set[str] = set()
+
+    async def exist(self, event_id: str) -> bool:
+        return event_id in self.event_ids
+
+
+class PosterAccess:
+    def __init__(self) -> None:
+        self.tokens: dict[str, str] = {}
+
+    async def restrict(self, event_id: str, preview_token: str) -> None:
+        self.tokens[event_id] = preview_token
+
+    async def make_public(self, event_id: str) -> None:
+        self.tokens.pop(event_id, None)
 
 
 class Tastes:

@@ -42,6 +42,11 @@ async def _retire(scene: Scene, asked: Asked) -> Call:
     return Call(f"/{await scene.event(asked.case, fresh=asked.allowed)}")
 
 
+@request("events DELETE /{event_id}/collaboration")
+async def _leave(scene: Scene, asked: Asked) -> Call:
+    return Call(f"/{await scene.event(asked.case, fresh=asked.allowed)}/collaboration")
+
+
 @request("events POST /{event_id}/poster")
 async def _poster(scene: Scene, asked: Asked) -> Call:
     files = {"poster": ("p.jpg", picture())}

@@ -66,6 +66,7 @@ async def test_an_organizations_calendar_has_what_everybody_may_see(events_api: 
     club, other = [await events_api.register("organization") for _ in range(2)]
     shown = await events_api.create_event(club)
     helped = await events_api.create_event(other, collaboratorIds=[club.id])
+    await events_api.accept_invitation(club, helped)
     await events_api.create_event(club, status="DRAFT")
     await events_api.create_event(other)
     assert set(await read(events_api, f"/organizations/{club.id}/calendar")) == {shown, helped}

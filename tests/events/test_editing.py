@@ -22,9 +22,11 @@ async def crew(events_api: Backend) -> Crew:
 
 
 async def made(events_api: Backend, crew: Crew, **fields: Any) -> str:
-    return await events_api.create_event(
+    event_id = await events_api.create_event(
         crew["creator"], collaboratorIds=[crew["collaborator"].id], date=DATE, **fields
     )
+    await events_api.accept_invitation(crew["collaborator"], event_id)
+    return event_id
 
 
 def whole(**fields: Any) -> dict[str, Any]:
@@ -127,10 +129,8 @@ async def test_an_empty_list_of_collaborators_empties_and_an_absent_one_keeps(
         options = {"json": whole(**fields), "headers": crew["creator"].auth}
         answer = await events_api.events("PUT", f"/{event_id}", **options)
         assert answer.status_code == 200, answer.text
-        found: list[str] = (await events_api.events("GET", f"/{event_id}")).json()[
-            "collaboratorIds"
-        ]
-        return found
+        response = await events_api.events("GET", f"/{event_id}", headers=crew["creator"].auth)
+        return [*response.json()["collaboratorIds"], *response.json().get("invitedIds", [])]
 
     kept = [crew["collaborator"].id]
     assert await after() == kept

@@ -122,6 +122,11 @@ def test_to_follow_somebody_never_puts_their_nights_further_down(
     assert all(new <= old for old, new in zip(before, after, strict=True))
 
 
+OPT_IN = PrivacyUpdated(
+    user_id="band", hides_likes=False, hides_attendance=False, shows_future_attendance=True
+)
+
+
 def follow(follower: str, followed: str) -> FollowCreated:
     return FollowCreated(
         followed_id=followed, follower_id=follower, follower_name="x", follower_avatar="x"
@@ -172,6 +177,7 @@ async def test_a_block_keeps_both_out_of_each_others_feeds(
 
 async def test_who_blocks_the_reader_is_not_named_on_the_next_page(context: Context) -> None:
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     for _ in range(2):
         event_id = await context.create(replace(NIGHT, collaborator_ids=()))
         await context.handle(OrderConfirmed(order_id="o", event_id=event_id, user_id="band"))
@@ -221,6 +227,7 @@ async def test_a_like_that_was_taken_back_makes_no_night_popular(context: Contex
 async def test_friends_who_hide_are_not_named_even_in_a_feed_of_before(context: Context) -> None:
     event_id = await context.create()
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     await context.handle(OrderConfirmed(order_id="o", event_id=event_id, user_id="band"))
     before = await feed(context)
     assert why(before) == {event_id: ["FOLLOWED_ORGANIZATION", "FRIENDS_GOING"]}
@@ -237,6 +244,7 @@ async def test_who_was_paid_back_and_buys_again_goes(
 ) -> None:
     ids: Any = {"event_id": await context.create(), "user_id": "band"}
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     told = [
         (OrderConfirmed(order_id="first", **ids), 2),
         (OrderRefunded(order_id="first", keeps_tickets=False, **ids), 3),
@@ -252,6 +260,7 @@ async def test_who_was_paid_back_does_not_go_also_after_the_night_was_moved(
 ) -> None:
     ids: Any = {"event_id": await context.create(), "user_id": "band", "order_id": "o"}
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     await context.handle(OrderConfirmed(**ids))
     await context.handle(OrderRefunded(keeps_tickets=False, **ids), second=1)
     await context.handle(EventUpdated(event_id=ids["event_id"], status="PUBLISHED"))
@@ -263,6 +272,7 @@ async def test_friends_go_to_a_night_until_it_ends_also_after_it_was_postponed(
 ) -> None:
     event_id = await context.create()
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     await context.handle(OrderConfirmed(order_id="o", event_id=event_id, user_id="band"))
     later = replace(NIGHT, date=(NIGHT.date or NOW) + timedelta(days=7))
     await context.use_cases.update(CLUB, event_id, later)
@@ -349,6 +359,7 @@ async def test_a_service_has_no_feed(context: Context) -> None:
 async def test_nothing_ties_anybody_to_who_left_or_what_is_gone(context: Context) -> None:
     event_id = await context.create()
     await context.handle(follow("anna", "band"))
+    await context.handle(OPT_IN)
     await context.handle(like("anna", event_id))
     await context.handle(EventDeleted(event_id=event_id))
     await context.handle(UserDeleted(id="band"))
@@ -356,3 +367,10 @@ async def test_nothing_ties_anybody_to_who_left_or_what_is_gone(context: Context
     lines = [line async for line in context.user_data.export("anna")]
     items = [line.value for line in lines if isinstance(line, Item)]
     assert not any({"follow", "like"} & item.keys() for item in items)
+
+
+async def test_friend_without_opt_in_is_not_named(context: Context) -> None:
+    event_id = await context.create()
+    await context.handle(follow("anna", "band"))
+    await context.handle(OrderConfirmed(order_id="o", event_id=event_id, user_id="band"))
+    assert why(await feed(context)) == {event_id: ["FOLLOWED_ORGANIZATION"]}

@@ -54,7 +54,9 @@ def caller_of(person: Person) -> Identity:
 
 
 async def width(backend: Backend, event_id: str) -> int:
-    answer = await backend.media("GET", f"/events/{event_id}/poster.jpg")
+    event = await backend.dependency("events", "events").events.get(event_id)
+    query = {"preview": event.preview_token} if event else {}
+    answer = await backend.media("GET", f"/events/{event_id}/poster.jpg", params=query)
     with Image.open(io.BytesIO(answer.content)) as opened:
         return opened.width
 

@@ -65,7 +65,7 @@ def test_an_update_sets_what_it_gives_on_top_of_the_present_status() -> None:
     )
     changed = draft.applied_to(PUBLISHED, NOW)
     assert (changed.title, changed.description, changed.location) == ("Altra", "d", draft.location)
-    assert (changed.tags, changed.date, changed.collaborator_ids) == (("Rock",), soon, ("y",))
+    assert (changed.tags, changed.date, changed.invited_ids) == (("Rock",), soon, ("y",))
     over = draft.applied_to
     assert refusal(lambda: over(PUBLISHED, LATER.replace(tzinfo=UTC)))[0] == "status"
 

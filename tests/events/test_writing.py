@@ -149,6 +149,7 @@ async def test_a_collaborator_edits_and_only_the_creator_deletes(
         return answer.json().get("eventId") if answer.status_code == 201 else None
 
     event_id = await eventually(created)
+    await backend.accept_invitation(friend, event_id)
     body = {**fields, "status": "PUBLISHED", "title": "Nuovo titolo"}
     done = await backend.events("PUT", f"/{event_id}", json=body, headers=friend.auth)
     assert done.status_code == 200, done.text

@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from benchmarks.data.corpus import Night
+from services.contracts.folding import fold
 from services.events.domain.event import Event, Location, Status, first_popularity
 from services.events.domain.search import tokenizer
 from services.events.domain.search.criteria import Criteria, texts
@@ -100,7 +101,7 @@ def nearest(
     """Return ids by the contract's rule, by brute force: by distance, ties by sortBy."""
 
     def second(event: Event) -> tuple[object, str]:
-        return (tokenizer.fold(event.title or "") if by_title else event.date), event.id
+        return (fold(event.title or "") if by_title else event.date), event.id
 
     by_distance: defaultdict[float, list[Event]] = defaultdict(list)
     for spot, there in events.items():

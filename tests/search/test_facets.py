@@ -7,12 +7,13 @@ from typing import Any
 import pytest
 
 from search.corpus import NOW, Stocked
+from services.contracts.folding import fold
 from services.events.domain.event import Event, Status
 from services.events.domain.search import criteria as wishes
 from services.events.domain.search import facets
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.domain.search.facets import NAMES, Count, DateRange
-from services.events.domain.search.tokenizer import fold, tokens
+from services.events.domain.search.tokenizer import tokens
 from services.events.storage.search import facets as counting
 
 TODAY = NOW.replace(tzinfo=None)

@@ -57,10 +57,18 @@ async def test_a_price_that_was_changed_without_its_bins_is_found_after_the_next
     now = NOW
     repair = Backfill(database["events"], clock=lambda: now)
     assert [await repair.advance(1) for _ in range(2)] == [1, 0]
-    changed = {"prices.0.price": 80.0, "leastPrice": 80.0}
+    changed = {"prices.0.price": 80.0, "prices.0.amount": 80.0, "leastPrice": 80.0}
     await database["events"].update_many({}, {"$set": changed})
     assert await repair.advance(1) == 0
     assert not await finds(events, 50, 100)
     now += INITIAL_BACKOFF
     assert await repair.advance(1) == 1
     assert await finds(events, 50, 100)
+
+
+async def test_backfill_converts_prices_at_current_rate(database: Mongo) -> None:
+    events, event_id = await with_one_event(database)
+    await events.set_price("t", TicketType(12.0, event_id, "EUR"), 1)
+    await database["events"].update_many({}, {"$set": {"prices.0.price": 80.0}})
+    await Backfill(database["events"]).advance(1)
+    assert await finds(events, 10, 20)

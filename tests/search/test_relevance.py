@@ -7,9 +7,10 @@ import pytest
 from msgspec.structs import replace
 
 from search.corpus import NOW, Stocked, first_hit_fits, realistic, table
+from services.contracts.folding import fold
 from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria, texts
-from services.events.domain.search.tokenizer import fold, tokens
+from services.events.domain.search.tokenizer import tokens
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import text_query
 from services.kit.storage.mongo import Mongo

@@ -80,12 +80,17 @@ async def test_what_is_on_tonight_and_at_the_weekend_is_found(
         assert await found(events_api, organization_id=organizer, when=when) == expected, when
     begun = frozenset({Status.COMPLETED})
     tonight = {"organization_id": organizer, "when": "tonight"}
-    assert await found(events_api, **tonight, statuses=begun) == ON
+    assert await found(events_api, **tonight, statuses=begun) == ON - {"on since yesterday"}
     both = frozenset({Status.PUBLISHED, Status.CANCELLED})
-    assert await found(events_api, **tonight, statuses=both) == {"after midnight", "cancelled"}
+    assert await found(events_api, **tonight, statuses=both) == {
+        "on since yesterday",
+        "after midnight",
+        "cancelled",
+    }
     gone = frozenset({Status.CANCELLED})
     assert await found(events_api, organization_id=organizer, when="now", statuses=gone) == set()
     assert await found(events_api, organization_id=organizer) == TONIGHT - ON | {
+        "on since yesterday",
         "saturday's",
         "sunday's",
         "sunday's, after midnight",

@@ -28,7 +28,7 @@ class BackgroundChanges:
     async def run_completion(self) -> None:
         """Complete past events for ever; while there are none, look at each full second.
 
-        That is when events begin. Until one is completed, other contexts sell its tickets and
+        That is when events end. Until one is completed, other contexts sell its tickets and
         refuse its reviews, and kept pages that it is not on do not know that their order changed.
         """
         while True:
@@ -36,7 +36,7 @@ class BackgroundChanges:
                 await asyncio.sleep(1 - self.clock().microsecond / 1e6)
 
     async def complete_past(self) -> int:
-        """Complete published events whose date has passed and return how many this call did.
+        """Complete published events that are over and return how many this call did.
 
         However many replicas call it at once, each event is completed, and told of, once: the
         move is conditional and shares its transaction with the message.
@@ -67,7 +67,8 @@ class BackgroundChanges:
         await self.events.drop_price(ticket_type_id)
 
     async def count_order(self, event_id: str, at: datetime) -> None:
-        """Count an order towards an event's popularity."""
+        """Record that an event has an order, and count the order towards its popularity."""
+        await self.events.mark_ordered(event_id)
         for popularity in (await self.events.popularities([event_id])).values():
             await self.events.set_popularities({event_id: with_vote(popularity, at, ORDER_WEIGHT)})
 

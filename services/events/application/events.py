@@ -2,8 +2,10 @@
 
 import asyncio
 import hashlib
+import secrets
 import uuid
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 
@@ -19,16 +21,25 @@ from services.contracts.errors import (
     NotFoundError,
     UnavailableError,
 )
-from services.contracts.messages import EventCancelled, EventCreated, EventDeleted, Message
+from services.contracts.messages import (
+    CollaboratorInvited,
+    EventCancelled,
+    EventCreated,
+    EventDeleted,
+    Message,
+)
 from services.contracts.roles import ORGANIZATION
 from services.events.application import outgoing_messages
 from services.events.application.ports import (
     POSTER,
     EventRepository,
     KeyedRequest,
+    Orders,
+    PosterAccess,
     Profile,
+    Tastes,
 )
-from services.events.domain import times
+from services.events.domain import rescheduling, times
 from services.events.domain.event import Draft, Event, Status, first_popularity
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
@@ -38,6 +49,7 @@ from services.kit.storage.ports import Intents, Outbox, Replica, Transaction
 from services.kit.web.paging import Page
 
 MAX_LISTED = 1_000
+ENDED = frozenset({Status.CANCELLED, Status.COMPLETED})
 
 
 class Created(msgspec.Struct, frozen=True):
@@ -62,6 +74,9 @@ class EventUseCases:
     intents: Intents
     transaction: Transaction
     group_commit: Transaction
+    orders: Orders
+    poster_access: PosterAccess
+    tastes: Tastes
     clock: Clock = utc_now
     # Anybody may ask for the list of all, which takes up to 60 MB while it is read.
     listing: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
@@ -101,8 +116,8 @@ class EventUseCases:
         request = None if key is None else _keyed_request(creator_id, key, draft, poster)
         if earlier := await self._created_by(request):
             return _created(earlier, poster)
-        await self._check_collaborators(draft)
         event, poster_error = self._new(creator_id, draft), None
+        await self._check_invitees(creator_id, event.invited_ids)
         # Asked while the event is written: one after the other took a tenth longer.
         account_checked = asyncio.create_task(self._check_account(creator_id))
         # In an outage both fail, and asyncio would log the failure that nobody waited for.
@@ -110,6 +125,7 @@ class EventUseCases:
         if poster:
             await account_checked
             try:
+                await self._restrict_draft_poster(event)
                 event = replace(event, poster=await self.poster.store_first(event.id, poster))
             except UnavailableError as error:
                 poster_error = error.message
@@ -143,19 +159,40 @@ class EventUseCases:
             date=draft.date,
             end_date=draft.end_date,
             time_zone=draft.time_zone or draft.place_zone,
-            collaborator_ids=draft.collaborator_ids or (),
-        )
+            preview_token=secrets.token_urlsafe(16) if draft.status is Status.DRAFT else "",
+        ).with_collaborators(draft.collaborator_ids or ())
         times.check_end(event.date, event.end_date)
         return event.moved(draft.status, now)
 
-    async def _check_collaborators(self, draft: Draft) -> None:
-        asked = draft.collaborator_ids or ()
-        profiles = await self.profiles.get_many(asked)
-        known = {user_id for user_id, user in profiles.items() if user.role == ORGANIZATION}
-        unknown = [user_id for user_id in asked if user_id not in known]
-        if unknown:
-            words = f"collaboratorIds: not organizations: {', '.join(unknown[:5])}"
-            raise InvalidError(words, field="collaboratorIds")
+    async def _restrict_draft_poster(self, event: Event) -> None:
+        if event.status is Status.DRAFT and event.preview_token:
+            await self.poster_access.restrict(event.id, event.preview_token)
+
+    async def _check_invitees(self, creator_id: str, invitee_ids: Sequence[str]) -> None:
+        if not invitee_ids:
+            return
+        profiles = await self.profiles.get_many(invitee_ids)
+        allowed = {user_id for user_id, user in profiles.items() if user.role == ORGANIZATION}
+        # A block causes the same error as an unknown ID, so that the error does not reveal it.
+        allowed -= set(await self.tastes.apart(creator_id))
+        if rejected := [user_id for user_id in invitee_ids if user_id not in allowed]:
+            message = (
+                f"collaboratorIds: not organizations you can invite: {', '.join(rejected[:5])}"
+            )
+            raise InvalidError(message, field="collaboratorIds")
+
+    async def _invitations(self, event: Event, invitee_ids: Sequence[str]) -> list[Message]:
+        creator = await self.profiles.get(event.creator_id) if invitee_ids else None
+        return [
+            CollaboratorInvited(
+                event_id=event.id,
+                event_name=event.title or "",
+                creator_id=event.creator_id,
+                creator_name=creator.name if creator else "",
+                invitee_id=invitee_id,
+            )
+            for invitee_id in invitee_ids
+        ]
 
     async def _insert(
         self, event: Event, request: KeyedRequest | None, account_checked: Awaitable[None]
@@ -168,6 +205,7 @@ class EventUseCases:
             outgoing = [
                 outgoing_messages.created(event),
                 *await self._status_changed(Status.DRAFT, event),
+                *await self._invitations(event, event.invited_ids),
             ]
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
             if event.poster is not None:
@@ -231,23 +269,47 @@ class EventUseCases:
             ForbiddenError: neither creator nor collaborator, no such event, or a change that is the
                 creator's alone.
             InvalidError: the change is not allowed.
+            UnavailableError: the change depends on the event's orders, and ticketing is down.
         """
-        await self._check_collaborators(draft)
+        current = await self._editable(caller, event_id)
+        preview = self._edited(caller, current, draft)
+        is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
+        is_known_unsold = is_restricted and not await self._has_orders(current)
 
         async def work() -> None:
             old = await self._editable(caller, event_id)
-            event = draft.applied_to(old, self.clock())
-            old.check_right(caller.user_id, event)
+            event = self._edited(caller, old, draft)
             if event == old.next():
                 return  # Calendars and followers are not told of a change that is none.
+            violation = rescheduling.find_violation(old, event, self.clock())
+            if violation and not is_known_unsold:
+                raise violation
+            invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
+            await self._check_invitees(event.creator_id, invitee_ids)
             await self.events.save(event)
             outgoing = [
                 outgoing_messages.updated(event),
                 *await self._status_changed(old.status, event),
+                *await self._invitations(event, invitee_ids),
             ]
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
 
         await self.transaction(work)
+        if current.status is Status.DRAFT and draft.status is Status.PUBLISHED:
+            # Media also does this on `event.published`, but the caller may open the page sooner.
+            with suppress(UnavailableError):
+                await self.poster_access.make_public(event_id)
+
+    def _edited(self, caller: Identity, old: Event, draft: Draft) -> Event:
+        event = draft.applied_to(old, self.clock())
+        if caller.user_id != old.creator_id and not event.invited_ids:
+            # Collaborators cannot see pending invitations, so their requests leave them out.
+            event = replace(event, invited_ids=old.invited_ids)
+        old.check_right(caller.user_id, event)
+        return rescheduling.track_corrections(old, event, self.clock())
+
+    async def _has_orders(self, event: Event) -> bool:
+        return event.has_orders or await self.orders.exist(event.id)
 
     async def _editable(self, caller: Identity, event_id: str) -> Event:
         event = await self.events.get(event_id)
@@ -256,14 +318,21 @@ class EventUseCases:
         return event
 
     async def delete(self, caller: Identity, event_id: str, expected: Status | None = None) -> str:
-        """Cancel a published event, remove any other, and return which was done.
+        """Cancel a published event. Archive any other if it has orders, and delete it if not.
+
+        Returns:
+            "cancelled", "archived" or "deleted".
 
         Raises:
             ForbiddenError: not the creator, or no such event.
             ConflictError: its status is not the `expected` one; nothing is done.
+            UnavailableError: the event's orders cannot be checked.
         """
-        asked = await self.events.get(event_id)
-        meant = expected or (asked and asked.status)
+        current = await self._editable(caller, event_id)
+        meant = expected or current.status
+        is_known_unsold = current.status_at(self.clock()) in ENDED and not await self._has_orders(
+            current
+        )
 
         async def work() -> str:
             event = await self._editable(caller, event_id)
@@ -273,13 +342,20 @@ class EventUseCases:
                 return "cancelled"
             if expected not in {None, status := event.status_at(self.clock())}:
                 raise ConflictError(f"ifStatus: the event is {status.value}", field="ifStatus")
-            return await self.cancel_or_delete(event)
+            if status in ENDED and not is_known_unsold:
+                if not event.is_archived:
+                    await self.events.save(event.next(is_archived=True, invited_ids=()))
+                    await self.outbox.append(
+                        outgoing_messages.updated(event), key=event.id, version=event.version + 1
+                    )
+                return "archived"
+            return await self.cancel_or_delete(replace(event, status=status))
 
         return await self.transaction(work)
 
     async def cancel_or_delete(self, event: Event) -> str:
         """Cancel what is published, remove the rest; inside the caller's transaction."""
-        if event.status_at(self.clock()) is Status.PUBLISHED:
+        if event.status is Status.PUBLISHED:
             await self.cancel(event)
             return "cancelled"
         await self.events.remove(event.id)
@@ -303,21 +379,19 @@ class EventUseCases:
             InvalidError: the event is completed, or not a picture.
             UnavailableError: the poster could not be stored; nothing changed.
         """
-        await self._check_poster_may_change(caller, event_id)
+        event = await self.get(caller, event_id)
+        if not event.may_edit(caller.user_id):
+            raise ForbiddenError("this event is not yours")
+        if event.status is Status.COMPLETED or event.is_archived:
+            raise InvalidError(
+                "status: a completed or archived event keeps its poster", field="status"
+            )
         editable = partial(self._editable, caller)
         if poster:
+            await self._restrict_draft_poster(event)
             await self.poster.replace(event_id, poster, editable)
         else:
             await self.poster.remove(event_id, editable)
-
-    async def _check_poster_may_change(self, caller: Identity, event_id: str) -> None:
-        event = await self.events.get(event_id)
-        if event is None:
-            raise NotFoundError("no such event")
-        if not event.may_edit(caller.user_id):
-            raise ForbiddenError("this event is not yours")
-        if event.status_at(self.clock()) is Status.COMPLETED:
-            raise InvalidError("status: a completed event keeps its poster", field="status")
 
 
 def _check_creation(caller: Identity, creator_id: str, draft: Draft, poster: bytes | None) -> None:

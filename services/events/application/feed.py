@@ -131,8 +131,13 @@ class FeedUseCases(FeedPorts):
         return profiles, shown
 
     async def _hiding(self, user_ids: Sequence[str]) -> Collection[str]:
-        found = await self.privacy.get_many(user_ids)
-        return {user_id for user_id, one in found.items() if one.hides_attendance}
+        """Return the users who have not opted in to showing which events they will attend."""
+        settings = await self.privacy.get_many(user_ids)
+        return set(user_ids) - {
+            user_id
+            for user_id, privacy in settings.items()
+            if privacy.shows_future_attendance and not privacy.hides_attendance
+        }
 
     async def _make(
         self, user_id: str, here: Position | None, muted: Muted, limit: int

@@ -32,6 +32,7 @@ class Privacy(msgspec.Struct, frozen=True, rename="camel"):
     """What is copied here of what a user hides."""
 
     hides_attendance: bool
+    shows_future_attendance: bool = False
 
 
 class TicketType(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
@@ -39,6 +40,9 @@ class TicketType(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True
 
     price: float
     event_id: str | None = None
+    # These have no default of their own, because the replica does not store default values.
+    currency: str | None = None
+    is_available: bool | None = None
 
 
 class TieKind(StrEnum):
@@ -93,6 +97,10 @@ class EventRepository(Protocol):
     ) -> None: ...
     async def save(self, event: Event) -> None: ...
     async def remove(self, event_id: str) -> None: ...
+    async def mark_ordered(self, event_id: str) -> None:
+        """Record that an event has a confirmed order."""
+        ...
+
     async def newest(self, limit: int) -> Page[Event]: ...
     async def search(
         self, criteria: Criteria, asked: Window, now: datetime, position: bytes | None = None
@@ -113,6 +121,28 @@ class EventRepository(Protocol):
     async def set_popularities(self, popularities: Mapping[str, float]) -> None: ...
 
 
+class Orders(Protocol):
+    """The orders in the ticketing service."""
+
+    async def exist(self, event_id: str) -> bool:
+        """Return whether tickets of an event are held or were ever sold.
+
+        Raises:
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
+
+class PosterAccess(Protocol):
+    """Controls who can read a poster. Raises `UnavailableError` if media is unavailable."""
+
+    async def restrict(self, event_id: str, preview_token: str) -> None:
+        """Require a token to read the poster, unless it was already made public."""
+        ...
+
+    async def make_public(self, event_id: str) -> None: ...
+
+
 class UserEvents(Protocol):
     """Stored events by their creator or collaborator."""
 
@@ -120,10 +150,18 @@ class UserEvents(Protocol):
     async def ended_between(
         self, user_id: str, since: datetime, until: datetime
     ) -> Sequence[Event]: ...
+    async def invitations(
+        self, user_id: str, excluded_creators: Sequence[str], window: Window
+    ) -> Page[Event]:
+        """Return the draft and published events that a user is invited to, newest first."""
+        ...
+
     async def clear_creator(self, user_id: str) -> int: ...
     async def remove_collaborator(self, user_id: str) -> int: ...
     def created_by(self, user_id: str) -> AsyncIterator[Event]: ...
     def collaborated_by(self, user_id: str) -> AsyncIterator[Event]: ...
+
+    def inviting(self, user_id: str) -> AsyncIterator[Event]: ...
 
 
 class Tastes(Protocol):

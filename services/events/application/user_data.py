@@ -85,6 +85,8 @@ class UserData:
         yield Section(name="collaborations", about="Events of others that you help with.")
         async for event in self.user_events.collaborated_by(user_id):
             yield Item({"eventId": event.id, "title": event.title})
+        async for event in self.user_events.inviting(user_id):
+            yield Item({"eventId": event.id, "title": event.title, "invitation": "pending"})
         about = "Whom you follow or block, what you like and mute: your feed goes by it."
         yield Section(name="feed preferences", about=about)
         async for tie in self.feed.tastes.ties(user_id):
@@ -122,5 +124,6 @@ def _as_export(event: Event) -> dict[str, Any]:
         "timeZone": event.time_zone,
         "location": None if event.location is None else asdict(event.location),
         "collaboratorIds": list(event.collaborator_ids),
+        "invitedIds": list(event.invited_ids),
         "poster": event.poster,
     }

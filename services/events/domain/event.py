@@ -2,6 +2,7 @@
 
 import math
 import unicodedata
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
@@ -79,6 +80,15 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     ``time_zone`` is that of its place, as far as it is known; ``changed_at`` is when its last
     version was stored; ``ongoing`` is told of what is shown and never stored.
+
+    Attributes:
+        invited_ids: organizations with a pending invitation, which grants no rights.
+        announced_date: the start before any short-notice corrections. See `rescheduling`.
+        sold_date: the start before the first edit that followed an order.
+        sold_end_date: the end before that edit.
+        has_orders: whether an order confirmation was received. It can lag behind ticketing.
+        is_archived: the event was deleted but has orders. It is unlisted and read-only.
+        preview_token: the secret in the poster's URL while the event is a draft.
     """
 
     id: str
@@ -98,6 +108,13 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     version: int = 1
     changed_at: datetime | None = None
     ongoing: bool = False
+    invited_ids: tuple[str, ...] = ()
+    announced_date: datetime | None = None
+    sold_date: datetime | None = None
+    sold_end_date: datetime | None = None
+    has_orders: bool = False
+    is_archived: bool = False
+    preview_token: str = ""
 
     @property
     def ends_at(self) -> datetime | None:
@@ -106,7 +123,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return None if date is None else nights.end_of(date, self.end_date, self.time_zone)
 
     def with_current_status(self, now: datetime) -> "Event":
-        """Return the event as it is to be shown: completed once it began, ongoing until its end."""
+        """Return a copy with `status` and `ongoing` as they are at an instant."""
         return replace(self, status=self.status_at(now), ongoing=self.ongoing_at(now))
 
     def ongoing_at(self, now: datetime) -> bool:
@@ -122,9 +139,23 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return moment if moment is not None and moment > naive(now) else None
 
     def status_at(self, now: datetime) -> Status:
-        """Return the status at an instant: a published event is completed once its date passed."""
-        is_due = self.status is Status.PUBLISHED and self._has_begun(now)
-        return Status.COMPLETED if is_due else self.status
+        """Return the status at an instant.
+
+        A published event completes at its end date, or at its start if it has no end date.
+        """
+        completes_at = self.end_date or self.date
+        if self.status is Status.PUBLISHED and completes_at and completes_at <= naive(now):
+            return Status.COMPLETED
+        return self.status
+
+    def with_collaborators(self, user_ids: Sequence[str]) -> "Event":
+        """Return a copy that invites the new organizations in a list and drops those not in it."""
+        members = {self.creator_id, *self.collaborator_ids}
+        return replace(
+            self,
+            collaborator_ids=tuple(key for key in self.collaborator_ids if key in user_ids),
+            invited_ids=tuple(key for key in user_ids if key not in members),
+        )
 
     def _has_begun(self, now: datetime) -> bool:
         return self.date is not None and self.date <= naive(now)
@@ -155,6 +186,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         Raises:
             InvalidError: it may not.
         """
+        if self.is_archived:
+            raise InvalidError("status: an archived event cannot be changed", field="status")
         present = self.status_at(now)
         if present is Status.COMPLETED:
             raise InvalidError("status: a completed event is not changed any more", field="status")
@@ -190,7 +223,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ForbiddenError("only the creator chooses an event's time zone")
         if changed.location != self.location:
             raise ForbiddenError("only the creator chooses an event's place")
-        if set(changed.collaborator_ids) != set(self.collaborator_ids):
+        if (changed.collaborator_ids, changed.invited_ids) != (
+            self.collaborator_ids,
+            self.invited_ids,
+        ):
             raise ForbiddenError("only the creator chooses an event's collaborators")
 
     def check_publishable(self, now: datetime) -> None:
@@ -242,6 +278,9 @@ class Draft:
             InvalidError: as `Event.moved`, or something is taken away that only a draft lacks.
         """
         event.check_move(self.status, now)
+        if self.status is Status.CANCELLED and event.has_orders:
+            # Buyers must recognize the event that they booked. The description can give a reason.
+            return event.next(status=self.status, description=self.description or event.description)
         for name in ("title", "location"):
             if name in self.cleared and self.status is not Status.DRAFT:
                 raise InvalidError(f"{name}: only a draft can do without", field=name)
@@ -254,13 +293,14 @@ class Draft:
             date=self.date,
             end_date=self._end_after(event),
             time_zone=self._zone_after(event),
-            collaborator_ids=event.collaborator_ids
-            if self.collaborator_ids is None
-            else self.collaborator_ids,
             status=self.status,
         )
         times.check_end(changed.date, changed.end_date)
-        if changed.status is Status.PUBLISHED:
+        if self.collaborator_ids is not None:
+            changed = changed.with_collaborators(self.collaborator_ids)
+        if changed.status is Status.PUBLISHED and event.ongoing_at(now):
+            _check_ongoing_edit(event, changed, now)
+        elif changed.status is Status.PUBLISHED:
             changed.check_publishable(now)
         return changed
 
@@ -276,6 +316,13 @@ class Draft:
         if event.date is None or event.end_date is None:
             return None
         return self.date + (event.end_date - event.date)
+
+
+def _check_ongoing_edit(event: Event, changed: Event, now: datetime) -> None:
+    if changed.date != event.date:
+        raise InvalidError("date: cannot be changed after the event has started", field="date")
+    if not changed.end_date or changed.end_date <= naive(now):
+        raise InvalidError("endDate: must be in the future", field="endDate")
 
 
 def naive(moment: datetime) -> datetime:

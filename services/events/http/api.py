@@ -3,6 +3,7 @@
 from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
 from services.events.domain.times import WHENS
 from services.events.http.calendars import CalendarController
+from services.events.http.collaborations import CollaborationController
 from services.events.http.controllers import EventController
 from services.events.http.feed import FeedController
 from services.events.http.internal import details_of
@@ -91,10 +92,15 @@ PARAMETERS: Parameters = {
     ),
     "price": described(
         "The least and the highest price of a ticket, from 0 on; the highest may be Infinity. "
-        "From 0 on free events are found, too. Amounts are compared as they stand, each in its "
-        "event's currency.",
+        "From 0 on free events are found, too. Only tickets that can be bought now count.",
         "0,20",
         format="least,highest",
+    ),
+    "currency": described(
+        "The ISO 4217 currency of `price` and of the price facet. The default is USD. Ticket "
+        "prices in other currencies are converted.",
+        "EUR",
+        format="currency",
     ),
     "other": described(
         "A list of its own: upcoming, popular, recently_added or feed (events with one of `tags` "
@@ -105,7 +111,7 @@ PARAMETERS: Parameters = {
     "when": described(
         f"{', '.join(WHENS)}: what is on and not over, now, between six in the evening and six in "
         "the morning, or so from Friday to Monday. Without `status` among published and completed "
-        "events, as those that began count as completed.",
+        "events, because an event without an end date is completed at its start.",
         "tonight",
         format="name",
     ),
@@ -124,7 +130,14 @@ PARAMETERS: Parameters = {
 
 API = Api(
     summary="Events: drafting, publishing, finding.",
-    routes=[EventController, SearchController, FeedController, CalendarController, details_of],
+    routes=[
+        EventController,
+        SearchController,
+        FeedController,
+        CalendarController,
+        CollaborationController,
+        details_of,
+    ],
     error_format=error_object,
     parameters=PARAMETERS,
 )

@@ -121,7 +121,10 @@ class EventController(Controller):
         asked_at = utc_now()
         event = await events.get(visitor, event_id)
         share_event(event, asked_at)
-        return schemas.view(event, media.url)
+        view = schemas.view(event, media.url)
+        if visitor and visitor.user_id == event.creator_id and event.invited_ids:
+            return msgspec.structs.replace(view, invited_ids=list(event.invited_ids))
+        return view
 
     @put(
         "/{event_id:str}",
@@ -145,7 +148,7 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(400, 401, 403, 409, 503),
-        summary="Cancel or remove an event",
+        summary="Cancel, archive or delete an event",
     )
     async def remove(
         self,
@@ -154,7 +157,11 @@ class EventController(Controller):
         events: NamedDependency[EventUseCases],
         expected: Annotated[str | None, QueryParameter(name="ifStatus")] = None,
     ) -> Confirmation:
-        """Cancel what is published, remove the rest; the creator's right alone."""
+        """Cancel a published event and refund its tickets. Only the creator can do this.
+
+        Any other event is deleted, unless it has orders. Such an event is archived: it is no longer
+        listed, but its page, orders and reviews remain.
+        """
         if expected is not None and expected not in Status.__members__:
             raise InvalidError(
                 f"ifStatus: expected one of {', '.join(Status.__members__)}", field="ifStatus"

@@ -73,7 +73,11 @@ class EventInput(Input, frozen=True, kw_only=True):
     ] = None
     collaborator_ids: Annotated[
         list[str] | None,
-        about(f"At most {domain.MAX_COLLABORATORS} organizations that may edit it.", []),
+        about(
+            f"At most {domain.MAX_COLLABORATORS} organizations. New ones are invited, and become "
+            "collaborators when they accept. Leaving one out removes it or its invitation.",
+            [],
+        ),
     ] = None
 
 
@@ -82,6 +86,8 @@ class EventView(View, frozen=True, kw_only=True):
 
     ``nightOf`` is the day, at its place, on which its night began: until six in the morning, that
     of the day before.
+
+    Only the creator receives ``invitedIds``, and only when reading a single event.
     """
 
     event_id: str
@@ -99,6 +105,8 @@ class EventView(View, frozen=True, kw_only=True):
     night_of: str | None = None
     time_zone: str | None = None
     ongoing: bool | None = None
+    archived: bool | None = None
+    invited_ids: list[str] | None = None
     location: Location | None = None
 
 
@@ -264,15 +272,25 @@ def view(event: Event, media: str) -> EventView:
         collaborator_ids=list(event.collaborator_ids),
         title=event.title,
         description=event.description,
-        poster=address_now(media, event.poster) if event.poster else f"{media}/events/default.jpg",
+        poster=_poster_url(event, media),
         tags=list(event.tags) or None,
         date=None if event.date is None else local_text(event.date),
         end_date=None if event.end_date is None else local_text(event.end_date),
         night_of=None if event.date is None else str(nights.night_of(event.date, event.time_zone)),
         time_zone=event.time_zone,
         ongoing=event.ongoing or None,
+        archived=event.is_archived or None,
         location=event.location,
     )
+
+
+def _poster_url(event: Event, media: str) -> str:
+    if event.poster is None:
+        return f"{media}/events/default.jpg"
+    url = address_now(media, event.poster)
+    if event.status is Status.DRAFT and event.preview_token:
+        return f"{url}?preview={event.preview_token}"
+    return url
 
 
 POSTER = "A JPEG, PNG, WebP, GIF or AVIF of at most 5 MB."

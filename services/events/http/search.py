@@ -21,6 +21,7 @@ from services.events.http.public_responses import share_list
 from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
 from services.kit.runtime.clock import local_text
+from services.kit.runtime.exchange_rates import units_per_dollar
 from services.kit.web import paging
 from services.kit.web.api_docs.openapi import documented
 from services.kit.web.http import Visitor
@@ -49,6 +50,7 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
     sortOrder: FromQuery[str | None] = None,  # noqa: N803 - the wire's name
     near: FromQuery[str | None] = None,
     price: FromQuery[str | None] = None,
+    currency: FromQuery[str | None] = None,
     other: FromQuery[str | None] = None,
     when: FromQuery[str | None] = None,
     timeZone: FromQuery[str | None] = None,  # noqa: N803 - the wire's name
@@ -72,8 +74,16 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
         descending=sortOrder == "desc",
         near=parse.near(near),
         price=parse.price(price),
+        currency=_currency(currency),
         other=other,
     )
+
+
+def _currency(text: str | None) -> str:
+    code = (text or "").strip() or "USD"
+    if code not in units_per_dollar():
+        raise InvalidError("currency: expected an ISO 4217 code, such as EUR", field="currency")
+    return code
 
 
 class SearchController(Controller):

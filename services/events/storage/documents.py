@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from services.contracts.folding import fold
 from services.events.domain.event import Event
 from services.events.domain.search import shingles, tokenizer
 from services.events.storage.search import places, price_bins, term_pairs
@@ -10,6 +11,7 @@ from services.kit.storage.mongo import Document
 
 # What is decided anew whenever an event is read: by its prices, and by the clock.
 COMPUTED = {"isFree", "ongoing"}
+NAIVE_DATES = ("date", "endDate", "announcedDate", "soldDate", "soldEndDate")
 # A cursor has to hold it, and folding makes up to 18 characters of one.
 MAX_TITLE_KEY = 200
 
@@ -37,7 +39,7 @@ def search_fields(event: Event) -> Document:
     at = point(event)
     terms = [f"{field}:{word}" for field, word in search_terms(event)]
     return {
-        "titleKey": tokenizer.fold(event.title or "")[:MAX_TITLE_KEY],
+        "titleKey": fold(event.title or "")[:MAX_TITLE_KEY],
         "cityKey": tokenizer.name_key(city or ""),
         "terms": [*terms, *shingles.of_title(event.title)],
         term_pairs.FIELD: term_pairs.of(terms),
@@ -75,7 +77,7 @@ def price_fields(prices: Sequence[Document]) -> Document:
 def event(row: Document) -> Event:
     """Return the event of a document."""
     # The driver reads every date as UTC.
-    dates = {name: row[name].replace(tzinfo=None) for name in ("date", "endDate") if row.get(name)}
+    dates = {name: row[name].replace(tzinfo=None) for name in NAIVE_DATES if row.get(name)}
     return from_document({**row, **dates, "isFree": not row["prices"]}, Event)
 
 

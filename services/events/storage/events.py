@@ -53,6 +53,7 @@ INDEXES: Indexes = {
         _index(PAIRS_INDEX, term_pairs.FIELD, "date", "_id"),
         _index("creator", "creatorId", "status"),
         _index("collaborators", "collaboratorIds"),
+        IndexModel(["invitedIds", "createdAt"]),
         # For a narrow range in a bin that is full of other prices.
         _index("prices", "prices.price"),
         _index("binned", "priceBins", "status", "date", "_id"),
@@ -118,6 +119,11 @@ class MongoEvents:
         """Forget an event."""
         await self._rows.delete_one({"_id": event_id}, session=mongo.session())
 
+    async def mark_ordered(self, event_id: str) -> None:
+        """Record that an event has a confirmed order."""
+        change = {"$set": {"hasOrders": True}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
+
     async def newest(self, limit: int) -> Page[Event]:
         """Return published events, newest first."""
         rows = self._rows.find({"status": "PUBLISHED"}, DERIVED).sort("createdAt", DESCENDING)
@@ -168,8 +174,8 @@ class MongoEvents:
         return Search(self._rows, self._term_index, self._places, criteria, now)
 
     async def past(self, now: datetime, limit: int) -> Sequence[str]:
-        """Return ids of published events whose date has passed, oldest first."""
-        query = {"status": "PUBLISHED", "date": {"$lte": now}}
+        """Return ids of published events that are over, oldest first."""
+        query = filters.due_for_completion(now)
         rows = self._rows.find(query, {"_id": 1}).sort("date", ASCENDING).limit(limit)
         return [row["_id"] async for row in rows]
 
@@ -191,15 +197,18 @@ class MongoEvents:
             return
         query = {"prices.id": ticket_type_id} if found.event_id is None else {"_id": found.event_id}
         others = _without(ticket_type_id)
-        prices = {"$concatArrays": [others, [{"id": ticket_type_id, "price": found.price}]]}
-        await self._rows.update_one(query, _priced(prices), session=mongo.session())
+        entry: Document = {"id": ticket_type_id, "price": price_bins.UNAVAILABLE}
+        if found.is_available is not False:
+            entry |= {"amount": found.price, "currency": found.currency or "USD"}
+        prices = {"$concatArrays": [others, [price_bins.converted(entry)]]}
+        await self._rows.update_one(query, price_bins.update(prices), session=mongo.session())
 
     async def drop_price(self, ticket_type_id: str) -> None:
         """Forget a ticket type for good; an event without any is free again."""
         await self._ticket_types.delete(ticket_type_id)
         await self._rows.update_one(
             {"prices.id": ticket_type_id},
-            _priced(_without(ticket_type_id)),
+            price_bins.update(_without(ticket_type_id)),
             session=mongo.session(),
         )
 
@@ -222,17 +231,3 @@ class MongoEvents:
 def _without(ticket_type_id: str) -> Any:
     differs = {"$ne": ["$$one.id", ticket_type_id]}
     return {"$filter": {"input": "$prices", "as": "one", "cond": differs}}
-
-
-def _priced(prices: Any) -> list[Document]:
-    none_left = {"$eq": [{"$size": "$prices"}, 0]}
-    return [
-        {"$set": {"prices": prices}},
-        {
-            "$set": {
-                "isFree": none_left,
-                "leastPrice": {"$cond": [none_left, 0.0, {"$min": "$prices.price"}]},
-            }
-        },
-        price_bins.STAGE,
-    ]

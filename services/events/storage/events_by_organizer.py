@@ -11,6 +11,7 @@ from services.events.storage.search.index_scan import DERIVED
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
+from services.kit.web.paging import Page, Window, cut
 
 MAX_ENDED = 100
 
@@ -37,6 +38,19 @@ class MongoUserEvents:
         rows = self._rows.find(query, DERIVED, session=mongo.session()).limit(MAX_ENDED)
         return [documents.event(row) async for row in rows]
 
+    async def invitations(
+        self, user_id: str, excluded_creators: Sequence[str], window: Window
+    ) -> Page[Event]:
+        """Return the draft and published events that a user is invited to, newest first."""
+        query = {
+            "invitedIds": user_id,
+            "creatorId": {"$nin": list(excluded_creators)},
+            "status": {"$in": ["DRAFT", "PUBLISHED"]},
+        }
+        rows = self._rows.find(query, DERIVED).sort("createdAt", -1)
+        rows = rows.skip(window.offset).limit(window.limit + 1)
+        return cut([documents.event(row) async for row in rows], window)
+
     async def clear_creator(self, user_id: str) -> int:
         """Take somebody's name off the events they made and return how many there were."""
         return await mongo.update_within_budget(
@@ -50,8 +64,8 @@ class MongoUserEvents:
         """Drop somebody from the events they collaborate on and return how many there were."""
         return await mongo.update_within_budget(
             self._rows,
-            {"collaboratorIds": user_id},
-            {"$pull": {"collaboratorIds": user_id, "organizations": user_id}},
+            {"$or": [{"collaboratorIds": user_id}, {"invitedIds": user_id}]},
+            {"$pull": dict.fromkeys(("collaboratorIds", "invitedIds", "organizations"), user_id)},
             write_budget.LARGE_ROW,
         )
 
@@ -62,6 +76,10 @@ class MongoUserEvents:
     def collaborated_by(self, user_id: str) -> AsyncIterator[Event]:
         """Return every event that somebody collaborates on."""
         return self._each({"collaboratorIds": user_id})
+
+    def inviting(self, user_id: str) -> AsyncIterator[Event]:
+        """Return every event with a pending invitation for a user."""
+        return self._each({"invitedIds": user_id})
 
     async def _each(self, query: dict[str, str]) -> AsyncIterator[Event]:
         async for row in self._rows.find(query, DERIVED).sort("_id"):

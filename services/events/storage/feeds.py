@@ -15,6 +15,7 @@ from services.events.domain.event import HALF_LIFE_SECONDS, Event
 from services.events.domain.feed import Entry, Muted, Taste
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
+from services.events.storage.search import filters
 from services.events.storage.search.index_scan import DERIVED
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
@@ -84,7 +85,7 @@ class MongoFeeds:
     async def _coming(
         self, condition: Document, muted: Muted, now: datetime, order: Document = SOONEST
     ) -> list[Event]:
-        query = {"status": "PUBLISHED", "date": {"$gt": now}, **condition}
+        query = {**filters.published(now), **condition}
         if muted != Muted():  # in a form that no index is tried for
             query["$nor"] = [
                 {"organizations": {"$in": muted.organizations}},

@@ -49,6 +49,7 @@ class Criteria:
         descending: the other way round.
         near: latitude and longitude.
         price: least and most, in major units.
+        currency: the ISO 4217 code of `price` and of the price facet.
         other: upcoming, popular, recently_added or feed.
         is_fresh: who asks may just have written an event, and must find it on any replica.
     """
@@ -69,6 +70,7 @@ class Criteria:
     descending: bool = False
     near: tuple[float, float] | None = None
     price: tuple[float, float] | None = None
+    currency: str = "USD"
     other: str | None = None
     is_fresh: bool = False
 

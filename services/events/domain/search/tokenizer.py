@@ -4,7 +4,7 @@ import re
 import unicodedata
 from typing import Final
 
-from services.contracts.texts import is_invisible
+from services.contracts.folding import fold
 
 MAX_WORDS: Final = 100
 MAX_WORD: Final = 40
@@ -12,26 +12,6 @@ MAX_WORD: Final = 40
 STRIDE: Final = MAX_WORD // 2
 MAX_QUERY_WORDS: Final = 40
 SHORT: Final = 2
-# Letters that Unicode does not take apart into a letter and an accent.
-WHOLE_LETTERS: Final = str.maketrans(
-    {
-        "ø": "o",
-        "ł": "l",
-        "đ": "d",
-        "ð": "d",
-        "þ": "th",
-        "æ": "ae",
-        "œ": "oe",
-        "\N{LATIN SMALL LETTER DOTLESS I}": "i",
-        "\N{ARABIC TATWEEL}": "",  # only stretches a word
-    }
-)
-# Unicode takes the first two, which are pictures, apart into plain marks of punctuation. The others
-# are what phones and word processors write for the keyboard's apostrophe and hyphen.
-PUNCTUATION: Final = str.maketrans(
-    "\u203c\u2049\u2018\u2019\u02bc\u00b4\u2010\u2011\u2012\u2013",
-    "\u2757\u2753" + "'" * 4 + "-" * 4,
-)
 SCANNED: Final = range(0xA0, 0x1F000)
 
 
@@ -54,23 +34,6 @@ PICTURE: Final = re.compile(
     rf"|[{_pictures()}\u2194\u25fd\u25fe\U0001f000-\U0001f3fa\U0001f400-\U0001faff]"
 )
 TOKEN: Final = re.compile(f"{PICTURE.pattern}|{RUN.pattern}")
-
-
-def fold(text: str) -> str:
-    """Return a text without case, accents and what is not seen."""
-    if text.isascii():
-        return text.lower()
-    decomposed = unicodedata.normalize("NFKD", text.casefold().translate(PUNCTUATION))
-    # Once more: capitals in the bold and script styles of posters have a case only by now.
-    letters = decomposed.casefold().translate(WHOLE_LETTERS)
-    return "".join(one for one in letters if not _is_left_out(one))
-
-
-def _is_left_out(character: str) -> bool:
-    return bool(unicodedata.combining(character)) or (
-        not character.isascii()
-        and (is_invisible(character) or unicodedata.category(character) == "Me")
-    )
 
 
 def name_key(text: str) -> str:

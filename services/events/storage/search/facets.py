@@ -13,7 +13,7 @@ from typing import Any, Final
 from services.events.domain.search import facets
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import PRICE_BANDS, Count, DateRange, Facets
-from services.events.storage.search import filters
+from services.events.storage.search import filters, price_bins
 from services.events.storage.search.pages import Search
 from services.kit.storage.mongo import Collection, Document
 
@@ -74,11 +74,15 @@ class FacetCounter:
     async def _group(self, without: str, names: Sequence[str]) -> dict[str, list[Document]]:
         """Return what stages find per name, over the search without one of its choices."""
         query = await self._search.query(but=without)
+        bands = {
+            facets.band_text(band): _within(*price_bins.dollar_range(band, self._criteria.currency))
+            for band in PRICE_BANDS
+        }
         stages: dict[str, list[Document]] = {
             TOTAL: [{"$count": "count"}],
             "tags": [{"$unwind": "$tags"}, {"$group": _counted("$tags")}, *MOST_FREQUENT],
             "cities": [{"$match": {"cityKey": {"$gt": ""}}}, *_spellings(), *MOST_FREQUENT],
-            "price": [_sums({facets.band_text(band): _within(*band) for band in PRICE_BANDS})],
+            "price": [_sums(bands)],
             "date": [_sums({span.name: _during(span) for span in self._date_ranges})],
         }
         wanted = {"$facet": {name: stages[name] for name in names}}

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
-from math import inf
 from typing import Final
 
 from services.events.domain.event import Status
@@ -15,24 +14,40 @@ PUBLISHED, COMPLETED = Status.PUBLISHED.value, Status.COMPLETED.value
 # As an expression, so that no index is tried for it.
 NO_DRAFT: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}
 EVERY: Final = frozenset(Status)
-# What of published events is past counts as completed, so these are all to come.
+# What of published events is past counts as completed, so these are upcoming or ongoing.
 COMING_ONLY: Final = frozenset({Status.PUBLISHED})
+COMPLETES_AT: Final[Document] = {"$ifNull": ["$endDate", "$date"]}
+NOT_ARCHIVED: Final[Document] = {"isArchived": {"$ne": True}}
+
+
+def published(now: datetime) -> Document:
+    """Select published events that are upcoming or ongoing."""
+    return {
+        "status": PUBLISHED,
+        "date": {"$gt": now - MAX_LENGTH},
+        "$expr": {"$gt": [COMPLETES_AT, now]},
+    }
+
+
+def due_for_completion(now: datetime) -> Document:
+    """Select events that are over but still stored as published."""
+    return {"status": PUBLISHED, "date": {"$lte": now}, "$expr": {"$lte": [COMPLETES_AT, now]}}
 
 
 def alternatives(statuses: frozenset[Status] | None, now: datetime) -> list[Document]:
     """Return conditions of which one must hold, so that a status is that of now.
 
-    A published event counts as completed once its date has passed. Each condition is the beginning
+    A published event counts as completed once it is over. Each condition is the beginning
     of an index's range, and no event fulfils two.
     """
     names = {status.value for status in statuses or EVERY}
     if {PUBLISHED, COMPLETED} <= names or not {PUBLISHED, COMPLETED} & names:
         return [_among(names)]
     if PUBLISHED in names:
-        coming = {"status": PUBLISHED, "date": {"$gt": now}}
+        coming = published(now)
         others = names - {PUBLISHED}
         return [coming, _among(others)] if others else [coming]
-    return [_among(names), {"status": PUBLISHED, "date": {"$lte": now}}]
+    return [_among(names), due_for_completion(now) | NOT_ARCHIVED]
 
 
 def apart(options: Sequence[Document], status: str) -> list[Document]:
@@ -57,7 +72,7 @@ def conditions(criteria: Criteria, *, but: Iterable[str] = ()) -> list[Document]
     parts: dict[str, list[Document]] = {
         "tags": _tags(criteria),
         "cities": [{"cityKey": {"$in": list(criteria.cities)}}] if criteria.cities else [],
-        "price": [_price(*criteria.price)] if criteria.price is not None else [],
+        "price": [_price(criteria.price, criteria.currency)] if criteria.price is not None else [],
         "date": [*_dates(criteria.start, criteria.end), *_during(criteria.stretch)],
         "organization": [{"organizations": criteria.organization_id}]
         if criteria.organization_id is not None
@@ -79,7 +94,7 @@ def some(options: Sequence[Document]) -> Document:
 
 
 def _among(names: Iterable[str]) -> Document:
-    return {"status": {"$in": sorted(names)}}
+    return {"status": {"$in": sorted(names)}, **NOT_ARCHIVED}
 
 
 def _tags(criteria: Criteria) -> list[Document]:
@@ -104,10 +119,11 @@ def _during(stretch: Stretch | None) -> list[Document]:
     return [{"date": {"$gt": start - MAX_LENGTH, "$lte": end}}, {"endsAt": {"$gt": start}}]
 
 
-def _price(least: float, most: float) -> Document:
+def _price(searched: tuple[float, float], currency: str) -> Document:
     """Select events with a ticket in a range; a range from zero takes the free ones in."""
+    least, most = price_bins.dollar_range(searched, currency)
     if least == 0:
-        return {"leastPrice": {"$gte": 0}} if most == inf else {"leastPrice": {"$lte": most}}
-    bounds: Document = {"$gte": least} if most == inf else {"$gte": least, "$lte": most}
+        return {"leastPrice": {"$lte": most}}
+    bounds = {"$gte": least, "$lte": most}
     bins = price_bins.between(least, most)
     return {"priceBins": {"$in": bins}, "prices": {"$elemMatch": {"price": bounds}}}

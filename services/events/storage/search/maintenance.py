@@ -21,7 +21,7 @@ PAUSE_SECONDS: Final = 60.0
 # Between two walks of the backfill.
 INITIAL_BACKOFF, MAX_PAUSE = timedelta(minutes=30), timedelta(days=1)
 BACKOFF_FACTOR: Final = 4
-PROJECTION: Final = ("leastPrice", "prices.price", "priceBins", "terms", term_pairs.FIELD)
+PROJECTION: Final = ("leastPrice", "prices", "priceBins", "terms", term_pairs.FIELD)
 
 
 class IndexMaintenance:
@@ -123,6 +123,9 @@ async def _page_after(
 
 
 def _repairs(row: Document) -> Iterator[UpdateOne]:
+    converted = [price_bins.converted(entry) for entry in row["prices"]]
+    if converted != row["prices"]:  # A new release has other exchange rates.
+        yield UpdateOne({"_id": row["_id"], "prices": row["prices"]}, price_bins.update(converted))
     prices = [row["leastPrice"], *(price["price"] for price in row["prices"])]
     if sorted(row.get("priceBins", ())) != price_bins.of(prices):
         yield UpdateOne({"_id": row["_id"]}, [price_bins.STAGE])

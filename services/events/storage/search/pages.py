@@ -10,6 +10,7 @@ from bson.codec_options import CodecOptions
 
 from services.events.domain.event import Event
 from services.events.domain.search.criteria import Criteria
+from services.events.domain.times import MAX_LENGTH
 from services.events.storage import documents
 from services.events.storage.search import filters
 from services.events.storage.search.buckets import EXACT, TYPOS
@@ -95,12 +96,13 @@ class Search:
     def _as_of(self) -> datetime:
         """Return what parts coming from past events on all pages; it is a part of the cursor.
 
-        Where the order does not depend on it, it is midnight: an unchanged page keeps its ETag.
+        Where the order does not depend on it, it is a midnight before the start of every ongoing
+        event. An unchanged page thus keeps its ETag.
         """
         criteria = self._criteria
         if criteria.statuses != filters.COMING_ONLY and (criteria.texts or criteria.other):
             return self._now
-        return self._now.replace(hour=0, minute=0, second=0, microsecond=0)
+        return self._now.replace(hour=0, minute=0, second=0, microsecond=0) - MAX_LENGTH
 
     async def _page(
         self, found: list[tuple[StreamKey, Hit]], asked: Window, as_of: datetime

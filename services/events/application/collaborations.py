@@ -1,0 +1,80 @@
+"""What an invited organization can do: list, accept and decline invitations, and leave an event."""
+
+from dataclasses import dataclass
+
+from services.contracts.errors import NotFoundError
+from services.events.application import outgoing_messages
+from services.events.application.ports import EventRepository, Tastes, UserEvents
+from services.events.domain.event import Event, Status
+from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Transaction
+from services.kit.web.paging import Page, Window
+
+
+@dataclass(frozen=True, kw_only=True)
+class CollaborationUseCases:
+    """Manages the caller's own invitations and collaborations."""
+
+    events: EventRepository
+    user_events: UserEvents
+    tastes: Tastes
+    outbox: Outbox
+    transaction: Transaction
+    clock: Clock = utc_now
+
+    async def invitations(self, caller: Identity, window: Window) -> Page[Event]:
+        """Return the events that the caller is invited to, except those of blocked creators."""
+        user_id = caller.as_user()
+        return await self.user_events.invitations(user_id, await self.tastes.apart(user_id), window)
+
+    async def accept(self, caller: Identity, event_id: str) -> None:
+        """Make the caller a collaborator. Accepting twice has no further effect.
+
+        Raises:
+            NotFoundError: there is no invitation, the event is over, or a block applies.
+        """
+        user_id = caller.as_user()
+        blocked_ids = await self.tastes.apart(user_id)
+
+        async def work() -> None:
+            event = await self._get(event_id, user_id)
+            if user_id in event.collaborator_ids:
+                return
+            is_open = event.status_at(self.clock()) in {Status.DRAFT, Status.PUBLISHED}
+            if not is_open or event.creator_id in blocked_ids:
+                raise NotFoundError("no such invitation")
+            await self._save(
+                event.next(
+                    collaborator_ids=(*event.collaborator_ids, user_id),
+                    invited_ids=tuple(key for key in event.invited_ids if key != user_id),
+                )
+            )
+
+        await self.transaction(work)
+
+    async def leave(self, caller: Identity, event_id: str) -> None:
+        """Decline an invitation, or stop collaborating on an event in any status.
+
+        Raises:
+            NotFoundError: the caller is neither invited nor a collaborator.
+        """
+        user_id = caller.as_user()
+
+        async def work() -> None:
+            event = await self._get(event_id, user_id)
+            others = [key for key in event.collaborator_ids + event.invited_ids if key != user_id]
+            await self._save(event.with_collaborators(others).next())
+
+        await self.transaction(work)
+
+    async def _get(self, event_id: str, user_id: str) -> Event:
+        event = await self.events.get(event_id)
+        if event is None or user_id not in event.collaborator_ids + event.invited_ids:
+            raise NotFoundError("no such invitation")
+        return event
+
+    async def _save(self, event: Event) -> None:
+        await self.events.save(event)
+        message = outgoing_messages.updated(event)
+        await self.outbox.append(message, key=event.id, version=event.version)

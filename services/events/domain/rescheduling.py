@@ -1,0 +1,60 @@
+"""Limits on rescheduling an event that has orders (ADR 52).
+
+Without them, an organizer could make an event pass unnoticed and keep the money.
+"""
+
+from datetime import datetime, timedelta
+
+from msgspec.structs import replace
+
+from services.contracts.errors import InvalidError
+from services.contracts.nights import MIN_LENGTH
+from services.events.domain.event import Event, Status, naive
+
+MIN_NOTICE = timedelta(hours=48)
+MAX_CORRECTION = timedelta(hours=2)
+MIN_CORRECTION_NOTICE = timedelta(hours=1)
+MAX_POSTPONEMENT = timedelta(days=365)
+
+
+def find_violation(event: Event, changed: Event, now: datetime) -> InvalidError | None:
+    """Return the error that an edit causes if the event has orders, or None if it is allowed."""
+    is_published = event.status is changed.status is Status.PUBLISHED
+    if not is_published or event.date is None or changed.date is None:
+        return None
+    notice = changed.date - naive(now)
+    correction = (event.announced_date or event.date) - changed.date
+    is_small_correction = correction <= MAX_CORRECTION and notice >= MIN_CORRECTION_NOTICE
+    if changed.date < event.date and notice < MIN_NOTICE and not is_small_correction:
+        return _violation("date", "moved earlier to less than 48 hours from now")
+    sold_date = event.sold_date or event.date
+    if changed.date > max(event.date, sold_date + MAX_POSTPONEMENT):
+        return _violation("date", "postponed by more than a year")
+    if event.end_date and not changed.end_date:
+        return _violation("endDate", "left without an end")
+    sold_end_date = event.sold_end_date if event.sold_date else event.end_date
+    sold_duration = sold_end_date - sold_date if sold_end_date else MIN_LENGTH
+    if changed.end_date and changed.end_date - changed.date < sold_duration / 2:
+        return _violation("endDate", "shortened by more than half")
+    return None
+
+
+def track_corrections(event: Event, changed: Event, now: datetime) -> Event:
+    """Return the changed event with its earlier dates recorded, so that small changes add up."""
+    is_rescheduled = (changed.date, changed.end_date) != (event.date, event.end_date)
+    if is_rescheduled and event.has_orders and event.sold_date is None:
+        changed = replace(changed, sold_date=event.date, sold_end_date=event.end_date)
+    announced_date = event.announced_date or event.date
+    if changed.date == event.date or changed.date is None or announced_date is None:
+        return changed
+    is_correction = (
+        event.status is Status.PUBLISHED
+        and timedelta(0) < announced_date - changed.date <= MAX_CORRECTION
+        and changed.date - naive(now) < MIN_NOTICE
+    )
+    return replace(changed, announced_date=announced_date if is_correction else None)
+
+
+def _violation(field: str, change: str) -> InvalidError:
+    message = f"{field}: an event with orders cannot be {change}; cancel it instead"
+    return InvalidError(message, code="event-has-orders", field=field)

@@ -1,0 +1,1 @@
+"""Clients of the other services that the events service calls."""

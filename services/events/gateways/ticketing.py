@@ -1,0 +1,34 @@
+"""Client of the ticketing service."""
+
+from dataclasses import dataclass
+
+import httpx
+import msgspec
+
+from services.contracts.errors import UnavailableError
+from services.contracts.orders import HAS_ORDERS_PATH
+from services.kit.identity.service_tokens import ServiceTokens
+
+TIMEOUT_SECONDS = 5.0
+
+
+@dataclass(frozen=True)
+class HttpOrders:
+    """Queries ticketing directly, because the message about a new order may not have arrived."""
+
+    base_url: str
+    tokens: ServiceTokens
+    client: httpx.AsyncClient
+
+    async def exist(self, event_id: str) -> bool:
+        """Return whether tickets of an event are held or were ever sold.
+
+        Raises:
+            UnavailableError: the ticketing service is unavailable.
+        """
+        url = self.base_url.rstrip("/") + HAS_ORDERS_PATH.format(event_id=event_id)
+        try:
+            response = await self.client.get(url, auth=self.tokens, timeout=TIMEOUT_SECONDS)
+            return msgspec.json.decode(response.raise_for_status().content, type=bool)
+        except (httpx.HTTPError, msgspec.DecodeError) as error:
+            raise UnavailableError("the event's orders cannot be checked right now") from error

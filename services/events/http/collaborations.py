@@ -1,0 +1,94 @@
+"""Routes for organizations that are invited to collaborate on an event."""
+
+from litestar import Controller, delete, get, put
+from litestar.di import NamedDependency
+from litestar.params import FromPath, FromQuery
+
+from services.events.application.collaborations import CollaborationUseCases
+from services.events.domain.event import Event
+from services.events.http.controllers import DEFAULT_LIMIT
+from services.events.http.search import MAX_PAGE_SIZE
+from services.kit.caching.response_cache import invalidating
+from services.kit.runtime.clock import local_text
+from services.kit.web import paging
+from services.kit.web.api_docs.openapi import documented
+from services.kit.web.http import BEARER, Caller
+from services.kit.web.schemas import PageView, View
+
+Collaborations = NamedDependency[CollaborationUseCases]
+
+
+class InvitationView(View, frozen=True, kw_only=True):
+    """A pending invitation to collaborate on an event."""
+
+    event_id: str
+    creator_id: str
+    title: str | None = None
+    date: str | None = None
+    time_zone: str | None = None
+
+
+class InvitationPage(PageView[InvitationView], frozen=True, kw_only=True):
+    """A page of invitations."""
+
+    items: list[InvitationView]
+
+
+class CollaborationController(Controller):
+    """The caller's invitations and collaborations."""
+
+    tags = ("collaborations",)
+    security = BEARER
+    middleware = (invalidating,)
+
+    @get(
+        "/invitations",
+        responses=documented(400, 401, 403, 503),
+        summary="List invitations",
+        operation_id="listInvitations",
+    )
+    async def invitations(
+        self,
+        caller: Caller,
+        collaborations: Collaborations,
+        limit: FromQuery[str | None] = None,
+        offset: FromQuery[str | None] = None,
+    ) -> InvitationPage:
+        """Return the caller's pending invitations, newest event first."""
+        window = paging.window(limit, offset, default=DEFAULT_LIMIT, maximum=MAX_PAGE_SIZE)
+        return InvitationPage.of(await collaborations.invitations(caller, window), _view)
+
+    @put(
+        "/{event_id:str}/collaboration",
+        status_code=204,
+        responses=documented(401, 403, 404, 503),
+        summary="Accept an invitation",
+        operation_id="acceptInvitation",
+    )
+    async def accept(
+        self, event_id: FromPath[str], caller: Caller, collaborations: Collaborations
+    ) -> None:
+        """Become a collaborator. The event and its reviews then appear on the caller's page."""
+        await collaborations.accept(caller, event_id)
+
+    @delete(
+        "/{event_id:str}/collaboration",
+        responses=documented(401, 403, 404, 503),
+        summary="Decline an invitation or leave an event",
+        operation_id="leaveEvent",
+    )
+    async def leave(
+        self, event_id: FromPath[str], caller: Caller, collaborations: Collaborations
+    ) -> None:
+        """Remove the caller from the event. Reviews written before still count for the caller."""
+        await collaborations.leave(caller, event_id)
+
+
+def _view(event: Event) -> InvitationView:
+    return InvitationView(
+        event_id=event.id,
+        creator_id=event.creator_id,
+        title=event.title,
+        date=local_text(event.date) if event.date else None,
+        time_zone=event.time_zone,
+    )
