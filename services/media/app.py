@@ -7,6 +7,7 @@ from services.kit.service import Service
 from services.media import messaging
 from services.media.application.erasure import Erasure
 from services.media.application.pictures import PictureUseCases
+from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
 from services.media.gateways.broker import BrokerErasureReports
 from services.media.gateways.default_pictures import keep_defaults
@@ -40,12 +41,13 @@ def build(settings: Settings) -> Service:
     pool = ImageWorkerPool()
     pictures = PictureUseCases(store, pool)
     variants = Variants(store, pool)
+    poster_access = PosterAccess(store)
     erasure = Erasure(store, BrokerErasureReports(context.broker))
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, erasure),
+        context.consumers(messaging.subscriptions, messaging.UseCases(erasure, poster_access)),
         export=erasure.export,
-        dependencies={"pictures": pictures, "variants": variants},
+        dependencies={"pictures": pictures, "variants": variants, "poster_access": poster_access},
         checks={"s3": store.ping},
         jobs={"defaults": lambda: keep_defaults(store), "erasure": erasure.purge_old_tombstones},
         close=[variants.close, pool.close],

@@ -28,6 +28,9 @@ MAX_PATH: Final = 512
 # Kept beside the pictures and never shown by their keys.
 VARIANTS: Final = "variants"
 TOMBSTONES: Final = "tombstones"
+ACCESS_RULES: Final = "access"
+# Nothing can be stored under this path, so reading it returns the default poster.
+MISSING_POSTER: Final = "events/missing"
 
 _ID = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,63}")
 _UNSAFE = re.compile(r"[^A-Za-z0-9._-]+")
@@ -58,6 +61,11 @@ class Owner:
     def variants(self) -> str:
         """The part of keys that the sized forms of all of them share."""
         return f"{VARIANTS}/{self.prefix}"
+
+    @property
+    def access_prefix(self) -> str:
+        """The key prefix of the objects that control who can read the pictures."""
+        return f"{ACCESS_RULES}/{self.prefix}"
 
     @property
     def tombstone_key(self) -> str:
@@ -132,7 +140,7 @@ def readable(path: str) -> str:
     segments = wanted.split("/")
     plain = all(_SEGMENT.fullmatch(one) and one not in {".", ".."} for one in segments)
     fits = len(wanted.encode(errors="replace")) <= MAX_PATH  # S3 counts bytes
-    if not plain or not fits or segments[0] in {VARIANTS, TOMBSTONES, *PRIVATE}:
+    if not plain or not fits or segments[0] in {VARIANTS, TOMBSTONES, ACCESS_RULES, *PRIVATE}:
         raise NotFoundError("no such picture")
     return wanted
 

@@ -1,24 +1,43 @@
-"""The messages that media consumes: of deleted users, events and chat messages."""
+"""The messages that media consumes."""
 
-from services.contracts.messages import EventDeleted, MessageDeleted, UserDeleted
+from contextlib import suppress
+from typing import NamedTuple
+
+from services.contracts.errors import InvalidError
+from services.contracts.messages import EventDeleted, EventPublished, MessageDeleted, UserDeleted
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.media.application.erasure import Erasure
+from services.media.application.poster_access import PosterAccess
 
-# Erasing twice does no harm.
-subscriptions = Subscriptions[Erasure]("media_queue", owner="media", transactional=False)
+
+class UseCases(NamedTuple):
+    """The use cases that the handlers call."""
+
+    erasure: Erasure
+    poster_access: PosterAccess
+
+
+# Every handler is idempotent.
+subscriptions = Subscriptions[UseCases]("media_queue", owner="media", transactional=False)
 
 
 @subscriptions.on(UserDeleted)
-async def _user_deleted(erasure: Erasure, message: UserDeleted, _: Delivery) -> None:
-    await erasure.user_deleted(message.id)
+async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) -> None:
+    await use_cases.erasure.user_deleted(message.id)
 
 
 @subscriptions.on(EventDeleted)
-async def _event_deleted(erasure: Erasure, message: EventDeleted, _: Delivery) -> None:
-    await erasure.erase("events", message.event_id)
+async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
+    await use_cases.erasure.erase("events", message.event_id)
 
 
 @subscriptions.on(MessageDeleted)
-async def _message_deleted(erasure: Erasure, message: MessageDeleted, _: Delivery) -> None:
-    await erasure.erase("messages", message.message_id)
+async def _message_deleted(use_cases: UseCases, message: MessageDeleted, _: Delivery) -> None:
+    await use_cases.erasure.erase("messages", message.message_id)
+
+
+@subscriptions.on(EventPublished)
+async def _event_published(use_cases: UseCases, message: EventPublished, _: Delivery) -> None:
+    with suppress(InvalidError):  # An event with an invalid ID cannot have a poster.
+        await use_cases.poster_access.make_public(message.event_id)

@@ -1,5 +1,7 @@
 """How the routes of media are called."""
 
+import uuid
+
 from client import picture
 from scene import Asked, Call, Scene, request
 
@@ -34,3 +36,9 @@ async def _remove(scene: Scene, _: Asked) -> Call:
 @request("media GET /internal/pictures/{kind}/{entity_id}/{file_name}")
 async def _own_picture(scene: Scene, __: Asked) -> Call:
     return Call(f"/internal/pictures/{await _stored(scene)}")
+
+
+@request("media PUT /internal/poster-restrictions/events/{event_id}")
+@request("media DELETE /internal/poster-restrictions/events/{event_id}")
+async def _restriction(_: Scene, asked: Asked) -> Call:
+    return Call(asked.path.format(event_id=uuid.uuid4()), {"json": {"previewToken": "secret"}})

@@ -13,7 +13,7 @@ from services.media.app import Settings
 from services.media.gateways.default_pictures import store_defaults
 from services.media.gateways.store import ObjectStore
 
-KEEPS = "status: a completed event keeps its poster"
+KEEPS = "status: a completed or archived event keeps its poster"
 
 
 @pytest.fixture(scope="module")

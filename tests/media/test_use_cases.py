@@ -21,6 +21,7 @@ from services.media import messaging
 from services.media.application.erasure import RETENTION, Erasure
 from services.media.application.pictures import PictureUseCases
 from services.media.application.ports import ObjectMetadata
+from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
 from services.media.domain import DEFAULTS, ImageEncoding, Owner
 
@@ -58,7 +59,9 @@ class Context:
         return [key for key in self.store.objects if key.startswith(prefix)]
 
     async def handle(self, message: Message) -> None:
-        handlers = messaging.subscriptions.handlers(self.erasure)
+        handlers = messaging.subscriptions.handlers(
+            messaging.UseCases(self.erasure, PosterAccess(self.store))
+        )
         await handlers[type(message)](message, Delivery("m", "k", 1, "2026-05-01T20:00:00Z"))
 
 

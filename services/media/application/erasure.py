@@ -54,6 +54,8 @@ class Erasure:
         removed = await self._counted(belongs_to)
         await self.store.delete_all(belongs_to.prefix)
         await self.store.delete_all(belongs_to.variants)
+        if kind == "events":
+            await self.store.delete_all(belongs_to.access_prefix)
         return removed
 
     async def _counted(self, belongs_to: Owner) -> Removed:

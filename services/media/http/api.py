@@ -6,6 +6,7 @@ from services.kit.web.error_responses import plain_text
 from services.kit.web.http import Api
 from services.media.domain import KINDS, WIDTHS
 from services.media.http.controllers import MediaController
+from services.media.http.poster_access import PosterAccessController
 
 PARAMETERS: Parameters = {
     "path": described(
@@ -24,6 +25,7 @@ PARAMETERS: Parameters = {
         "avatar.jpg",
         format="file name",
     ),
+    "preview": described("The token in the URL of a draft's poster.", "x", format="opaque"),
     "width": described(
         "Pixels; the picture as it is without one. AVIF, WebP, JPEG or PNG, as Accept says.",
         WIDTHS[0],
@@ -34,7 +36,7 @@ PARAMETERS: Parameters = {
 
 API = Api(
     summary="Posters and avatars.",
-    routes=[MediaController],
+    routes=[MediaController, PosterAccessController],
     error_format=plain_text,
     parameters=PARAMETERS,
     status="ok",

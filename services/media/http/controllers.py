@@ -24,6 +24,7 @@ from services.kit.web.schemas import Confirmation
 from services.media import domain
 from services.media.application.pictures import PictureUseCases
 from services.media.application.ports import ObjectMetadata
+from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
 from services.media.http import conditional
 from services.media.http.conditional import ConditionalResult, RequestConditions
@@ -73,10 +74,13 @@ class MediaController(Controller):
         request: AnyRequest,
         pictures: NamedDependency[PictureUseCases],
         variants: NamedDependency[Variants],
+        poster_access: NamedDependency[PosterAccess],
         width: Width = None,
+        preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return the bytes with their type; a missing picture is a default one."""
-        return await _read(request, pictures, variants, domain.width(width))
+        path = await _readable_path(request, poster_access, preview)
+        return await _read(request, path, pictures, variants, domain.width(width))
 
     @route(NESTED, http_method=READS, include_in_schema=False)
     async def get_nested(
@@ -84,10 +88,13 @@ class MediaController(Controller):
         request: AnyRequest,
         pictures: NamedDependency[PictureUseCases],
         variants: NamedDependency[Variants],
+        poster_access: NamedDependency[PosterAccess],
         width: Width = None,
+        preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return what `read` returns for a path with slashes."""
-        return await _read(request, pictures, variants, domain.width(width))
+        path = await _readable_path(request, poster_access, preview)
+        return await _read(request, path, pictures, variants, domain.width(width))
 
     @get(
         "/internal/pictures/{kind:str}/{entity_id:str}/{file_name:str}",
@@ -172,10 +179,16 @@ class MediaController(Controller):
         return Confirmation("deleted")
 
 
+async def _readable_path(request: AnyRequest, access: PosterAccess, preview: str | None) -> str:
+    """Return the requested path. A hidden poster is treated exactly like a missing one."""
+    path = request.scope["path"]
+    return path if await access.allows(path, preview or "") else domain.MISSING_POSTER
+
+
 async def _read(
-    request: AnyRequest, pictures: PictureUseCases, variants: Variants, width: int | None
+    request: AnyRequest, path: str, pictures: PictureUseCases, variants: Variants, width: int | None
 ) -> Response[Any]:
-    path, conditions = request.scope["path"], _conditions(request)
+    conditions = _conditions(request)
     if request.method == HttpMethod.GET and width is None and conditions == RequestConditions():
         stored, is_default = await pictures.whole(path)
         headers = _headers(stored.metadata, ConditionalResult(HTTPStatus.OK), is_default=is_default)

@@ -1,0 +1,46 @@
+"""Hides the poster of a draft from requests without the draft's preview token (ADR 52)."""
+
+import hashlib
+import hmac
+from dataclasses import dataclass
+
+from services.contracts.errors import InvalidError, NotFoundError
+from services.media import domain
+from services.media.application.ports import Store
+
+
+@dataclass(frozen=True)
+class PosterAccess:
+    """Stores access rules as small objects: ``token`` for a draft, ``public`` once published."""
+
+    store: Store
+
+    async def restrict(self, event_id: str, preview_token: str) -> None:
+        """Require a token to read an event's poster, unless it was already made public."""
+        prefix = domain.owner("events", event_id).access_prefix
+        await self.store.put(f"{prefix}token", _digest(preview_token), "application/octet-stream")
+
+    async def make_public(self, event_id: str) -> None:
+        """Let everyone read an event's poster. A later call of `restrict` has no effect."""
+        prefix = domain.owner("events", event_id).access_prefix
+        await self.store.put(f"{prefix}public", b"public", "text/plain")
+        await self.store.delete(f"{prefix}token")
+
+    async def allows(self, path: str, preview_token: str) -> bool:
+        """Return whether a request may read the picture at a path."""
+        try:
+            kind, _, rest = domain.readable(path).partition("/")
+            prefix = domain.owner(kind, rest.partition("/")[0]).access_prefix
+        except (InvalidError, NotFoundError):
+            return True  # No poster can be stored under such a path.
+        rule = await self.store.get(f"{prefix}token") if kind == "events" else None
+        if rule is None:
+            return True
+        expected = b"".join([chunk async for chunk in rule.content])
+        if hmac.compare_digest(expected, _digest(preview_token)):
+            return True
+        return await self.store.head(f"{prefix}public") is not None
+
+
+def _digest(token: str) -> bytes:
+    return hashlib.sha256(token.encode(errors="replace")).digest()
