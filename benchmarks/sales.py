@@ -38,7 +38,7 @@ class Sale:
     async def sell(self, price: int, quantity: int = MANY) -> str:
         """Return the id of a new type."""
         name = f"Type {next(self._names)}"
-        terms = {"type": name, "price": price, "quantity": quantity}
+        terms = {"type": name, "price": price, "quantity": quantity, "buyerLimit": MANY}
         return await self._env.client.sell(self._env.organizer, self._event_id, **terms)
 
     async def invite(self, count: int = BUYERS) -> None:

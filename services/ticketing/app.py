@@ -7,6 +7,7 @@ from services.kit.web.cursors import Cursors
 from services.ticketing import messaging
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.orders import OrderUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
@@ -36,11 +37,24 @@ def build(settings: Settings) -> Service:
     links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     in_a_rush, beside = ({**ports, "transaction": RushCommit(database)} for _ in range(2))
     paid_by, news, back = provider(settings), MongoProviderNews(database), ReturnAddress(app)
-    checkouts = CheckoutUseCases(**in_a_rush, provider=paid_by, links=links, news=news, back=back)
+    checkouts = CheckoutUseCases(
+        **in_a_rush,
+        provider=paid_by,
+        links=links,
+        news=news,
+        back=back,
+        require_verified_email=settings.require_verified_email,
+    )
     events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**beside)
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
     new, urls = HttpNewEvents(settings.events_url, context), TicketAddresses(app, keys)
-    types = TicketTypeUseCases(**beside, rates=CentralBankRates(), new_events=new, provider=paid_by)
+    types = TicketTypeUseCases(
+        **beside,
+        rates=CentralBankRates(),
+        new_events=new,
+        provider=paid_by,
+        require_verified_email=settings.require_verified_email,
+    )
     watch = SaleWatch(**ports | {"transaction": database.snapshot})
     watches = {"refunds": refunds.run, "prices": types.run, "sale watch": watch.run}
     return context.service(
@@ -52,6 +66,12 @@ def build(settings: Settings) -> Service:
             "events": events,
             "types": types,
             "refunds": refunds,
+            "orders": OrderUseCases(
+                orders=ports["orders"],
+                order_search=MongoSales(database),
+                events=ports["events"],
+                users=ports["users"],
+            ),
             "sales": SalesUseCases(**ports, books=MongoSales(database)),
             "tickets": TicketUseCases(**ports, **documents(settings), keys=keys, addresses=urls),
             "back": back,

@@ -39,7 +39,8 @@ subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
 
 @subscriptions.on(UserCreated, UserUpdated)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
-    await use_cases.users.put(message.id, User(language=message.language), delivery.version)
+    user = User(language=message.language, name=message.name, username=message.username)
+    await use_cases.users.put(message.id, user, delivery.version)
 
 
 @subscriptions.on(UserDeleted)

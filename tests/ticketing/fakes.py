@@ -15,7 +15,6 @@ from services.ticketing.application.ports import News, PriceRange
 from services.ticketing.application.tickets import Printed
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import (
-    HELD,
     SOLD,
     Checkout,
     Due,
@@ -33,6 +32,9 @@ PAUSE = timedelta(seconds=30)
 class Events(Replica[Event]):
     async def lock(self, event_id: str) -> Event | None:
         return await self.get(event_id)
+
+    async def set_buyer_limit(self, event_id: str, limit: int) -> None:
+        self.change(event_id, buyer_limit=limit)
 
     async def forget_user(self, user_id: str) -> Collection[str]:
         made = [key for key, event in self.items() if event.creator_id == user_id]
@@ -149,8 +151,7 @@ class Orders:
     async def of_payment(self, payment_id: str) -> Order | None:
         return next((row for row in self.rows.values() if row.payment.id == payment_id), None)
 
-    async def insert(self, order: Order, *, at_once: bool) -> None:
-        assert at_once in {True, False}
+    async def insert(self, order: Order) -> None:
         if order.id in self.rows:
             raise ConflictError("there is one of this id")
         self.rows[order.id] = order
@@ -209,9 +210,22 @@ class Orders:
         made = [row for row in self.rows.values() if row.request == request]
         return next((row for row in made if row.status == "PENDING"), None)
 
-    async def bought(self, user_id: str, type_id: str) -> int:
-        tickets = [t for row in self.rows.values() if row.user_id == user_id for t in row.tickets]
-        return sum(t.type_id == type_id and t.status in HELD | SOLD for t in tickets)
+    async def set_payment_url(self, order_id: str, url: str) -> None:
+        order = self.rows[order_id]
+        self.rows[order_id] = replace(order, checkout=replace(order.checkout, url=url))
+
+    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+        return [
+            row for row in self.rows.values() if (row.user_id, row.event_id) == (user_id, event_id)
+        ]
+
+    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
+        return [
+            row
+            for row in self.rows.values()
+            if row.user_id == user_id
+            and any(not ticket.price and ticket.status == "ACTIVE" for ticket in row.tickets)
+        ]
 
     async def tickets(
         self, user_id: str, event_id: str | None, asked: Window

@@ -9,7 +9,7 @@ from typing import Any
 
 from scene import Asked, Call, Scene, request
 
-TERMS = {"price": 15, "quantity": 100}
+TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
 READING = Asked("", "", "", allowed=False)
 
 
@@ -109,6 +109,8 @@ async def _refund_all(scene: Scene, _: Asked) -> Call:
 @request("ticketing GET /orders/{order_id}/pdf")
 @request("ticketing POST /orders/{order_id}/cancellation")
 @request("ticketing POST /orders/{order_id}/refund")
+@request("ticketing POST /orders/{order_id}/refund/retry")
+@request("ticketing GET /internal/orders/{order_id}/pdf")
 async def _of_an_order(scene: Scene, asked: Asked) -> Call:
     _, order_id = await _bought(scene, asked)
     options: dict[str, Any] = {"json": {}} if asked.path.endswith("refund") else {}
@@ -120,6 +122,7 @@ async def _of_an_order(scene: Scene, asked: Asked) -> Call:
 @request("ticketing GET /tickets/{ticket_id}/pkpass")
 @request("ticketing PUT /tickets/{ticket_id}/verify")
 @request("ticketing POST /tickets/{ticket_id}/admission")
+@request("ticketing DELETE /tickets/{ticket_id}/admission")
 async def _of_a_ticket(scene: Scene, asked: Asked) -> Call:
     _, order_id = await _bought(scene, asked)
     path, auth = f"/orders/{order_id}", scene.owner.auth
@@ -135,3 +138,19 @@ async def _of_a_ticket(scene: Scene, asked: Asked) -> Call:
 async def _of_a_night(scene: Scene, asked: Asked) -> Call:
     event_id, _ = await _bought(scene, asked)
     return Call(asked.path.format(user_id=scene.owner.id, event_id=event_id))
+
+
+@request("ticketing PUT /events/{event_id}/buyer-limit")
+async def _buyer_limit(scene: Scene, asked: Asked) -> Call:
+    event_id = await scene.event(asked.case, fresh=asked.allowed)
+    return Call(asked.path.format(event_id=event_id), {"json": {"buyerLimit": 4}})
+
+
+@request("ticketing POST /tickets/{ticket_id}/return")
+async def _return(scene: Scene, asked: Asked) -> Call:
+    if "free ticket" not in scene.kept:
+        type_id = await scene.client.sell(scene.owner, await scene.event("", fresh=True), price=0)
+        order_id = (await scene.client.checkout(scene.owner, type_id)).json()["orderId"]
+        order = await scene.client.order(scene.owner, order_id, "COMPLETED")
+        scene.kept["free ticket"] = order["ticketIds"][0]
+    return Call(asked.path.format(ticket_id=scene.kept["free ticket"]))

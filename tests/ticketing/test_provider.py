@@ -261,7 +261,8 @@ async def test_a_refused_refund_counts_as_failed(error: str) -> None:
 def test_a_refund_that_the_bank_sends_back_counts_as_failed() -> None:
     before = failed_refunds()
     for metadata in ({"orderId": "order_1"}, {}):
-        stripe._news({"type": "refund.failed", "data": {"object": {"metadata": metadata}}})
+        refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "metadata": metadata}
+        assert stripe._news({"id": "evt_1", "type": "refund.failed", "data": {"object": refund}})
     assert failed_refunds() - before == 1
 
 

@@ -19,7 +19,7 @@ import zxingcpp
 from joserfc.jwk import KeySet
 
 from benchmarks.measuring.http_client import connections, request
-from client import Person, eventually
+from client import Person, eventually, local_date
 from in_process.backend import Backend
 from services.kit.storage.mongo import Mongo
 from services.ticketing.__main__ import statement
@@ -33,7 +33,7 @@ async def night(backend: Backend) -> tuple[Person, str, str]:
     club = await backend.register("organization")
 
     async def posted() -> httpx.Response | None:
-        answer = await backend.post_event(club, title="Notte Bianca")
+        answer = await backend.post_event(club, title="Notte Bianca", date=local_date(hours=6))
         return answer if answer.status_code == 201 else None
 
     event_id = str((await eventually(posted)).json()["eventId"])
@@ -376,7 +376,9 @@ async def test_others_hear_of_an_order(backend: Backend, night: tuple[Person, st
     await backend.buy(buyer, type_id)
 
     async def goes() -> bool:
-        answer = await backend.interactions("GET", f"/users/{buyer.id}/participations/{event_id}")
+        answer = await backend.interactions(
+            "GET", f"/users/{buyer.id}/participations/{event_id}", headers=buyer.auth
+        )
         found: dict[str, Any] = answer.json() if answer.is_success else {}
         return bool(found.get("hasParticipated", found.get("participated")))
 

@@ -129,7 +129,7 @@ async def test_revenue_is_what_the_ledger_has_for_good_tickets(
     """One of three tickets was taken back, and some money went back besides."""
     order = told(order_of(1_500, 1_500, 1_500), Payment(id="pi", received=4_500))
     order = replace(refunded(order, ["order_1_0"], "REFUNDED"), payment=news)
-    await MongoOrders(database).insert(order, at_once=True)
+    await MongoOrders(database).insert(order)
     sales = MongoSales(database)
     booked = -balances(order)["tickets"] if news.received else 3_000
     good = [total.amount for total in await sales.totals("event") if total.status in SOLD]
@@ -169,6 +169,6 @@ async def test_guests_are_found_by_a_part_of_their_name(
     order = told(order_of(100, 100, 100, 100), Payment(id="pi", received=400))
     names = zip(order.tickets, ("Zoe Refunded", "Zoë Ng", "Łukasz", "Ann Zoe"), strict=True)
     order = replace(order, tickets=tuple(replace(one, attendee_name=its) for one, its in names))
-    await MongoOrders(database).insert(refunded(order, ["order_1_0"], "REFUNDED"), at_once=True)
+    await MongoOrders(database).insert(refunded(order, ["order_1_0"], "REFUNDED"))
     guests, count = await MongoSales(database).attendees_named("event", name, Window(10, offset))
     assert ([ticket.attendee_name for _, ticket in guests], count) == (found, total)

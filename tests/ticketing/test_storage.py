@@ -49,7 +49,8 @@ from ticketing.test_use_cases import Back, Links, NewEvents
 
 pytestmark = pytest.mark.shared_database
 
-EVENT, URLS = "event", {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
+EVENT = "event"
+URLS: dict[str, Any] = {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
 REPLICAS = 3
 
 
@@ -140,7 +141,7 @@ async def test_take_rejects_more_tickets_than_are_free(replicas: list[Replica]) 
 async def test_a_rush_on_three_replicas_sells_each_ticket_once(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0])
     outcomes = await rush(replicas, sold.id, 300)
-    assert outcomes == {"held": 50, "sold-out": 250}
+    assert outcomes == {"held": 50, "in-carts": 250}
     statement = await replicas[0].statement()
     assert statement.problems == []
     assert (statement.types[0].held, statement.types[0].free) == (50, 0)
@@ -176,7 +177,7 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
     commit = GroupCommit(replicas[0].database)
     await asyncio.gather(commit(take), commit(shrink))
     found = await types.get(sold.id)
-    assert (found.capacity, found.held, found.free) == (5, 5, 0)
+    assert (found.total, found.held, found.available) == (5, 5, 0)
 
 
 @pytest.mark.parametrize("buyers", [1, 3])
@@ -454,7 +455,7 @@ async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Rep
     for number, event_id in enumerate("aaaaabc"):
         order = replace(order_of(100), id=str(number), event_id=event_id)
         order = replace(order, tickets=(replace(order.tickets[0], id=order.id),))
-        await orders.insert(order, at_once=True)
+        await orders.insert(order)
         await orders.save(replace(order, status="CANCELLED", payment=paid, refund_due=100))
     claimed = [await orders.claim_due("refund", utc_now()) for _ in range(8)]
     assert [one and one.event_id for one in claimed] == [*"abcaaaa", None]

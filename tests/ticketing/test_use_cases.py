@@ -62,7 +62,10 @@ from ticketing.fakes import (
 )
 
 EVENT = "4f0e8a52-8f43-4a0e-9d0a-5a2f6f2f3c11"
-URLS = {"success_url": "http://localhost/event", "cancel_url": "http://localhost/event/purchase"}
+URLS: dict[str, Any] = {
+    "success_url": "http://localhost/event",
+    "cancel_url": "http://localhost/event/purchase",
+}
 
 
 def as_caller(user_id: str | None, *roles: str) -> Identity:
@@ -198,7 +201,7 @@ class Context:
         for one in self.types.rows.values():
             own = [ticket.status for ticket in tickets if ticket.type_id == one.id]
             assert one.capacity == one.free + one.held + one.sold
-            assert one.free >= 0
+            assert one.free >= -one.overbooked
             assert one.held == own.count("PENDING_PAYMENT")
             inside = sum(bool(ticket.used_at) for ticket in tickets if ticket.type_id == one.id)
             assert one.sold == own.count("ACTIVE") + own.count("DISPUTED") + inside
@@ -253,14 +256,14 @@ async def test_guests_see_what_is_sold_before_any_message_tells_of_the_event() -
     context.new_events[EVENT] = Event(creator_id="club", status="PUBLISHED", title="Notte")
     assert await context.selling.of_event(None, EVENT) == []
     context.new_events[EVENT] = Event(creator_id="club", status="DRAFT", title="Notte")
-    with pytest.raises(ForbiddenError):
+    with pytest.raises(NotFoundError):
         await context.selling.of_event(None, EVENT)
 
 
 async def test_a_hold_never_takes_more_than_there_are(context: Context) -> None:
     sold = await context.sell(quantity=3)
     await context.buy(sold.id, 2)
-    with pytest.raises(ConflictError, match="sold out"):
+    with pytest.raises(ConflictError, match="other people's carts"):
         await context.buy(sold.id, 2, BRUNO)
     await context.buy(sold.id, 1, BRUNO)
     assert context.types.rows[sold.id].free == 0
@@ -273,12 +276,12 @@ async def test_a_hold_of_two_types_takes_both_or_none(context: Context) -> None:
     # As after a race: the look before the hold has seen two.
     context.types.rows[few.id] = few.resized(2)
     wanted = Purchase(user_id="anna", items=items, **URLS)
-    event = await context.checkouts.event(EVENT)
+    event = await context.checkouts.event(EVENT, "club")
     draft = await context.checkouts._draft(
         "order_x", wanted, await context.types.get_many([many.id, few.id]), event
     )
     context.types.rows[few.id] = few
-    assert await context.checkouts._hold(draft, {many.id: many, few.id: few}, "club") is None
+    assert await context.checkouts._hold(draft, {many.id: many, few.id: few}, event) is None
     context.check()
     assert context.types.rows[many.id].free == 10
 
@@ -420,17 +423,6 @@ async def test_an_order_of_two_types_is_paid_back_and_told_of_once(context: Cont
     await context.refunds.take_back_closed()
     assert context.orders.rows[order.id].owed == 3_000
     assert sum(isinstance(one.message, OrderRefunded) for one in context.outbox.sent) == 1
-
-
-@pytest.mark.parametrize(
-    ("least", "most", "found"), [(0, None, ["0", "15"]), (0, 50, ["0"]), (1, None, [])]
-)
-def test_a_currency_without_a_rate_is_found_where_none_is_needed(
-    least: float, most: float | None, found: list[str]
-) -> None:
-    ranges = [one for one in CentralBankRates().ranges(least, most, "USD") if one.currency == "KWD"]
-    fitting = [price for price in ("0", "15") for one in ranges if int(price) * 1_000 <= one.most]
-    assert fitting == found
 
 
 async def test_a_price_is_told_of_again_when_its_next_phase_begins(context: Context) -> None:
@@ -678,7 +670,7 @@ async def test_a_double_click_on_the_last_ticket_finds_its_own_page(context: Con
 
 
 async def test_nobody_holds_everything_without_paying(context: Context) -> None:
-    sold = await context.sell(quantity=1_000)
+    sold = await context.sell(quantity=1_000, buyer_limit=1_000)
     await context.buy(sold.id, 100)
     with pytest.raises(ConflictError, match="at most 100 unpaid"):
         await context.buy(sold.id)
@@ -746,7 +738,7 @@ async def test_a_late_message_brings_back_nobody_who_has_left(context: Context) 
     for user_id in ("club", "band"):
         await context.hear(UserDeleted(id=user_id))
     await context.publish()
-    assert (await context.events.event(EVENT)).collaborator_ids == ()
+    assert (await context.events.event(EVENT, "club")).collaborator_ids == ()
     with pytest.raises(InvalidError, match="not on sale"):
         await context.buy(sold.id)
     await context.hear(EventCancelled(event_id=EVENT))
@@ -863,7 +855,7 @@ async def test_a_quantity_stays_above_what_is_sold_and_held(context: Context) ->
     await context.paid(sold.id, 2)
     await context.buy(sold.id, 1, BRUNO)
     changed = await context.selling.change(CLUB, sold.id, Terms(price=15.0, quantity=1))
-    assert (changed.capacity, changed.free) == (3, 0)
+    assert (changed.total, changed.available) == (3, 0)
     context.check()
 
 
@@ -1148,7 +1140,7 @@ async def test_two_doors_with_the_same_key_admit_once(context: Context) -> None:
 async def test_a_night_that_moves_keeps_nothing_of_its_old_place(context: Context) -> None:
     await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", location_name="Teatro"))
     await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", location_address="Rimini"))
-    assert where(await context.events.event(EVENT)) == "Rimini"
+    assert where(await context.events.event(EVENT, "club")) == "Rimini"
 
 
 def test_a_range_of_prices_has_its_own_bounds() -> None:
@@ -1188,3 +1180,16 @@ async def test_a_withdrawn_type_admits_nobody_while_its_refunds_wait(context: Co
     await context.selling.withdraw(CLUB, withdrawn.id)
     found = [await context.tickets.admit(CLUB, ticket, None) for ticket in tickets]
     assert [one.refusal for one in found] == ["cancelled", None]
+
+
+def test_price_range_is_converted_for_currency_without_ecb_rate() -> None:
+    ranges = {prices.currency: prices for prices in CentralBankRates().ranges(0, 100, "USD")}
+    assert (ranges["BHD"].least, ranges["BHD"].most) == (0, 37_600)
+
+
+async def test_price_limit_applies_to_create_and_update(context: Context) -> None:
+    ticket_type = await context.sell()
+    update = context.selling.change(CLUB, ticket_type.id, Terms(price=9_000, quantity=10))
+    for attempt in (context.sell("VIP", price=9_000), update):
+        with pytest.raises(InvalidError, match="price: expected"):
+            await attempt

@@ -18,12 +18,15 @@ from services.contracts.errors import (
     InvalidError,
     KeyReusedError,
     NotFoundError,
+    RefusedError,
+    TooManyRequestsError,
     UnavailableError,
 )
 from services.kit.identity.verifier import Identity
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.ports import ReturnAddresses
+from services.ticketing.domain import buyer_limits, money
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
     HOLD,
@@ -33,6 +36,7 @@ from services.ticketing.domain.orders import (
     Order,
     Payment,
     Ticket,
+    places,
 )
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -44,6 +48,10 @@ AT_ONCE = 32
 LOOKS = 3
 HELD_ORDERS = Metric(
     "eventonight_holds_total", "Purchases that got their tickets, paid for or not yet."
+)
+LIMITED_CHECKOUTS = Metric(
+    "eventonight_limited_checkouts_total",
+    "Checkouts rejected by the limit per buyer, or by the cool-down after abandoned holds.",
 )
 _IDS = uuid.UUID("3f0a7c52-98f1-5d0e-a3c1-6f2f4d6a5b10")
 
@@ -57,13 +65,28 @@ class Item(msgspec.Struct, frozen=True):
     attendee_name: str
 
 
-class Purchase(msgspec.Struct, frozen=True, kw_only=True):
-    """What somebody wants to buy, and where they go afterwards."""
+class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """A checkout request. `expected_total` is the total that the buyer saw, in major units."""
 
     user_id: str
     items: Sequence[Item]
     success_url: str
     cancel_url: str
+    expected_total: float | None = None
+    expected_currency: str | None = None
+
+    def check_total(self, order: Order) -> None:
+        """Check that an order costs what the buyer expects.
+
+        Raises:
+            ConflictError: with the code ``price-changed``.
+        """
+        total = money.major(order.total, order.currency)
+        # Clients add prices as floating-point numbers, so the sum can be slightly off.
+        expected = total if self.expected_total is None else round(self.expected_total, 6)
+        if expected != total or self.expected_currency not in {None, order.currency}:
+            message = f"expectedTotal: the total is now {total:.2f} {order.currency}"
+            raise ConflictError(message, code="price-changed", field="expectedTotal")
 
     def checked(self) -> "Purchase":
         """Return the purchase as it is to be kept.
@@ -87,7 +110,9 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True):
     @property
     def digest(self) -> str:
         """A text that no other purchase has."""
-        return hashlib.sha256(msgspec.json.encode(self)).hexdigest()
+        # A retry after a price change still refers to the order that was placed before it.
+        purchase = replace(self, expected_total=None, expected_currency=None)
+        return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
 
 class _Attempt(msgspec.Struct, frozen=True):
@@ -108,6 +133,7 @@ class CheckoutUseCases(PaymentUseCases):
     """
 
     back: ReturnAddresses
+    require_verified_email: bool = False
     _turns: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(AT_ONCE))
 
     async def place(
@@ -123,15 +149,17 @@ class CheckoutUseCases(PaymentUseCases):
 
         Raises:
             UnauthenticatedError: from `check_session`.
-            ForbiddenError: for somebody else.
+            ForbiddenError: the purchase is for another user, or the email address is not verified.
             InvalidError: names the field; the event is not on sale.
             NotFoundError: no such event, ticket type or user.
             ConflictError: sold out, not sold now, or more than one buyer may have or leave unpaid.
             KeyReusedError: the key was used for another purchase.
-            TooManyRequestsError: so many buy at once that this one did not get through.
+            TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
             UnavailableError: the payment provider does not answer.
         """
         caller.check_self(purchase.user_id)
+        if self.require_verified_email:
+            caller.check_verified_email()
         asked = purchase.checked()
         wanted = replace(asked, success_url=self.back.checked(asked.success_url))
         attempt = _Attempt(_order_id(wanted.user_id, key), wanted, key is not None, check_session)
@@ -155,18 +183,41 @@ class CheckoutUseCases(PaymentUseCases):
             async with self._turns:
                 for _ in range(LOOKS):
                     types = await self.types.look({item.type_id for item in attempt.wanted.items})
+                    await self._check_not_draft(attempt.wanted.user_id, types)
                     self._check_types(attempt.wanted, types)
                     earlier = await self._earlier(attempt) if attempt.has_key else None
                     if placed := earlier or await self._place_new(attempt, types):
                         return placed, earlier is None
                 raise _sold_out()
-        except (ConflictError, InvalidError, NotFoundError) as refusal:
+        except (ConflictError, InvalidError, NotFoundError, TooManyRequestsError) as refusal:
             # The same purchase, sent twice: the other one has the tickets.
             may_be_held = any(one.held or one.free for one in types.values())
             may_repeat = attempt.has_key or (may_be_held and isinstance(refusal, ConflictError))
             if may_repeat and (earlier := await self._earlier(attempt)):
                 return earlier, False
+            if refusal.code == "in-carts":
+                await self._check_own_holds(attempt.wanted, types)
             raise
+
+    async def _check_not_draft(self, user_id: str, types: Mapping[str, TicketType]) -> None:
+        for ticket_type in types.values():
+            if not ticket_type.is_open:
+                event = await self.events.get(ticket_type.event_id)
+                if event is None or event.is_hidden_from(user_id):
+                    raise NotFoundError("ticketTypeId: no such ticket type")
+
+    async def _check_own_holds(self, wanted: Purchase, types: Mapping[str, TicketType]) -> None:
+        """Raise ``own-hold`` if releasing the buyer's unpaid orders would free enough tickets."""
+        if not await self.orders.unpaid(wanted.user_id):
+            return
+        orders = await self.orders.of_buyer(wanted.user_id, next(iter(types.values())).event_id)
+        unpaid = [order for order in orders if order.status == "PENDING"]
+        held, _ = places([ticket for order in unpaid for ticket in order.tickets])
+        counts = Counter(item.type_id for item in wanted.items)
+        if all(types[key].free + held[key] >= count for key, count in counts.items()):
+            order_ids = ", ".join(order.id for order in unpaid)
+            message = f"items: your unpaid order holds these tickets: pay or cancel {order_ids}"
+            raise ConflictError(message, code="own-hold", field="items")
 
     async def _earlier(self, attempt: _Attempt) -> Order | None:
         """Return the order of the same key; without a key, the same purchase if it can be paid."""
@@ -179,17 +230,20 @@ class CheckoutUseCases(PaymentUseCases):
         await attempt.check_session()
         if order.request != attempt.wanted.digest:
             raise KeyReusedError("Idempotency-Key: was used for another purchase")
+        if not attempt.has_key:
+            attempt.wanted.check_total(order)
         return order
 
     async def _place_new(self, attempt: _Attempt, types: Mapping[str, TicketType]) -> Order | None:
         """Return a new order, ``None`` if the types are no longer as they were seen."""
         event = await self._event_of(types)
         order = await self._draft(attempt.order_id, attempt.wanted, types, event)
+        attempt.wanted.check_total(order)
         if order.status == "PENDING":
             await self._check_unpaid(order)
         # Last, as its answers come one by one: the reads before are shared by all who have a turn.
         await attempt.check_session()
-        return await self._hold(order, types, event.creator_id)
+        return await self._hold(order, types, event)
 
     async def _check_unpaid(self, order: Order) -> None:
         """Refuse to hold more for a buyer who has not paid for so many."""
@@ -207,8 +261,8 @@ class CheckoutUseCases(PaymentUseCases):
         event_ids = {one.event_id for one in types.values()}
         if len(event_ids) > 1:
             raise InvalidError("items: expected tickets of one event", field="items")
-        event = await self.event(event_ids.pop())
-        if not event.is_on_sale_at(self.clock()):
+        event = await self.events.get(event_ids.pop())
+        if event is None or not event.is_on_sale_at(self.clock()):
             raise InvalidError("ticketTypeId: the event is not on sale", field="ticketTypeId")
         return event
 
@@ -250,25 +304,30 @@ class CheckoutUseCases(PaymentUseCases):
             raise NotFoundError("ticketTypeId: no such ticket type")
         for type_id, count in Counter(item.type_id for item in wanted.items).items():
             types[type_id].check_sale(self.clock())
-            if types[type_id].free < count:
+            if types[type_id].free + types[type_id].held < count:
                 raise _sold_out()
+            if types[type_id].free < count:
+                message = "the remaining tickets are in other people's carts: try again later"
+                raise ConflictError(message, code="in-carts")
 
     async def _hold(
-        self, order: Order, types: Mapping[str, TicketType], creator_id: str
+        self, order: Order, types: Mapping[str, TicketType], event: Event
     ) -> Order | None:
-        limited = any(one.buyer_limit is not None for one in types.values())
-
-        async def work() -> Order | ConflictError | None:
+        async def work() -> Order | RefusedError | None:
             # A refusal is returned: as an error it would undo what others do in the same commit.
-            refusal = await self.over_limit(order, types.values())
+            others = await self.orders.of_buyer(order.user_id, order.event_id)
+            refusal: RefusedError | None = await self.find_excess(order, others, event, types)
+            if order.status == "PENDING":
+                refusal = refusal or buyer_limits.find_cool_down(others, self.clock())
             if refusal is not None:
                 return refusal
-            messages = outgoing_messages.order_changed(None, order, creator_id=creator_id)
-            stored = await self.store(None, order, *messages, seen=types.values(), at_once=limited)
+            messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
+            stored = await self.store(None, order, *messages, seen=types.values())
             return order if stored else None
 
         held = await self.transaction(work)
-        if isinstance(held, ConflictError):
+        if isinstance(held, RefusedError):
+            LIMITED_CHECKOUTS.inc()
             raise held
         if held is not None:
             HELD_ORDERS.inc()
@@ -293,6 +352,7 @@ class CheckoutUseCases(PaymentUseCases):
             if is_cut and not has_key:  # who tries again with the same key has a minute for it
                 await self.settle(order.id, Payment(has_ended=True))
             raise
+        await self.orders.set_payment_url(order.id, checkout.url)
         return replace(order, checkout=checkout)
 
     async def _restore_hold(self, order: Order) -> None:

@@ -3,10 +3,9 @@
 from datetime import datetime
 
 from services.contracts.errors import ConflictError
-from services.contracts.messages import NOBODY
 from services.kit.identity.verifier import Identity
 from services.ticketing.application.ports import Ports
-from services.ticketing.domain.events import Event
+from services.ticketing.domain.events import Event, begins
 
 
 class EventUseCases(Ports):
@@ -29,8 +28,8 @@ class EventUseCases(Ports):
     async def changed(self, event_id: str, event: Event, version: int) -> None:
         """Keep what is known of an event, and sell tickets while it is public.
 
-        The payment pages of a cancelled one end. One that ends with its creator's account
-        is paid back by itself.
+        Sale ends and price phases move with the event. A cancellation releases all holds and
+        refunds all tickets.
         """
         known = await self.keep_event(event_id, event, version)
         if known is None:
@@ -38,8 +37,22 @@ class EventUseCases(Ports):
         await self.types.set_open(event_id, is_open=known.is_on_sale)
         if known.status == "CANCELLED":
             await self.orders.end_holds(event_id)
-            if known.creator_id == NOBODY:
-                await self.pay_back(event_id, "REFUNDED")
+            await self.pay_back(event_id, "REFUNDED")
+            return
+        for ticket_type in await self.types.of_event(event_id):
+            has_schedule = ticket_type.sale_start or ticket_type.sale_end or ticket_type.phases
+            if has_schedule and (moved := ticket_type.rescheduled(begins(known))) != ticket_type:
+                await self.save_type(moved)
+
+    async def set_buyer_limit(self, caller: Identity, event_id: str, limit: int) -> None:
+        """Set how many tickets of an event one buyer may have. Existing orders stay valid.
+
+        Raises:
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: the event is unknown.
+        """
+        (await self.event(event_id, caller.user_id)).check_seller(caller.user_id)
+        await self.events.set_buyer_limit(event_id, limit)
 
     async def deleted(self, event_id: str, at: datetime) -> None:
         """Sell nothing any more; tickets for an event that had not begun by then are paid back.
@@ -63,13 +76,13 @@ class EventUseCases(Ports):
         Raises:
             ForbiddenError: somebody else's event.
             NotFoundError: it is not known.
-            ConflictError: it is ahead: it has to be cancelled first.
+            ConflictError: it is still on sale: it has to be cancelled first.
         """
-        event = await self.event(event_id)
+        event = await self.event(event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        if event.status != "CANCELLED" and not event.has_begun(self.clock()):
+        if event.status != "CANCELLED" and not event.has_completed(self.clock()):
             raise ConflictError(
-                "eventId: is still ahead: cancel it first, and its tickets can be refunded"
+                "eventId: is still on sale: cancel it first, which refunds its tickets"
             )
 
         async def work() -> None:

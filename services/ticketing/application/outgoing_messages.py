@@ -9,6 +9,7 @@ from services.contracts.messages import (
     OrderConfirmed,
     OrderDisputed,
     OrderRefunded,
+    OrderRefundFailed,
     OrderRejected,
     TicketTypeCreated,
     TicketTypeUpdated,
@@ -47,14 +48,34 @@ def order_changed(
     if changed.status == "CANCELLED" and before.status == "PENDING":
         has_failed = changed.payment.is_processing and not changed.payment.received
         messages.append(OrderRejected(**ids, payment_failed=has_failed))
-    if changed.refund_due > before.refund_due or _is_taken_back(before, changed):
+    if (
+        changed.has_failed_refund
+        and changed.payment.failed_refunds != before.payment.failed_refunds
+    ):
+        owed = major(changed.owed, changed.currency)
+        messages.append(
+            OrderRefundFailed(**ids, creator_id=creator_id, amount=owed, currency=changed.currency)
+        )
+    elif changed.refund_due > before.refund_due or _is_taken_back(before, changed):
         is_whole = not changed.has_tickets(*SOLD)
         keeps = has_others or any(ticket.keeps_place for ticket in changed.tickets)
         unaware = creator_id if _is_refunded_unasked(before, changed) else None
+        amount = major(_total_refund(changed) - _total_refund(before), changed.currency)
         messages.append(
-            OrderRefunded(**ids, keeps_tickets=keeps, is_whole=is_whole, creator_id=unaware)
+            OrderRefunded(
+                **ids,
+                keeps_tickets=keeps,
+                is_whole=is_whole,
+                creator_id=unaware,
+                amount=amount,
+                currency=changed.currency,
+            )
         )
     return messages
+
+
+def _total_refund(order: Order) -> int:
+    return max(order.refund_due, order.payment.refunded)
 
 
 def _is_taken_back(before: Order, changed: Order) -> bool:
@@ -73,11 +94,20 @@ def type_created(ticket_type: TicketType, now: datetime) -> Message:
     """Return what is told of a new type."""
     price = major(ticket_type.price_at(now), ticket_type.currency)
     return TicketTypeCreated(
-        event_id=ticket_type.event_id, ticket_type_id=ticket_type.id, price=price
+        event_id=ticket_type.event_id,
+        ticket_type_id=ticket_type.id,
+        price=price,
+        currency=ticket_type.currency,
+        is_available=ticket_type.is_available_at(now),
     )
 
 
 def type_updated(ticket_type: TicketType, now: datetime) -> Message:
     """Return what is told of a changed type, or price."""
     price = major(ticket_type.price_at(now), ticket_type.currency)
-    return TicketTypeUpdated(ticket_type_id=ticket_type.id, price=price)
+    return TicketTypeUpdated(
+        ticket_type_id=ticket_type.id,
+        price=price,
+        currency=ticket_type.currency,
+        is_available=ticket_type.is_available_at(now),
+    )

@@ -1,7 +1,7 @@
 """What happens to orders because of money: it comes, late or never, and goes back."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Collection, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -21,7 +21,8 @@ from services.ticketing.application.ports import (
     Ports,
     ProviderNews,
 )
-from services.ticketing.domain import orders
+from services.ticketing.domain import buyer_limits, orders
+from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import SOLD, Due, Order, Payment
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -128,8 +129,7 @@ class PaymentUseCases(Ports):
             order = await self.orders.get(order_id)
             if order is None:
                 return None
-            informed = replace(order, payment=order.payment.with_news(payment))
-            return await self.advance(order, informed)
+            return await self.advance(order, order.with_payment(payment))
 
         return await self.transaction(work)
 
@@ -148,7 +148,7 @@ class PaymentUseCases(Ports):
             return order
         creator_id = None if event is None else event.creator_id
         outcomes = [orders.returned(informed)]
-        if order.status != "CANCELLED" or not await self._is_too_many(changed):
+        if order.status != "CANCELLED" or not await self._is_too_many(changed, event or Event()):
             outcomes.insert(0, changed)
         for outcome in outcomes:
             numbered = replace(outcome, version=order.version + 1)
@@ -162,23 +162,24 @@ class PaymentUseCases(Ports):
                 return numbered
         raise AssertionError("an order that takes no more places can always be stored")
 
-    async def _is_too_many(self, order: Order) -> bool:
+    async def _is_too_many(self, order: Order, event: Event) -> bool:
         """Tell whether an order that is good again is more than its buyer may have."""
         if order.status != "COMPLETED":
             return False
-        types = await self.types.get_many({ticket.type_id for ticket in order.tickets})
-        return await self.over_limit(order, types.values()) is not None
+        others = await self.orders.of_buyer(order.user_id, order.event_id)
+        return await self.find_excess(order, others, event, {}) is not None
 
-    async def over_limit(self, order: Order, types: Collection[TicketType]) -> ConflictError | None:
-        """Return why a buyer may not have an order, too, as to its types."""
-        for one in types:
-            if one.buyer_limit is None:
-                continue
-            wanted = sum(ticket.type_id == one.id for ticket in order.tickets)
-            if wanted + await self.orders.bought(order.user_id, one.id) > one.buyer_limit:
-                words = f"{one.name}: at most {one.buyer_limit} for each buyer"
-                return ConflictError(words, code="buyer-limit")
-        return None
+    async def find_excess(
+        self,
+        order: Order,
+        others: Sequence[Order],
+        event: Event,
+        known_types: Mapping[str, TicketType],
+    ) -> ConflictError | None:
+        """Return an error if an order and its buyer's other orders exceed a limit."""
+        type_ids = {ticket.type_id for item in (order, *others) for ticket in item.tickets}
+        types = known_types if type_ids <= set(known_types) else await self.types.get_many(type_ids)
+        return buyer_limits.find_excess(order, others, event, types.values())
 
     async def cancel(self, token: str) -> None:
         """Give an order up by its buyer's own link, unless it is paid.

@@ -13,6 +13,7 @@ from services.contracts.messages import Message, TicketTypeDeleted
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.kit.web.paging import Window
+from services.ticketing.application import outgoing_messages
 from services.ticketing.domain import orders
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
@@ -33,6 +34,8 @@ class Events(Replica[Event], Protocol):
     async def lock(self, event_id: str) -> Event | None:
         """Return an event that nobody else changes before the running transaction has ended."""
         ...
+
+    async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
 
     async def forget_user(self, user_id: str) -> Collection[str]:
         """Take somebody's name off the events that they made or collaborate on.
@@ -97,7 +100,7 @@ class TicketTypes(Protocol):
     async def insert(self, ticket_type: TicketType) -> None: ...
     async def save(self, ticket_type: TicketType) -> None: ...
     async def repriced(self, now: datetime) -> TicketType | None:
-        """Return a type whose price has changed by itself, until it is saved."""
+        """Return a type whose price or availability has changed since it was last saved."""
         ...
 
     async def take(self, change: StockChange) -> bool:
@@ -146,14 +149,9 @@ class Orders(Protocol):
     async def get(self, order_id: str) -> Order | None: ...
     async def of_ticket(self, ticket_id: str) -> Order | None: ...
     async def of_payment(self, payment_id: str) -> Order | None: ...
-    async def insert(self, order: Order, *, at_once: bool) -> None:
-        """Store an order.
+    async def insert(self, order: Order) -> None: ...
 
-        Args:
-            order: the new one.
-            at_once: whether others of the same group commit have to see it.
-        """
-        ...
+    async def set_payment_url(self, order_id: str, url: str) -> None: ...
 
     async def save(self, order: Order) -> None: ...
     async def shorten_hold(
@@ -186,8 +184,15 @@ class Orders(Protocol):
         """Return the unpaid order that such a request made, for many callers at once."""
         ...
 
-    async def bought(self, user_id: str, type_id: str) -> int:
-        """Return how many tickets of a type somebody has, unfinished payments among them."""
+    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+        """Return a buyer's pending, completed and abandoned orders for an event.
+
+        Concurrent transactions that call this for the same event conflict, and one is retried.
+        """
+        ...
+
+    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
+        """Return a buyer's orders that contain unused free tickets."""
         ...
 
     async def tickets(
@@ -357,14 +362,14 @@ class Ports:
     transaction: Transaction
     clock: Clock = utc_now
 
-    async def event(self, event_id: str) -> Event:
-        """Return an event.
+    async def event(self, event_id: str, user_id: str | None) -> Event:
+        """Return an event on behalf of a user.
 
         Raises:
-            NotFoundError: it is not known (yet).
+            NotFoundError: the event is unknown, or is a draft that the user cannot see.
         """
         event = await self.events.get(event_id)
-        if event is None:
+        if event is None or event.is_hidden_from(user_id):
             raise NotFoundError("no such event")
         return event
 
@@ -374,7 +379,6 @@ class Ports:
         changed: Order,
         *messages: Message,
         seen: Collection[TicketType] = (),
-        at_once: bool = False,
     ) -> bool:
         """Store an order with what follows for stock and ledger; in the caller's transaction.
 
@@ -383,7 +387,6 @@ class Ports:
             changed: the order as it is to be.
             messages: what others are told of it.
             seen: the types as a new order was made of them; it is not stored if one has changed.
-            at_once: as in `Orders.insert`.
 
         Returns:
             ``False``: there are not that many tickets, and nothing is changed.
@@ -397,7 +400,7 @@ class Ports:
                 return False
             taken.append(change)
         if before is None:
-            await self.orders.insert(changed, at_once=at_once)
+            await self.orders.insert(changed)
         else:
             await self.orders.save(changed)
         if moved := orders.bookings(before, changed):
@@ -415,6 +418,14 @@ class Ports:
         """Have all tickets of an event taken back and paid back, in the background."""
         types = await self.types.every(event_id)
         await self.types.close([one.id for one in types], ticket_status)
+
+    async def save_type(self, ticket_type: TicketType) -> TicketType:
+        """Store the next version of a ticket type and publish it, in the caller's transaction."""
+        changed = replace(ticket_type, version=ticket_type.version + 1)
+        await self.types.save(changed)
+        message = outgoing_messages.type_updated(changed, self.clock())
+        await self.outbox.append(message, key=changed.id, version=changed.version)
+        return changed
 
     async def remove(self, ticket_type: TicketType) -> None:
         """Take a type off the lists for good and tell of it; in the caller's transaction."""

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from services.contracts.errors import ConflictError, NotFoundError
 from services.kit.identity.verifier import Identity
 from services.ticketing.application import outgoing_messages
+from services.ticketing.application.orders import check_buyer_or_seller
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain import orders
 from services.ticketing.domain.orders import SOLD, Order, TicketStatus
@@ -35,12 +36,57 @@ class RefundUseCases(Ports):
             order = await self.orders.get(order_id)
             if order is None:
                 raise NotFoundError("no such order")
-            (await self.event(order.event_id)).check_seller(caller.user_id)
+            (await self.event(order.event_id, caller.user_id)).check_seller(caller.user_id)
             if order.payment.disputed:
                 raise ConflictError("its payment is disputed: the buyer's bank decides about it")
             return await self._take_back(order, ticket_ids, "REFUNDED")
 
         return await self.transaction(work)
+
+    async def retry(self, caller: Identity, order_id: str) -> Order:
+        """Schedule a failed refund again. The buyer may do this too, in case the seller is gone.
+
+        Raises:
+            ForbiddenError: the caller is neither the buyer nor the event's creator.
+            NotFoundError: no such order.
+        """
+
+        async def work() -> Order:
+            order = await self.orders.get(order_id)
+            if order is None:
+                raise NotFoundError("no such order")
+            check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
+            if not order.has_failed_refund:
+                return order
+            failures = len(order.payment.failed_refunds)
+            retried = replace(order, retried_refunds=failures, version=order.version + 1)
+            await self.store(order, retried)
+            return retried
+
+        return await self.transaction(work)
+
+    async def return_free_ticket(self, caller: Identity, ticket_id: str) -> None:
+        """Put the caller's free ticket back on sale. Returning it twice has no further effect.
+
+        Raises:
+            ForbiddenError: the ticket belongs to another user.
+            NotFoundError: no such ticket.
+            ConflictError: the ticket has a price, or is not an unused valid ticket.
+        """
+
+        async def work() -> None:
+            order = await self.orders.of_ticket(ticket_id)
+            if order is None:
+                raise NotFoundError("no such ticket")
+            caller.check_self(order.user_id)
+            ticket = order.ticket(ticket_id)
+            if ticket.price or ticket.status not in {"ACTIVE", "CANCELLED"}:
+                message = "ticketId: only an unused free ticket can be returned"
+                raise ConflictError(message, field="ticketId")
+            if ticket.status == "ACTIVE":
+                await self._take_back(order, [ticket_id], "CANCELLED")
+
+        await self.transaction(work)
 
     async def _take_back(
         self, order: Order, ticket_ids: Collection[str] | None, status: TicketStatus

@@ -9,6 +9,7 @@ import msgspec
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
+from services.ticketing.domain import buyer_limits
 from services.ticketing.domain.orders import Order, Ticket, TicketStatus
 from services.ticketing.domain.ticket_types import TicketType, currency_of
 
@@ -47,6 +48,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     types: Sequence[TicketType]
     totals: Sequence[Total]
     days: Sequence[Day]
+    buyer_limit: int
 
 
 class Books(Protocol):
@@ -67,7 +69,7 @@ class Books(Protocol):
     async def attendees_named(
         self, event_id: str, name: str, asked: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Do the same for those with a text in their name; case and accents do not count."""
+        """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
         ...
 
     def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
@@ -88,12 +90,13 @@ class SalesUseCases(Ports):
             ForbiddenError: somebody else created it.
             NotFoundError: no such event.
         """
-        event = await self.event(event_id)
+        event = await self.event(event_id, caller.user_id)
         event.check_seller(caller.user_id)
         types, ordered_in = await self.types.every(event_id), await self.orders.currency(event_id)
         return Sales(
             currency=ordered_in or currency_of(types),
             types=types,
+            buyer_limit=event.buyer_limit or buyer_limits.DEFAULT_BUYER_LIMIT,
             totals=await self.books.totals(event_id),
             days=await self.books.days(event_id, event.time_zone or "UTC"),
         )
@@ -103,18 +106,18 @@ class SalesUseCases(Ports):
     ) -> tuple[Sequence[Attendee], int]:
         """Return a part of those who come to an event that the caller makes, and how many come.
 
-        With a `name`, only those who have it in theirs.
+        With a `name`, only tickets whose attendee or buyer matches each of its words.
 
         Raises:
             ForbiddenError: the caller neither created it nor collaborates.
             NotFoundError: no such event.
         """
-        (await self.event(event_id)).check_door(caller.user_id)
+        (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
         if name.strip():
             return await self.books.attendees_named(event_id, name, asked)
         return await self.books.attendees(event_id, asked)
 
     async def every_attendee(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
         """Return all who come; errors are as in `attendees`."""
-        (await self.event(event_id)).check_door(caller.user_id)
+        (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
         return self.books.every_attendee(event_id)

@@ -138,7 +138,7 @@ def _places(types: Sequence[TicketType], held: Counter[str], sold: Counter[str])
         for one in types
         if (one.held, one.sold) != (held[one.id], sold[one.id])
         or one.capacity != one.free + one.held + one.sold
-        or one.free < 0
+        or one.free < -one.overbooked
     ]
 
 

@@ -2,6 +2,7 @@
 
 import uuid
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -11,14 +12,20 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from services.contracts import texts
-from services.contracts.errors import ConflictError, ForbiddenError, InvalidError, NotFoundError
+from services.contracts.errors import (
+    ConflictError,
+    ForbiddenError,
+    InvalidError,
+    NotFoundError,
+    UnavailableError,
+)
 from services.kit import worker_pool
 from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.ports import NewEvents, PaymentProvider, Ports, Rates
 from services.ticketing.domain import money, ticket_types
-from services.ticketing.domain.events import Event
+from services.ticketing.domain.events import Event, begins
 from services.ticketing.domain.ticket_types import MAX_PRICE, MAX_TYPES, Phase, TicketType
 
 POLL_SECONDS = 5.0
@@ -63,6 +70,7 @@ class TicketTypeUseCases(Ports):
     rates: Rates
     new_events: NewEvents
     provider: PaymentProvider | None
+    require_verified_email: bool = False
 
     async def create(self, caller: Identity, event_id: str, name: str, terms: Terms) -> TicketType:
         """Make a type and tell of it.
@@ -75,6 +83,7 @@ class TicketTypeUseCases(Ports):
         """
         checked = ticket_types.name(name)
         await self._learn(event_id)
+        latest = await self._latest_event(event_id, terms)
 
         async def work() -> TicketType:
             event = await self._own(caller, event_id)
@@ -96,7 +105,8 @@ class TicketTypeUseCases(Ports):
                 created_at=self.clock(),
                 is_open=event.is_on_sale,
             )
-            made = await self._with_terms(new, terms, others, is_new=True)
+            made = await self._with_terms(new.rescheduled(begins(latest or event)), terms, others)
+            self._check_may_charge(caller, made)
             await self.types.insert(made)
             message = outgoing_messages.type_created(made, self.clock())
             await self.outbox.append(message, key=made.id, version=made.version)
@@ -105,7 +115,7 @@ class TicketTypeUseCases(Ports):
         return await self.transaction(work)
 
     async def change(self, caller: Identity, type_id: str, terms: Terms) -> TicketType:
-        """Change a type and tell of it; there are never fewer tickets than are held and sold.
+        """Change a type and publish the change. Held and sold tickets stay valid.
 
         Who holds tickets pays the price at which they were held.
 
@@ -114,39 +124,51 @@ class TicketTypeUseCases(Ports):
             ForbiddenError: somebody else's.
             NotFoundError: no such type.
         """
+        latest = await self._latest_event((await self._type(caller, type_id)).event_id, terms)
 
         async def work() -> TicketType:
-            before = await self._type(type_id)
+            before = await self._type(caller, type_id)
             event = await self._own(caller, before.event_id)
-            if event.is_over and terms.quantity > before.capacity:
-                words = f"quantity: expected at most {before.capacity}, as {_why_over(event)}"
+            if event.is_over and terms.quantity > before.total:
+                words = f"quantity: expected at most {before.total}, as {_why_over(event)}"
                 raise InvalidError(words, field="quantity")
             types = await self.types.of_event(before.event_id)
             others = [one for one in types if one.id != type_id]
-            changed = await self._with_terms(before, terms, others)
-            return await self._next_version(changed)
+            current = before.rescheduled(begins(latest or event))
+            changed = await self._with_terms(current, terms, others)
+            self._check_may_charge(caller, changed)
+            return await self.save_type(changed)
 
         return await self.transaction(work)
 
-    async def _next_version(self, ticket_type: TicketType) -> TicketType:
-        """Store a changed type and tell of it; in the caller's transaction."""
-        changed = replace(ticket_type, version=ticket_type.version + 1)
-        await self.types.save(changed)
-        message = outgoing_messages.type_updated(changed, self.clock())
-        await self.outbox.append(message, key=changed.id, version=changed.version)
-        return changed
+    def _check_may_charge(self, caller: Identity, ticket_type: TicketType) -> None:
+        # This also applies to drafts, so that the events service needs no check when it publishes.
+        is_paid = ticket_type.price or any(phase.price for phase in ticket_type.phases)
+        if is_paid and self.require_verified_email:
+            caller.check_verified_email()
+
+    async def _latest_event(self, event_id: str, terms: Terms) -> Event | None:
+        """Fetch the event from the events service if the terms contain dates.
+
+        An editor saves the event and then its ticket types. If the dates were tied to the
+        replica's outdated start, they would be moved a second time when `event.updated` arrives.
+        """
+        if terms.sale_start or terms.sale_end or terms.phases:
+            with suppress(UnavailableError):
+                return await self.new_events.get(event_id)
+        return None
 
     async def run(self) -> None:
-        """Tell of prices that change by themselves, until cancelled."""
+        """Publish changes of price and availability that time and sales cause, until cancelled."""
         await worker_pool.run(self.reprice_next, size=1, poll_seconds=POLL_SECONDS)
 
     async def reprice_next(self) -> bool:
-        """Tell of one price that has changed by itself, and return whether there was any."""
+        """Publish one changed price or availability, and return whether there was one."""
 
         async def work() -> bool:
             one = await self.types.repriced(self.clock())
             if one is not None:
-                await self._next_version(one)
+                await self.save_type(one)
             return one is not None
 
         return await self.transaction(work)
@@ -156,8 +178,6 @@ class TicketTypeUseCases(Ports):
         before: TicketType,
         terms: Terms,
         others: Sequence[TicketType],
-        *,
-        is_new: bool = False,
     ) -> TicketType:
         if not 1 <= terms.quantity <= ticket_types.MAX_QUANTITY:
             expected = f"expected a whole number from 1 to {ticket_types.MAX_QUANTITY}"
@@ -165,7 +185,7 @@ class TicketTypeUseCases(Ports):
         currency = await self._currency(before, terms, others)
         if before.phases and terms.phases is UNSET and currency != before.currency:
             raise InvalidError(f"phases: expected their prices in {currency}", field="phases")
-        has_limit = is_new and currency == money.DEFAULT_CURRENCY
+        has_limit = currency == money.DEFAULT_CURRENCY
         least = 0 if self.provider is None else self.provider.min_charge(currency)
         limits = {"least": least, "maximum": MAX_PRICE if has_limit else money.MAX_AMOUNT}
         fields: dict[str, Any] = {
@@ -207,7 +227,7 @@ class TicketTypeUseCases(Ports):
         """
 
         async def work() -> None:
-            one = await self._type(type_id)
+            one = await self._type(caller, type_id)
             await self._own(caller, one.event_id)
             await self._withdraw([one])
 
@@ -241,8 +261,8 @@ class TicketTypeUseCases(Ports):
             ForbiddenError: the event is not public.
             NotFoundError: no such type.
         """
-        one = await self._type(type_id)
-        (await self.event(one.event_id)).check_visible(_id(visitor))
+        one = await self._type(visitor, type_id)
+        (await self.event(one.event_id, _id(visitor))).check_visible(_id(visitor))
         return one
 
     async def of_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
@@ -262,7 +282,7 @@ class TicketTypeUseCases(Ports):
         Errors are as in `of_event`.
         """
         event = await self.events.get(event_id) or await self.new_events.get(event_id)
-        if event is None:
+        if event is None or event.is_hidden_from(_id(visitor)):
             raise NotFoundError("no such event")
         event.check_visible(_id(visitor))
         return event
@@ -300,11 +320,12 @@ class TicketTypeUseCases(Ports):
         found = await self.types.events_priced(ranges, asked)
         return found, await self.types.count_events(ranges)
 
-    async def _type(self, type_id: str) -> TicketType:
-        one = await self.types.get(type_id)
-        if one is None:
+    async def _type(self, visitor: Identity | None, type_id: str) -> TicketType:
+        ticket_type = await self.types.get(type_id)
+        event = await self.events.get(ticket_type.event_id) if ticket_type else None
+        if ticket_type is None or event is None or event.is_hidden_from(_id(visitor)):
             raise NotFoundError("no such ticket type")
-        return one
+        return ticket_type
 
     async def _own(self, caller: Identity, event_id: str) -> Event:
         """Return the caller's event, which nobody else changes before the transaction has ended."""

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Literal, Protocol
 
 import msgspec
+from msgspec.structs import replace
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
@@ -13,9 +14,16 @@ from services.kit.identity.verifier import Identity
 from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import MAX_TICKETS, Order, Ticket, TicketStatus
+from services.ticketing.domain.orders import (
+    MAX_TICKETS,
+    SOLD,
+    Order,
+    Ticket,
+    TicketStatus,
+    without_check_in,
+)
 
-Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event"]
+Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event", "too-early"]
 # Of one event, those that were given up among them.
 EVERY_TICKET = Window(500, 0)
 REFUSALS: dict[TicketStatus, Refusal] = {
@@ -184,7 +192,7 @@ class TicketUseCases(Ports):
         event_id: str | None = None,
         *,
         key: str | None = None,
-        any_night: bool = False,
+        is_legacy: bool = False,
     ) -> Admission:
         """Let somebody in with a ticket, once, or return why not.
 
@@ -194,7 +202,7 @@ class TicketUseCases(Ports):
             signature: from its code; one without is good, too, as long as the caller may know it.
             event_id: at whose door the caller is, where that is known.
             key: of this check; one that let somebody in says so again when its caller repeats it.
-            any_night: whether a night that has ended counts without being named by ``event_id``.
+            is_legacy: admit at any time if the event has no end date, as the old contract does.
 
         Raises:
             ForbiddenError: the signature is not ours, or the ticket is of nobody's whom the caller
@@ -206,14 +214,35 @@ class TicketUseCases(Ports):
         event = await self.events.get(order.event_id) or Event()
         ticket = order.ticket(ticket_id)
         if event_id is not None and event_id != order.event_id:
-            (await self.event(event_id)).check_door(caller.user_id)
+            (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
             if signature is None:
                 event.check_door(caller.user_id)
             return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
         event.check_door(caller.user_id)
-        if event_id is None and not any_night and event.has_ended(self.clock()):
+        checks_time = bool(event.end_date) or not is_legacy
+        if checks_time and event_id is None and event.has_ended(self.clock()):
             return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
+        is_valid = ticket.status == "ACTIVE" and event.status != "CANCELLED"
+        if checks_time and is_valid and event.is_too_early_to_admit(self.clock()):
+            return Admission(order=order, ticket=ticket, event=event, refusal="too-early")
         return await self._use(order, ticket, event, key)
+
+    async def undo_check_in(self, caller: Identity, ticket_id: str) -> None:
+        """Make a checked-in ticket usable again. An unused ticket stays as it is.
+
+        Raises:
+            ForbiddenError: the ticket is unknown, or the caller may not check it in.
+            ConflictError: the ticket is no longer valid.
+        """
+
+        async def work() -> None:
+            order = await self._order_of_code(ticket_id, None)
+            (await self.events.get(order.event_id) or Event()).check_door(caller.user_id)
+            changed = without_check_in(order, ticket_id)
+            if changed != order:
+                await self.store(order, replace(changed, version=order.version + 1))
+
+        await self.transaction(work)
 
     async def _order_of_code(self, ticket_id: str, signature: str | None) -> Order:
         if signature is not None and not self.keys.is_genuine(ticket_id, signature):
@@ -267,6 +296,19 @@ class TicketUseCases(Ports):
         """Return the tickets of an order of the caller as PDF; errors are as in `order`."""
         order = await self.order(caller, order_id)
         return await self._pdf([(order, ticket) for ticket in order.tickets])
+
+    async def confirmation_pdf(self, order_id: str) -> bytes:
+        """Return the valid tickets of an order as a PDF, for the confirmation email.
+
+        Raises:
+            NotFoundError: the order is unknown, or all its tickets were refunded.
+        """
+        order = await self.orders.get(order_id)
+        if order is None or not order.has_tickets(*SOLD):
+            raise NotFoundError("no valid tickets")
+        return await self._pdf(
+            [(order, ticket) for ticket in order.tickets if ticket.status in SOLD]
+        )
 
     async def event_pdf(self, caller: Identity, user_id: str, event_id: str) -> bytes:
         """Return somebody's good tickets of an event as PDF.

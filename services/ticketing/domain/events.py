@@ -11,6 +11,8 @@ from services.contracts.messages import NOBODY, EventCreated, EventDetails, Even
 
 # For so long the door admits to one without an end of its own, which may go on past its morning.
 MAX_DURATION = timedelta(days=1)
+# How long before the start of an event its tickets can be checked in.
+ADMISSION_LEAD = timedelta(hours=12)
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -18,7 +20,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     ``date`` and ``end_date`` are UTC without saying so, ``time_zone`` is that of the place,
     ``night_of`` the day there on which the night began. ``refunded_at`` is no copy: it is when
-    its organization first had all tickets paid back.
+    its organization first had all tickets paid back. ``buyer_limit`` is also set here: it is the
+    organizer's limit on tickets per buyer.
     """
 
     creator_id: str = ""
@@ -32,6 +35,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     location_address: str | None = None
     night_of: str | None = None
     refunded_at: datetime | None = None
+    buyer_limit: int | None = None
 
     @property
     def is_on_sale(self) -> bool:
@@ -40,12 +44,27 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def is_over(self) -> bool:
-        """Whether nothing is sold for it ever again: it was cancelled, or has begun."""
+        """Whether nothing is sold for it ever again: it is cancelled or completed."""
         return self.status in {"CANCELLED", "COMPLETED"}
 
     def is_on_sale_at(self, now: datetime) -> bool:
         """Tell whether tickets can be bought, though the message that ends the sale may be late."""
-        return self.is_on_sale and self.creator_id != NOBODY and not self.has_begun(now)
+        return self.is_on_sale and self.creator_id != NOBODY and not self.has_completed(now)
+
+    def has_completed(self, now: datetime) -> bool:
+        """Return whether the end date has passed, or the start if the event has no end date."""
+        if self.is_over:
+            return self.status == "COMPLETED"
+        return self.has_ended(now) if self.end_date else self.has_begun(now)
+
+    def is_too_early_to_admit(self, now: datetime) -> bool:
+        """Return whether the start is more than `ADMISSION_LEAD` away."""
+        start = begins(self)
+        return start is not None and start - now.replace(tzinfo=None) > ADMISSION_LEAD
+
+    def is_hidden_from(self, user_id: str | None) -> bool:
+        """Return whether the event is a draft that must look like an unknown event to a user."""
+        return self.status == "DRAFT" and not self.is_made_by(user_id)
 
     def without(self, user_ids: Collection[str]) -> "Event":
         """Return it without these users among those who make it."""
@@ -116,6 +135,8 @@ class User(msgspec.Struct, frozen=True, kw_only=True):
     """What the sale knows of a user."""
 
     language: str = "en"
+    name: str = ""
+    username: str = ""
 
 
 def of(details: EventDetails) -> Event:

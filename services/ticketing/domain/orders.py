@@ -75,12 +75,21 @@ class Dispute(msgspec.Struct, frozen=True, kw_only=True):
         return None if self.state == "open" else self.state
 
 
+class FailedRefund(msgspec.Struct, frozen=True, order=True):
+    """A refund that did not reach the buyer. The amount is in minor units."""
+
+    id: str
+    amount: int
+
+
 class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is known of an order's money, in the minor unit; amounts only grow.
+    """What is known of an order's money, in the minor unit.
 
     Args:
         id: the provider's, once there is one.
         page: the id of the page on which it was made.
+        refunded: the sum of the refunds that have not failed. Together with the failed refunds it
+            only grows, which lets webhook events be merged in any order.
         is_processing: the buyer did what there was to do, and the money comes within days.
         has_ended: no money comes any more.
     """
@@ -92,6 +101,12 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     is_processing: bool = False
     has_ended: bool = False
     disputes: tuple[Dispute, ...] = ()
+    failed_refunds: tuple[FailedRefund, ...] = ()
+
+    @property
+    def attempted_refunds(self) -> int:
+        """The sum of all refunds, including the failed ones."""
+        return self.refunded + sum(refund.amount for refund in self.failed_refunds)
 
     @property
     def left(self) -> int:
@@ -116,11 +131,14 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
             known = disputes.get(dispute.id)
             if known is None or known.state == "open":
                 disputes[dispute.id] = dispute
+        failed_refunds = tuple(sorted({*self.failed_refunds, *news.failed_refunds}))
+        attempted = max(self.attempted_refunds, news.attempted_refunds)
         return Payment(
             id=self.id or news.id,
             page=self.page or news.page,
             received=max(self.received, news.received),
-            refunded=max(self.refunded, news.refunded),
+            refunded=max(attempted - sum(refund.amount for refund in failed_refunds), 0),
+            failed_refunds=failed_refunds,
             is_processing=self.is_processing or news.is_processing,
             has_ended=self.has_ended or news.has_ended,
             disputes=tuple(disputes[key] for key in sorted(disputes)),
@@ -130,9 +148,6 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
 class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """The page on which an order is paid, and where it leads to.
 
-    Only who buys needs its address: it is not stored, as the provider tells it again for the same
-    order.
-
     Args:
         success_url: where the buyer goes who has paid.
         cancel_url: where the buyer goes who has not.
@@ -140,7 +155,7 @@ class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
         language: of the page.
         ends_at: from when on nothing can be paid on it.
         id: the provider's, where the page was just made.
-        url: its address there.
+        url: the URL of the provider's page. Only the buyer may see it.
     """
 
     success_url: str
@@ -159,6 +174,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         held_until: from when on its tickets may go to others, unless they are paid.
         refund_due: how much has to be back with the buyer in the end, in the minor unit.
         request: tells what was ordered, so that a key used for something else is noticed.
+        abandoned_at: when the hold was released without the buyer having paid.
+        retried_refunds: how many of the payment's failed refunds have been retried.
     """
 
     id: str
@@ -174,6 +191,22 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     refund_due: int = 0
     request: str = ""
     version: int = 1
+    abandoned_at: datetime | None = None
+    retried_refunds: int = 0
+
+    @property
+    def has_failed_refund(self) -> bool:
+        """Whether money is owed after a failed refund, and waits for a user to retry it."""
+        return self.owed > 0 and len(self.payment.failed_refunds) > self.retried_refunds
+
+    def with_payment(self, update: Payment) -> "Order":
+        """Return a copy with an update from the payment provider merged in."""
+        payment = self.payment.with_news(update)
+        if payment.refunded < self.payment.refunded:
+            # The failed refund may have been made in the provider's dashboard. It is still owed.
+            refund_due = max(self.refund_due, self.payment.refunded)
+            return replace(self, payment=payment, refund_due=refund_due)
+        return replace(self, payment=payment)
 
     @property
     def total(self) -> int:
@@ -188,6 +221,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     @property
     def payable(self) -> int:
         """What can be paid back now: disputed money might go back twice."""
+        if self.has_failed_refund:
+            return 0
         return min(self.owed, max(self.payment.left - self.payment.disputed, 0))
 
     @property
@@ -197,7 +232,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         With the amount in it, a second ticket that is taken back while the refund of the first is
         on its way would have the first paid back twice.
         """
-        return f"{self.id}:{self.payment.refunded}"
+        return f"{self.id}:{self.payment.attempted_refunds}"
 
     @property
     def going_back(self) -> int:
@@ -304,6 +339,12 @@ def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
         deliverable: whether the event takes place and the buyer is still here; otherwise money that
             comes goes back. So does less than the order costs.
     """
+    payment = order.payment
+    if payment.received:
+        order = replace(order, abandoned_at=None)
+    elif order.status == "PENDING" and payment.has_ended and payment.page:
+        # Without a payment page, the provider failed and the buyer had no chance to pay.
+        order = replace(order, abandoned_at=now)
     is_good = deliverable and order.payment.received >= order.total
     while step := next_step(order):
         if is_good or step not in {Step.CONFIRM, Step.RESTORE}:
@@ -345,8 +386,23 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
     return replace(
         changed,
         refund_due=min(due, order.payment.received),
+        retried_refunds=len(order.payment.failed_refunds),
         status="CANCELLED" if ended else order.status,
     )
+
+
+def without_check_in(order: Order, ticket_id: str) -> Order:
+    """Return a copy of an order in which a checked-in ticket can be used again.
+
+    Raises:
+        ConflictError: the ticket was refunded, or is not valid for another reason.
+    """
+    ticket = order.ticket(ticket_id)
+    if order.status != "COMPLETED" or ticket.status not in SOLD:
+        raise ConflictError("ticketId: the ticket is no longer valid", field="ticketId")
+    status: TicketStatus = "DISPUTED" if order.payment.disputed else "ACTIVE"
+    unused = replace(ticket, status=status, used_at=None, admission_key=None)
+    return replace(order, tickets=tuple(unused if old is ticket else old for old in order.tickets))
 
 
 class StockChange(msgspec.Struct, frozen=True):

@@ -1,7 +1,7 @@
 """Ticket types: what is sold for an event, at which price, and how many there are."""
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 from typing import Final
 
 import msgspec
@@ -17,7 +17,7 @@ MAX_NAME, MAX_DESCRIPTION = 60, 1_000
 MAX_QUANTITY: Final = 1_000_000
 MAX_PHASES: Final = 10
 MAX_TYPES: Final = 50
-# Of a new type in dollars, in cents, as existing clients have it.
+# The highest price in US dollars, in cents. The limit comes from the old contract.
 MAX_PRICE: Final = 100_000
 
 
@@ -39,6 +39,9 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         phases: other prices before that, the first to end first.
         buyer_limit: how many one buyer may have, over all orders.
         is_open: whether the event is public, and the type was not withdrawn.
+        overbooked: by how many tickets the capacity was set below the held and sold ones. ``free``
+            can be negative by this much, so that released tickets are not sold again.
+        event_start: the event start (UTC) that the sale end and the phases are relative to.
     """
 
     id: str
@@ -59,6 +62,49 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     is_open: bool = False
     is_withdrawn: bool = False
     version: int = 1
+    overbooked: int = 0
+    event_start: datetime | None = None
+
+    @property
+    def available(self) -> int:
+        """The number of tickets that are left to buy."""
+        return max(self.free, 0)
+
+    @property
+    def total(self) -> int:
+        """The number of available, held and sold tickets."""
+        return self.available + self.held + self.sold
+
+    def is_available_at(self, now: datetime) -> bool:
+        """Return whether tickets are left and the sale period includes an instant."""
+        has_started = self.sale_start is None or self.sale_start <= now
+        return self.free > 0 and has_started and (self.sale_end is None or now < self.sale_end)
+
+    def offer_changes_at(self, now: datetime) -> datetime | None:
+        """Return when the price next changes or the sale starts or ends, or None for never."""
+        moments = (self.reprices_at(now), self.sale_start, self.sale_end)
+        return min((moment for moment in moments if moment and moment > now), default=None)
+
+    def rescheduled(self, event_start: datetime | None) -> "TicketType":
+        """Return a copy whose sale end and price phases have moved with the event's start.
+
+        The sale start moves only if it would otherwise come after the sale end.
+        """
+        if event_start is None:
+            return self
+        event_start = event_start.replace(tzinfo=UTC)
+        shift = event_start - (self.event_start or event_start)
+        try:
+            sale_start = self.sale_start
+            sale_end = self.sale_end and self.sale_end + shift
+            if sale_start and sale_start >= (sale_end or event_start) and shift < timedelta(0):
+                sale_start += shift
+            phases = tuple(replace(phase, until=phase.until + shift) for phase in self.phases)
+        except OverflowError:  # A date in the year 9999 stands for "never".
+            return replace(self, event_start=event_start)
+        return replace(
+            self, event_start=event_start, sale_start=sale_start, sale_end=sale_end, phases=phases
+        )
 
     def price_at(self, now: datetime) -> int:
         """Return what a ticket costs now."""
@@ -88,9 +134,9 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ConflictError(f"{self.name}: the sale is over", code="sale-over")
 
     def resized(self, quantity: int) -> "TicketType":
-        """Return the type with another capacity, never below what is held and sold."""
-        capacity = max(quantity, self.held + self.sold)
-        return replace(self, capacity=capacity, free=capacity - self.held - self.sold)
+        """Return a copy with another capacity. Held and sold tickets stay valid."""
+        free = quantity - self.held - self.sold
+        return replace(self, capacity=quantity, free=free, overbooked=max(-free, 0))
 
 
 def currency_of(types: Sequence[TicketType]) -> str:

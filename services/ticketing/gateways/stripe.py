@@ -21,7 +21,7 @@ from services.contracts.errors import ConflictError, InvalidError, UnavailableEr
 from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
 from services.ticketing.application.ports import News
-from services.ticketing.domain.orders import Checkout, Dispute, Order, Payment
+from services.ticketing.domain.orders import Checkout, Dispute, FailedRefund, Order, Payment
 
 TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
@@ -193,6 +193,7 @@ class StripePayments:
             UnavailableError: the provider does not answer, or cannot now.
         """
         paid = order.payment
+        update = Payment(id=paid.id, failed_refunds=paid.failed_refunds)
         wanted: Any = {
             "payment_intent": paid.id,
             "amount": order.payable,
@@ -203,7 +204,7 @@ class StripePayments:
             # The answer to an earlier call may be lost, and its key is forgotten after a day.
             charges = await self._client.v1.charges.list_async({"payment_intent": paid.id})
             if (known := sum(one.amount_refunded for one in charges.data)) > paid.refunded:
-                return Payment(id=paid.id, refunded=known)
+                return replace(update, refunded=known)
             await self._client.v1.refunds.create_async(wanted, options)
         except stripe.IdempotencyError as error:
             # The key was used for another amount, and the charge shows nothing of that.
@@ -211,11 +212,11 @@ class StripePayments:
             raise UnavailableError("an earlier refund of this order is not booked yet") from error
         except stripe.StripeError as error:
             if error.code == "charge_already_refunded":
-                return Payment(id=paid.id, refunded=paid.received)
+                return replace(update, refunded=paid.received)
             if not isinstance(error, OUTAGES) or _is_stored_failure(error):
                 _report_failed_refund(order.id, error.code)
             raise self._unavailable(error) from error
-        return Payment(id=paid.id, refunded=paid.refunded + order.payable)
+        return replace(update, refunded=paid.refunded + order.payable)
 
     def read(self, body: bytes, signature: str) -> News | None:
         """Return what a message of the provider says, ``None`` if it is of no use here.
@@ -305,8 +306,12 @@ def _news(event: Any) -> News | None:
     if kind in DISPUTES:
         disputed = Payment(id=resource["payment_intent"] or "", disputes=(_dispute(resource),))
         return News(id=event["id"], payment=disputed)
-    if kind == "refund.failed" and _order_id(resource):
-        _report_failed_refund(_order_id(resource), resource.get("failure_reason"))
+    if kind == "refund.failed":
+        if order_id := _order_id(resource):
+            _report_failed_refund(order_id, resource.get("failure_reason"))
+        failure = FailedRefund(resource["id"], resource["amount"])
+        payment = Payment(id=resource.get("payment_intent") or "", failed_refunds=(failure,))
+        return News(id=event["id"], order_id=order_id, payment=payment)
     return None
 
 

@@ -3,6 +3,12 @@
 from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
 from services.kit.web.error_responses import status_object
 from services.kit.web.http import Api
+from services.ticketing.http.orders import (
+    ORDER_STATUSES,
+    OrderListController,
+    confirmation_pdf,
+    has_orders,
+)
 from services.ticketing.http.parameters import MAX_LIMIT, STATUSES
 from services.ticketing.http.sales import SalesController
 from services.ticketing.http.schemas import EXAMPLE_ID, EXAMPLE_TICKET, EXAMPLE_TYPE
@@ -36,7 +42,19 @@ PARAMETERS: Parameters = {
     "s": described("The signature in the ticket's code, if it is known.", "1.x", format="opaque"),
     "eventId": described("Only tickets of this event.", EXAMPLE_ID, maxLength=255),
     "name": described(
-        "A part of a guest's name; case and accents do not count.", "ada", maxLength=200, default=""
+        "Words of the attendee's or the buyer's name, in any order. Case and accents are ignored.",
+        "ada",
+        maxLength=200,
+        default="",
+    ),
+    "query": described(
+        "Words of an attendee's or the buyer's name, or at least 8 characters of the order ID.",
+        "ada",
+        maxLength=200,
+        default="",
+    ),
+    "orderStatus": described(
+        "Only orders with this status.", "PENDING", enum=[*ORDER_STATUSES, ""]
     ),
     "status": described("Only events of this status.", "PUBLISHED", enum=[*STATUSES, ""]),
     "order": described("asc (the default) for the first first.", "asc", enum=["asc", "desc", ""]),
@@ -62,6 +80,9 @@ API = Api(
         ticket_keys,
         UserController,
         known_event,
+        OrderListController,
+        has_orders,
+        confirmation_pdf,
     ],
     error_format=status_object,
     parameters=PARAMETERS,

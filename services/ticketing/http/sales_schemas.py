@@ -44,6 +44,7 @@ class SalesView(View, frozen=True, kw_only=True):
     revenue: MoneyView
     types: list[TypeSalesView]
     days: list[DayView]
+    buyer_limit: int
 
 
 class AttendeeView(View, frozen=True, kw_only=True):
@@ -71,6 +72,7 @@ def sales(event_id: str, found: Sales) -> SalesView:
     currency = found.currency
     return SalesView(
         event_id=event_id,
+        buyer_limit=found.buyer_limit,
         sold=sum(one.sold for one in found.types),
         revenue=money(sum(total.amount for total in found.totals), currency),
         types=[_type_sales(one, found.totals) for one in found.types],
@@ -87,7 +89,7 @@ def _type_sales(one: TicketType, totals: Sequence[Total]) -> TypeSalesView:
         id=one.id,
         type=one.name,
         capacity=one.capacity,
-        free=0 if one.is_withdrawn else one.free,
+        free=0 if one.is_withdrawn else one.available,
         held=one.held,
         sold=one.sold,
         admitted=sum(total.admitted for total in own.values()),

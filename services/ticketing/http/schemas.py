@@ -11,8 +11,10 @@ from services.contracts.messages import EventStatus
 from services.kit.runtime.clock import instant_text, utc
 from services.kit.web.schemas import Input, PageView, View, about
 from services.ticketing.application.checkout import Item, Purchase
+from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.application.tickets import Admission, Refusal
+from services.ticketing.domain.buyer_limits import DEFAULT_BUYER_LIMIT
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import Order, Ticket
@@ -80,7 +82,8 @@ class PhaseView(View, frozen=True):
 class TicketTypeView(View, frozen=True, kw_only=True):
     """What is sold; `price` is that of now, `lastPrice` that after all phases.
 
-    `soldQuantity` counts unfinished payments, too.
+    `soldQuantity` counts unfinished payments, too. `requestedQuantity` is the quantity that the
+    organizer set. It is present only while more tickets than that are held or sold.
     """
 
     id: str
@@ -95,6 +98,7 @@ class TicketTypeView(View, frozen=True, kw_only=True):
     total_quantity: int
     is_sold_out: bool
     held_quantity: int
+    requested_quantity: int | None = None
     sale_start: str | None = None
     sale_end: str | None = None
     phases: Sequence[PhaseView] = ()
@@ -118,6 +122,13 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
     ]
     success_url: Annotated[str, about("Where the buyer goes who has paid.", "http://localhost/x")]
     cancel_url: Annotated[str, about("Where who has not.", "http://localhost/x/purchase")]
+    expected_total: Annotated[
+        float | None,
+        about("The total shown to the buyer, in major units. Another total causes a 409.", 15.0),
+    ] = None
+    expected_currency: Annotated[
+        str | None, about("The currency shown to the buyer. Another one causes a 409.", "USD")
+    ] = None
 
     def purchase(self) -> Purchase:
         """Return what is wanted."""
@@ -126,6 +137,8 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
             items=[Item(item.ticket_type_id, item.attendee_name) for item in self.items],
             success_url=self.success_url,
             cancel_url=self.cancel_url,
+            expected_total=self.expected_total,
+            expected_currency=self.expected_currency,
         )
 
 
@@ -176,7 +189,11 @@ class TicketView(View, frozen=True, kw_only=True):
 
 
 class OrderView(View, frozen=True, kw_only=True):
-    """An order; `refunded` is what went back, or is on its way."""
+    """An order.
+
+    `refunded` is the amount that was refunded or is being refunded. `owed` is the amount of a
+    failed refund that can be retried. Only the buyer of an unpaid order receives `paymentUrl`.
+    """
 
     id: str
     user_id: str
@@ -188,6 +205,31 @@ class OrderView(View, frozen=True, kw_only=True):
     total: MoneyView
     refunded: MoneyView | None = None
     is_processing: bool = False
+    tickets: list[TicketView]
+    event_title: str | None = None
+    buyer_name: str | None = None
+    buyer_username: str | None = None
+    owed: MoneyView | None = None
+    held_until: str | None = None
+    payment_url: str | None = None
+
+
+class OrderPage(PageView[OrderView], frozen=True, kw_only=True):
+    """A page of orders."""
+
+    items: list[OrderView]
+    total_items: int
+
+
+class BuyerLimitInput(Input, frozen=True, forbid_unknown_fields=True):
+    """The limit on tickets per buyer for an event."""
+
+    buyer_limit: Annotated[
+        Annotated[int, Meta(ge=1, le=MAX_QUANTITY)],
+        about(
+            f"Counts held and sold tickets of all types. The default is {DEFAULT_BUYER_LIMIT}.", 4
+        ),
+    ]
 
 
 class TicketPage(PageView[TicketView], frozen=True, kw_only=True):
@@ -215,13 +257,14 @@ class EventInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class EventView(View, frozen=True, kw_only=True):
-    """What ticketing knows of an event."""
+    """What ticketing knows of an event. `buyerLimit` is absent unless the organizer set one."""
 
     id: str
     creator_id: str
     status: EventStatus
     date: str | None = None
     title: str | None = None
+    buyer_limit: int | None = None
 
 
 class AdmissionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -306,10 +349,11 @@ def ticket_type(one: TicketType, now: datetime) -> TicketTypeView:
         price=major(one.price_at(now), one.currency),
         last_price=major(one.price, one.currency),
         currency=one.currency,
-        available_quantity=one.free,
+        available_quantity=one.available,
         sold_quantity=one.held + one.sold,
-        total_quantity=one.capacity,
-        is_sold_out=one.free == 0,
+        total_quantity=one.total,
+        requested_quantity=one.capacity if one.capacity < one.total else None,
+        is_sold_out=one.available == 0,
         held_quantity=one.held,
         sale_start=_text(one.sale_start),
         sale_end=_text(one.sale_end),
@@ -333,8 +377,10 @@ def checkout(order: Order) -> CheckoutView:
     )
 
 
-def order(one: Order) -> OrderView:
-    """Return an order."""
+def order(details: OrderDetails, viewer_id: str | None) -> OrderView:
+    """Return an order as its buyer or its seller sees it."""
+    one, buyer = details
+    is_payable = one.status == "PENDING" and not one.payment.is_processing
     return OrderView(
         id=one.id,
         user_id=one.user_id,
@@ -346,6 +392,13 @@ def order(one: Order) -> OrderView:
         total=money(one.total, one.currency),
         refunded=money(one.going_back, one.currency) if one.going_back else None,
         is_processing=one.status == "PENDING" and one.payment.is_processing,
+        tickets=[ticket((one, item)) for item in one.tickets],
+        event_title=one.checkout.title,
+        buyer_name=buyer.name or None,
+        buyer_username=buyer.username or None,
+        owed=money(one.owed, one.currency) if one.has_failed_refund else None,
+        held_until=_text(one.held_until) if one.status == "PENDING" else None,
+        payment_url=(one.checkout.url or None) if is_payable and viewer_id == one.user_id else None,
     )
 
 
@@ -377,7 +430,12 @@ def ticket(found: tuple[Order, Ticket], codes: Mapping[str, str] | None = None) 
 def event(event_id: str, one: Event) -> EventView:
     """Return an event."""
     return EventView(
-        id=event_id, creator_id=one.creator_id, status=one.status, date=one.date, title=one.title
+        id=event_id,
+        creator_id=one.creator_id,
+        status=one.status,
+        date=one.date,
+        title=one.title,
+        buyer_limit=one.buyer_limit,
     )
 
 

@@ -27,6 +27,7 @@ from services.ticketing.domain.ticket_types import KNOWN_NAMES, TicketType
 from services.ticketing.http import schemas
 from services.ticketing.http.parameters import Choice, MaxPrice, MinPrice, Number, price, window
 from services.ticketing.http.schemas import (
+    BuyerLimitInput,
     EventInput,
     EventView,
     IdPage,
@@ -84,7 +85,7 @@ class TicketTypeController(Controller):
         caller: Caller,
         types: Types,
     ) -> TicketTypeView:
-        """Change price and quantity, which never falls below what is sold or being paid."""
+        """Change a ticket type. A quantity below the held and sold tickets stops further sales."""
         changed = await types.change(caller, type_id, schemas.terms(data))
         return schemas.ticket_type(changed, utc_now())
 
@@ -170,6 +171,24 @@ class EventController(Controller):
         """Sell nothing any more; tickets that were sold are taken back and paid back."""
         await types.withdraw_all(caller, event_id)
 
+    @put(
+        "/{event_id:str}/buyer-limit",
+        status_code=204,
+        security=BEARER,
+        responses=documented(400, 401, 403, 404, 503),
+        summary="Set the ticket limit per buyer",
+        operation_id="setBuyerLimit",
+    )
+    async def set_buyer_limit(
+        self,
+        event_id: FromPath[str],
+        data: JSONBody[BuyerLimitInput],
+        caller: Caller,
+        events: NamedDependency[EventUseCases],
+    ) -> None:
+        """Set how many tickets one buyer may have. Only the event's creator can do this."""
+        await events.set_buyer_limit(caller, event_id, data.buyer_limit)
+
     @post(
         "/{event_id:str}/refund",
         status_code=202,
@@ -180,9 +199,9 @@ class EventController(Controller):
     async def refund(
         self, event_id: FromPath[str], caller: Caller, events: NamedDependency[EventUseCases]
     ) -> None:
-        """Take all tickets back of an event that is cancelled, or has begun.
+        """Refund all tickets of a completed event, in the background.
 
-        The money follows by itself.
+        Cancelling an event refunds its tickets without this call.
         """
         await events.refund(caller, event_id)
 

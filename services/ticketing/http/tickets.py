@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from litestar import Controller, Response, get, head, post, put
+from litestar import Controller, Response, delete, get, head, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect
@@ -26,6 +26,7 @@ from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.http import schemas
 from services.ticketing.http.addresses import ReturnAddress
+from services.ticketing.http.orders import Orders
 from services.ticketing.http.pacing import paced
 from services.ticketing.http.parameters import (
     STATUSES,
@@ -142,9 +143,9 @@ class OrderController(Controller):
     opt = REVEALS_CREDENTIAL
 
     @get("/", responses=documented(401, 403, 404, 503), summary="An order")
-    async def order(self, order_id: FromPath[str], caller: Caller, tickets: Tickets) -> OrderView:
-        """Return it to who bought."""
-        return schemas.order(await tickets.order(caller, order_id))
+    async def order(self, order_id: FromPath[str], caller: Caller, orders: Orders) -> OrderView:
+        """Return an order to its buyer or to the event's creator."""
+        return schemas.order(await orders.get(caller, order_id), caller.user_id)
 
     @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 429, 503), summary="As PDF")
     async def pdf(
@@ -157,14 +158,14 @@ class OrderController(Controller):
         "/cancellation",
         status_code=200,
         responses=documented(401, 403, 404, 503),
-        summary="Give an order up",
+        summary="Release the hold of an unpaid order",
     )
     async def cancel(
-        self, order_id: FromPath[str], caller: Caller, tickets: Tickets, checkouts: Checkouts
+        self, order_id: FromPath[str], caller: Caller, orders: Orders, checkouts: Checkouts
     ) -> OrderView:
-        """Free the tickets that wait for the caller's payment; an order that was paid stays so."""
-        await checkouts.give_up(await tickets.order(caller, order_id))
-        return schemas.order(await tickets.order(caller, order_id))
+        """Cancel an unpaid order, as its buyer or the event's creator. A paid order stays paid."""
+        await checkouts.give_up((await orders.get(caller, order_id)).order)
+        return schemas.order(await orders.get(caller, order_id), caller.user_id)
 
     @post(
         "/refund",
@@ -177,12 +178,26 @@ class OrderController(Controller):
         order_id: FromPath[str],
         caller: Caller,
         refunds: Refunds,
+        orders: Orders,
         data: JSONBody[RefundInput | None] = None,
     ) -> OrderView:
         """Take tickets back, as who created the event; the money follows by itself."""
-        return schemas.order(
-            await refunds.refund(caller, order_id, (data or RefundInput()).ticket_ids)
-        )
+        await refunds.refund(caller, order_id, (data or RefundInput()).ticket_ids)
+        return schemas.order(await orders.get(caller, order_id), caller.user_id)
+
+    @post(
+        "/refund/retry",
+        status_code=200,
+        responses=documented(401, 403, 404, 503),
+        summary="Retry a failed refund",
+        operation_id="retryRefund",
+    )
+    async def retry_refund(
+        self, order_id: FromPath[str], caller: Caller, refunds: Refunds, orders: Orders
+    ) -> OrderView:
+        """Refund the `owed` amount again, as the buyer or the event's creator."""
+        await refunds.retry(caller, order_id)
+        return schemas.order(await orders.get(caller, order_id), caller.user_id)
 
 
 class TicketController(Controller):
@@ -207,7 +222,7 @@ class TicketController(Controller):
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
         """Return it with its code."""
-        name = f"{ticket_id.replace('_', '-')}.pdf"
+        name = f"ticket-{ticket_id}.pdf"
         return _document(await tickets.ticket_pdf(caller, ticket_id), name)
 
     @get(
@@ -229,7 +244,7 @@ class TicketController(Controller):
     ) -> bool:
         """Tell whether somebody is let in with it now: once, by those who make the event."""
         # Its clients cannot name the night, and would show a refusal as a ticket that is used.
-        return (await tickets.admit(caller, ticket_id, s, any_night=True)).refusal is None
+        return (await tickets.admit(caller, ticket_id, s, is_legacy=True)).refusal is None
 
     @post(
         "/admission",
@@ -249,10 +264,36 @@ class TicketController(Controller):
 
         A check whose answer was lost is repeated with its `Idempotency-Key`, and admits again.
         A ticket of a night that has ended is refused as `other-event`, unless `eventId` names it.
+        More than 12 hours before the start, a ticket is rejected as `too-early`.
         """
         shown = data or AdmissionInput()
         found = await tickets.admit(caller, ticket_id, shown.signature, shown.event_id, key=key)
         return schemas.admission(found)
+
+    @delete(
+        "/admission",
+        responses=documented(401, 403, 409, 503),
+        summary="Undo a check-in",
+        operation_id="undoCheckIn",
+    )
+    async def undo_check_in(
+        self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
+    ) -> None:
+        """Make a ticket usable again, as the event's creator or a collaborator."""
+        await tickets.undo_check_in(caller, ticket_id)
+
+    @post(
+        "/return",
+        status_code=204,
+        responses=documented(401, 403, 404, 409, 503),
+        summary="Return a free ticket",
+        operation_id="returnFreeTicket",
+    )
+    async def return_ticket(
+        self, ticket_id: FromPath[str], caller: Caller, refunds: Refunds
+    ) -> None:
+        """Cancel the caller's unused free ticket, so that another user can take it."""
+        await refunds.return_free_ticket(caller, ticket_id)
 
 
 @get("/ticket-keys", tags=["tickets"], summary="Keys that tickets are signed with")

@@ -32,6 +32,10 @@ class MongoEvents(MongoReplica[Event]):
         )
         return None if row is None else msgspec.convert(row, Event)
 
+    async def set_buyer_limit(self, event_id: str, limit: int) -> None:
+        """Set how many tickets of an event one buyer may have."""
+        await self._rows.update_one({"_id": event_id}, {"$set": {"buyerLimit": limit}})
+
     async def forget_user(self, user_id: str) -> Collection[str]:
         """Take somebody's name off their events and return the cancelled ones that they made."""
         session, nobody = mongo.session(), {"$set": {"creatorId": NOBODY}}

@@ -18,10 +18,12 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
-from services.ticketing.domain.orders import HELD, SOLD, Due, Order, Ticket
+from services.ticketing.domain.orders import SOLD, Due, Order, Ticket
 from services.ticketing.domain.ticket_types import TicketType
 
 COLLECTION = "orders"
+# One document per event. Transactions that check a buyer's limit write it, so that they conflict.
+LIMIT_LOCKS = "buyer_limit_locks"
 # When to try again what a provider did not answer, or a process did not end.
 PAUSE = timedelta(seconds=30)
 # So that a place is free a minute after its hold, though three tries fail.
@@ -33,11 +35,12 @@ MAX_TOGETHER = 100
 # Requests wait while a batch is read; the driver would take 16 MB.
 BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
+BY_BUYER = [("userId", ASCENDING), *NEWEST]
 OWING: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
-        IndexModel([("userId", ASCENDING), *NEWEST]),
+        IndexModel(BY_BUYER),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("request", partialFilterExpression={"status": "PENDING"}),
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -52,6 +55,7 @@ class MongoOrders:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._limit_locks = database[LIMIT_LOCKS]
         self._get = mongo.SharedRead(self._get_each)
         self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_TOGETHER)
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_TOGETHER)
@@ -79,23 +83,26 @@ class MongoOrders:
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, Order)
 
-    async def insert(self, order: Order, *, at_once: bool) -> None:
-        """Store an order; `at_once`: others of the same group commit have to see it.
+    async def insert(self, order: Order) -> None:
+        """Store a new order.
 
         Raises:
             ConflictError: there is one of this id. A group that finds so at its end is halved
                 until this caller is alone.
             UnavailableError: there is one, which a failover may still undo.
         """
-        row = _document(order)
+        if (group := mongo.shared()) is not None:
+            # A group commit buffers inserts, so `of_buyer` would not find this order.
+            group.setdefault(_buyer_key(order.user_id, order.event_id), []).append(order)
         try:
-            if at_once:
-                await self._rows.insert_one(row, session=mongo.session())
-            else:
-                await mongo.insert(self._rows, [row])
+            await mongo.insert(self._rows, [_document(order)])
         except DuplicateKeyError as error:
             await mongo.wait_until_replicated(self._rows, order.id)
             raise ConflictError("this purchase is being made already") from error
+
+    async def set_payment_url(self, order_id: str, url: str) -> None:
+        """Store the URL at which the buyer can pay an order."""
+        await self._rows.update_one({"_id": order_id}, {"$set": {"checkout.url": url}})
 
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
@@ -164,16 +171,27 @@ class MongoOrders:
         found = {row["request"]: from_document(row, Order) async for row in rows}
         return [found.get(request) for request in requests]
 
-    async def bought(self, user_id: str, type_id: str) -> int:
-        """Return how many tickets of a type somebody has, unfinished payments among them."""
-        counted = {"tickets.typeId": type_id, "tickets.status": {"$in": [*HELD, *SOLD]}}
-        stages: list[Document] = [
-            {"$match": {"userId": user_id, "tickets.typeId": type_id}},
-            {"$unwind": "$tickets"},
-            {"$match": counted},
-            {"$count": "count"},
-        ]
-        return await self._count(stages)
+    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+        """Return a buyer's pending, completed and abandoned orders for an event.
+
+        Concurrent transactions that call this for the same event conflict, and one is retried.
+        """
+        if mongo.session() is not None:
+            await mongo.increment(self._limit_locks, {event_id: {"count": 1}})
+        query = {
+            "userId": user_id,
+            "eventId": event_id,
+            "$or": [{"status": {"$ne": "CANCELLED"}}, {"abandonedAt": {"$exists": True}}],
+        }
+        rows = self._rows.find(query, session=mongo.session()).hint(BY_BUYER)
+        buffered = (mongo.shared() or {}).get(_buyer_key(user_id, event_id), [])
+        return [*[from_document(row, Order) async for row in rows], *buffered]
+
+    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
+        """Return a buyer's orders that contain unused free tickets."""
+        query = {"userId": user_id, "tickets": {"$elemMatch": {"price": 0, "status": "ACTIVE"}}}
+        rows = self._rows.find(query, session=mongo.session()).sort(NEWEST).limit(MAX_EVENTS)
+        return [from_document(row, Order) async for row in rows]
 
     async def tickets(
         self, user_id: str, event_id: str | None, asked: Window
@@ -266,6 +284,10 @@ class MongoOrders:
         await self._rows.update_many(unpaid, now, session=mongo.session())
         nameless = {"$set": {"userId": NOBODY, "tickets.$[].attendeeName": ""}}
         return await mongo.update_within_budget(self._rows, {"userId": user_id}, nameless)
+
+
+def _buyer_key(user_id: str, event_id: str) -> str:
+    return f"{COLLECTION}:{user_id}:{event_id}"
 
 
 def _document(order: Order) -> Document:

@@ -6,10 +6,12 @@ from zoneinfo import ZoneInfo
 
 from pymongo.errors import OperationFailure
 
-from services.contracts import texts
+from services.contracts.folding import matches_words
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.replica import PEOPLE
 from services.kit.web.paging import Window
+from services.ticketing.application.orders import OrderFilter
 from services.ticketing.application.sales import Attendee, Day, Total
 from services.ticketing.domain.orders import SOLD, Order
 from services.ticketing.storage import orders
@@ -17,11 +19,16 @@ from services.ticketing.storage import orders
 # Of a year, and the day on which it began.
 MAX_DAYS = 366
 UNKNOWN_TIME_ZONE = 40485
+# A shorter query, such as "ada", would match hexadecimal IDs by chance.
+MIN_ID_PART = 8
 # Who was let in is inside, paid back or not.
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
 GUESTS: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
 WITH_PLACE: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
 EARLIEST = {"createdAt": 1, "_id": 1}
+WITH_BUYER: Document = {
+    "$lookup": {"from": PEOPLE, "localField": "userId", "foreignField": "_id", "as": "buyer"}
+}
 
 
 class MongoSales:
@@ -29,6 +36,48 @@ class MongoSales:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[orders.COLLECTION]
+
+    async def has_orders(self, event_id: str) -> bool:
+        """Return whether tickets of an event are held or were ever sold."""
+        query = {
+            "eventId": event_id,
+            "$or": [
+                {"tickets.status": {"$ne": "PAYMENT_FAILED"}},
+                {"payment.received": {"$gt": 0}},
+            ],
+        }
+        return await self._rows.find_one(query, {"_id": 1}) is not None
+
+    async def search(self, wanted: OrderFilter, window: Window) -> tuple[Sequence[Order], int]:
+        """Return a page of the matching orders, newest first, and their total number."""
+        fields = {"eventId": wanted.event_id, "userId": wanted.user_id, "status": wanted.status}
+        query: Document = {name: value for name, value in fields.items() if value is not None}
+        if wanted.query.strip():
+            stages = [{"$match": query}, {"$sort": dict(orders.NEWEST)}]
+            ids = await self._matching_ids(stages, "$_id", "$tickets.attendeeName", wanted.query)
+            total = len(ids)
+            rows = self._rows.find({"_id": {"$in": ids[window.offset :][: window.limit]}})
+        else:
+            total = await self._rows.count_documents(query)
+            rows = self._rows.find(query).skip(window.offset).limit(window.limit)
+        return [from_document(row, Order) async for row in rows.sort(orders.NEWEST)], total
+
+    async def _matching_ids(
+        self, stages: Sequence[Document], id_field: str, attendee_names: str | list[str], query: str
+    ) -> list[str]:
+        """Return the IDs of the rows in which an attendee, the buyer or the ID matches a query.
+
+        Names are compared here, because MongoDB's regular expressions cannot ignore accents.
+        """
+        names = {"$concatArrays": [attendee_names, "$buyer.name", "$buyer.username"]}
+        pipeline = [*stages, WITH_BUYER, {"$project": {"_id": id_field, "names": names}}]
+        id_part = query.strip().lower()
+        return [
+            row["_id"]
+            async for row in await self._rows.aggregate(pipeline, batchSize=orders.BATCH)
+            if any(matches_words(query, name) for name in row["names"])
+            or (len(id_part) >= MIN_ID_PART and id_part in row["_id"])
+        ]
 
     async def totals(self, event_id: str) -> Sequence[Total]:
         """Return an event's tickets by type and status."""
@@ -80,13 +129,9 @@ class MongoSales:
     async def attendees_named(
         self, event_id: str, name: str, asked: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Do what `attendees` does for those with a text in their name, by one pass over the names.
-
-        They are compared here: the database's patterns know nothing of accents.
-        """
-        names = {"$project": {"_id": "$tickets.id", "name": "$tickets.attendeeName"}}
-        rows = await self._rows.aggregate([*_attendees(event_id), names], batchSize=orders.BATCH)
-        ids = [row["_id"] async for row in rows if texts.contains(texts.folded(row["name"]), name)]
+        """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
+        stages = _attendees(event_id)
+        ids = await self._matching_ids(stages, "$tickets.id", ["$tickets.attendeeName"], name)
         part = {"$match": {"tickets.id": {"$in": ids[asked.offset : asked.offset + asked.limit]}}}
         rows = await self._rows.aggregate(
             [part, {"$sort": EARLIEST}, {"$unwind": "$tickets"}, part]

@@ -4,8 +4,8 @@ A hold is one conditional write: it counts tickets only if so many are free. So 
 twice, however many replicas sell. In a group commit the first hold is that write, which keeps
 others from the type until the commit; the rest is counted in memory, and written together.
 
-``currentPrice`` is the price of the phase that counts, and ``repriceAt`` when the next one does:
-whoever is first then stores and tells of it.
+``currentPrice`` and ``hasStock`` are the values at the last save, which published them.
+``repriceAt`` is when time next changes the offer. A background job saves outdated types again.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -35,6 +35,7 @@ INDEXES: mongo.Indexes = {
         ),
         IndexModel("isOpen", partialFilterExpression={"isOpen": True}),
         IndexModel("repriceAt", partialFilterExpression={"repriceAt": {"$type": "date"}}),
+        IndexModel(["hasStock", "free"]),
         IndexModel("closing", partialFilterExpression={"closing": {"$exists": True}}),
     ]
 }
@@ -109,12 +110,21 @@ class MongoTicketTypes:
 
     def _document(self, ticket_type: TicketType) -> Document:
         now = self._clock()
-        price, until = ticket_type.price_at(now), ticket_type.reprices_at(now)
-        return {**to_document(ticket_type), "currentPrice": price, "repriceAt": until}
+        return {
+            **to_document(ticket_type),
+            "currentPrice": ticket_type.price_at(now),
+            "hasStock": ticket_type.free > 0,
+            "repriceAt": ticket_type.offer_changes_at(now),
+        }
 
     async def repriced(self, now: datetime) -> TicketType | None:
-        """Return a type whose price has changed by itself, until it is saved."""
-        query = {"repriceAt": {"$type": "date", "$lte": now}, "isWithdrawn": False}
+        """Return a type whose price or availability has changed since it was last saved."""
+        outdated = [
+            {"repriceAt": {"$type": "date", "$lte": now}},
+            {"hasStock": {"$in": [True, None]}, "free": {"$lte": 0}},
+            {"hasStock": {"$in": [False, None]}, "free": {"$gt": 0}},
+        ]
+        query = {"$or": outdated, "isWithdrawn": False}
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, TicketType)
 
@@ -180,18 +190,18 @@ class MongoTicketTypes:
         Without ranges, any price is in them.
         """
         cut: list[Document] = [{"$skip": asked.offset}, {"$limit": asked.limit}]
-        stages = [*_events(ranges), {"$sort": {"_id": 1}}, *cut]
+        stages = [*_events(ranges, self._clock()), {"$sort": {"_id": 1}}, *cut]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
     async def count_events(self, ranges: Sequence[PriceRange]) -> int:
         """Return how many events `events_priced` has in all."""
-        stages = [*_events(ranges), {"$count": "count"}]
+        stages = [*_events(ranges, self._clock()), {"$count": "count"}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return rows[0]["count"] if rows else 0
 
     async def places(self) -> Mapping[str, int]:
         """Return how many places of what is on sale are free, held and sold."""
-        sums = {state: {"$sum": f"${state}"} for state in ("free", "held", "sold")}
+        sums = {state: {"$sum": {"$max": [f"${state}", 0]}} for state in ("free", "held", "sold")}
         stages = [{"$match": OPEN}, {"$group": {"_id": None, **sums}}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return {state: rows[0][state] if rows else 0 for state in sums}
@@ -206,10 +216,17 @@ def _counted(change: StockChange) -> Mapping[str, int]:
     return {"held": change.held, "sold": change.sold, "free": -change.taken}
 
 
-def _events(ranges: Sequence[PriceRange]) -> list[Document]:
+def _events(ranges: Sequence[PriceRange], now: datetime) -> list[Document]:
     prices = [
         {"currency": one.currency, "currentPrice": {"$gte": one.least, "$lte": one.most}}
         for one in ranges
     ]
-    query: Document = {**OPEN, **({"$or": prices} if prices else {})}
+    query = dict(OPEN)
+    if prices:
+        query |= {
+            "$or": prices,
+            "free": {"$gt": 0},
+            "saleStart": {"$not": {"$gt": now}},
+            "saleEnd": {"$not": {"$lte": now}},
+        }
     return [{"$match": query}, {"$group": {"_id": "$eventId"}}]

@@ -1,0 +1,111 @@
+"""Routes that list orders, and the internal routes about orders."""
+
+from functools import partial
+from typing import Annotated, get_args
+
+from litestar import Controller, get
+from litestar.di import NamedDependency
+from litestar.params import FromPath, QueryParameter
+
+from services.contracts.orders import HAS_ORDERS_PATH, TICKETS_PDF_PATH
+from services.kit.identity.verifier import Identity
+from services.kit.web.api_docs.openapi import documented
+from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, AnyRequest, Caller, check_names
+from services.kit.web.paging import Window, counted
+from services.kit.web.personal_data import check_service
+from services.ticketing.application.orders import OrderFilter, OrderUseCases
+from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.domain.orders import OrderStatus
+from services.ticketing.http import schemas
+from services.ticketing.http.parameters import EventId, Number, choice, window
+from services.ticketing.http.schemas import OrderPage
+
+ORDER_STATUSES = get_args(OrderStatus)
+Orders = NamedDependency[OrderUseCases]
+Status = Annotated[str | None, QueryParameter(name="orderStatus")]
+SearchText = Annotated[str, QueryParameter(name="query", max_length=200)]
+
+
+class OrderListController(Controller):
+    """Lists of orders, newest first."""
+
+    tags = ("orders",)
+    guards = (check_names,)
+    security = BEARER
+    opt = REVEALS_CREDENTIAL
+
+    @get(
+        "/events/{event_id:str}/orders",
+        responses=documented(400, 401, 403, 404, 503),
+        summary="List the orders of an event",
+        operation_id="listEventOrders",
+    )
+    async def of_event(
+        self,
+        event_id: FromPath[str],
+        caller: Caller,
+        orders: Orders,
+        status: Status = None,
+        text: SearchText = "",
+        limit: Number = None,
+        offset: Number = None,
+    ) -> OrderPage:
+        """Return orders to the event's creator. `orderStatus=PENDING` lists the current holds."""
+        status = choice("orderStatus", status, ORDER_STATUSES)
+        wanted = OrderFilter(event_id=event_id, status=status, query=text)
+        return await _page(orders, caller, wanted, window(limit, offset))
+
+    @get(
+        "/users/{user_id:str}/orders",
+        responses=documented(400, 401, 403, 503),
+        summary="List the orders of a buyer",
+        operation_id="listUserOrders",
+    )
+    async def of_user(
+        self,
+        user_id: FromPath[str],
+        caller: Caller,
+        orders: Orders,
+        event_id: EventId = None,
+        status: Status = None,
+        limit: Number = None,
+        offset: Number = None,
+    ) -> OrderPage:
+        """Return the caller's own orders."""
+        status = choice("orderStatus", status, ORDER_STATUSES)
+        wanted = OrderFilter(user_id=user_id, event_id=event_id or None, status=status)
+        return await _page(orders, caller, wanted, window(limit, offset))
+
+
+async def _page(
+    orders: OrderUseCases, caller: Identity, wanted: OrderFilter, part: Window
+) -> OrderPage:
+    items, total = await orders.search(caller, wanted, part)
+    view = partial(schemas.order, viewer_id=caller.user_id)
+    return OrderPage.of(counted(items, part, total), view, total_items=total)
+
+
+@get(HAS_ORDERS_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
+async def has_orders(
+    request: AnyRequest, event_id: FromPath[str], caller: Caller, orders: Orders
+) -> bool:
+    """Return whether tickets of an event are held or were ever sold."""
+    check_service(request, caller)
+    return await orders.exist(event_id)
+
+
+@get(
+    TICKETS_PDF_PATH.replace("}", ":str}"),
+    media_type="application/pdf",
+    include_in_schema=False,
+    security=BEARER,
+)
+async def confirmation_pdf(
+    request: AnyRequest,
+    order_id: FromPath[str],
+    caller: Caller,
+    tickets: NamedDependency[TicketUseCases],
+) -> bytes:
+    """Return the valid tickets of an order, for the confirmation email."""
+    check_service(request, caller)
+    return await tickets.confirmation_pdf(order_id)
