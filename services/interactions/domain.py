@@ -26,6 +26,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     collaborator_ids: tuple[str, ...] | None = None
     status: str | None = None
     name: str | None = None
+    starts_at: datetime | None = None
+    cancelled_at: datetime | None = None
     likes: int = 0
     participants: int = 0
     ratings: Ratings = {}
@@ -35,6 +37,12 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """Who makes it: its creator first, then who collaborates."""
         others = (one for one in self.collaborator_ids or () if one != self.creator_id)
         return (self.creator_id or "", *others)
+
+    def had_started_by(self, moment: datetime) -> bool:
+        """Return whether the event started before a moment, and before any cancellation."""
+        if self.starts_at is None:
+            return self.status == COMPLETED
+        return self.starts_at <= min(moment, self.cancelled_at or moment)
 
     @property
     def visible(self) -> bool:
@@ -54,9 +62,15 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
     avatar: str = ""
     hides_likes: bool = False
     hides_attendance: bool = False
+    shows_future_attendance: bool = False
     followers: int = 0
     ratings: Ratings = {}
     assisted_ratings: Ratings = {}
+
+    def shows_attendance_at(self, event: Event | None) -> bool:
+        """Return whether others may see that the user has a ticket for an event."""
+        is_past = event is not None and event.status == COMPLETED
+        return not self.hides_attendance and (is_past or self.shows_future_attendance)
 
 
 class Day(msgspec.Struct, frozen=True, kw_only=True):
@@ -110,28 +124,14 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         answer = Answer(user_id=user_id, text=text, created_at=since, updated_at=now)
         return replace(self, answer=answer)
 
-    def check_may_answer(self, user_id: str) -> None:
-        """Check that somebody made the event or collaborated on it.
+    def check_may_answer(self, user_id: str, event: Event | None) -> None:
+        """Check that a user created the event, or collaborates on it and has not left.
 
         Raises:
             ForbiddenError: they did not.
         """
-        if user_id not in {self.creator_id, *self.collaborator_ids}:
+        if user_id not in (event.organizations if event else (self.creator_id,)):
             raise ForbiddenError("only who made the event answers its reviews")
-
-
-def check_likeable(event: Event | None) -> Event:
-    """Return an event that may be liked.
-
-    Raises:
-        NotFoundError: it is not known (yet).
-        InvalidError: it is a draft.
-    """
-    if event is None or event.creator_id is None or event.status is None:
-        raise NotFoundError("no such event")
-    if event.status == DRAFT:
-        raise InvalidError("eventId: a draft cannot be liked", field="eventId")
-    return event
 
 
 def check_visible(event: Event | None) -> Event:
@@ -153,7 +153,8 @@ def check_reviewable(event: Event | None, user_id: str) -> Event:
         InvalidError: it is not over, or one's own.
     """
     found = check_visible(event)
-    if found.status != COMPLETED:
+    was_cut_short = found.cancelled_at is not None and found.had_started_by(found.cancelled_at)
+    if found.status != COMPLETED and not was_cut_short:
         raise InvalidError("eventId: only completed events are reviewed", field="eventId")
     if user_id in found.organizations:
         raise InvalidError("eventId: one's own event cannot be reviewed", field="eventId")

@@ -1,5 +1,6 @@
 """The messages that interactions consumes."""
 
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 from services.contracts.messages import (
@@ -7,6 +8,7 @@ from services.contracts.messages import (
     EventCompleted,
     EventCreated,
     EventDeleted,
+    EventDetails,
     EventPublished,
     EventRef,
     EventUpdated,
@@ -24,6 +26,7 @@ from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.multi_pass import MultiPass
+from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 
 
@@ -61,6 +64,7 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
         creator_id=message.creator_id,
         collaborator_ids=tuple(message.collaborator_ids or ()),
         status=message.status,
+        starts_at=_start(message),
         name=message.name,
     )
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
@@ -69,8 +73,17 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
 @subscriptions.on(EventUpdated)
 async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: Delivery) -> None:
     helpers = tuple(message.collaborator_ids or ())
-    event = Event(collaborator_ids=helpers, status=message.status, name=message.name)
+    event = Event(
+        collaborator_ids=helpers,
+        status=message.status,
+        name=message.name,
+        starts_at=_start(message),
+    )
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
+
+
+def _start(message: EventDetails) -> datetime | None:
+    return datetime.fromisoformat(message.date).replace(tzinfo=UTC) if message.date else None
 
 
 @subscriptions.on(EventPublished)
@@ -81,7 +94,10 @@ async def _published(use_cases: UseCases, message: EventPublished, delivery: Del
 
 @subscriptions.on(EventCancelled, EventCompleted)
 async def _ended(use_cases: UseCases, message: EventRef, delivery: Delivery) -> None:
-    event = Event(status=STATUS[type(message)])
+    cancelled_at = (
+        parse_instant(delivery.occurred_at) if isinstance(message, EventCancelled) else None
+    )
+    event = Event(status=STATUS[type(message)], cancelled_at=cancelled_at)
     await use_cases.events.put(message.event_id, event, delivery.version)
 
 

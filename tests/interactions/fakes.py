@@ -24,18 +24,27 @@ class Relation:
         self._revisions: Table[int] = Table(database)
         self._targets = targets
         self._counter = counter
+        self._opted_in: Table[bool] = Table(database)
 
     async def exists(self, target: str, user_id: str) -> bool:
         return f"{target}:{user_id}" in self._rows
 
     async def add(
-        self, target: str, user_id: str, at: datetime, *, hidden: bool = False, early: bool = False
+        self,
+        target: str,
+        user_id: str,
+        at: datetime,
+        *,
+        hidden: bool = False,
+        early: bool = False,
+        opted_in: bool = False,
     ) -> int | None:
         revision = await self._count(target, 1, early=early)
         if revision is not None:
             if f"{target}:{user_id}" in self._rows:
                 raise ConflictError("this is so already", code="no-change")
             self._rows[f"{target}:{user_id}"] = target, user_id, at, hidden
+            self._opted_in[user_id] = opted_in
         return revision
 
     async def touch(self, target: str) -> int | None:
@@ -67,16 +76,19 @@ class Relation:
         return sorted(self._rows.values(), key=lambda row: row[2], reverse=True)
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = ()
+        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
     ) -> Sequence[str]:
         found = [
-            user_id for of, user_id, _, hidden in self._newest() if of == target and not hidden
+            user_id
+            for of, user_id, _, hidden in self._newest()
+            if of == target and not hidden and (self._opted_in[user_id] or not needs_opt_in)
         ]
         found.sort(key=lambda user_id: user_id not in first)
         return found[asked.offset : asked.offset + asked.limit]
 
-    async def hidden(self, target: str) -> int:
-        return sum(of == target and hidden for of, _, _, hidden in self._rows.values())
+    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+        total = sum(row[0] == target for row in self._rows.values())
+        return total - len(await self.users(target, Window(total, 0), needs_opt_in=needs_opt_in))
 
     async def ties(self, user_id: str, asked: Window, *, oldest: bool = False) -> Sequence[Tie]:
         found = [Tie(target, at) for target, who, at, _ in self._newest() if who == user_id]
@@ -87,7 +99,8 @@ class Relation:
     async def count(self, user_id: str) -> int:
         return sum(who == user_id for _, who, _, _ in self._rows.values())
 
-    async def hide(self, user_id: str, *, hidden: bool) -> None:
+    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
+        self._opted_in[user_id] = opted_in
         for key, (target, who, at, _) in list(self._rows.items()):
             if who == user_id:
                 self._rows[key] = target, who, at, hidden
@@ -242,8 +255,15 @@ class Privacy:
     def __init__(self, users: Replica[User]) -> None:
         self._users = users
 
-    async def hide(self, user_id: str, *, likes: bool, attendance: bool) -> bool:
+    async def hide(
+        self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
+    ) -> bool:
         user = await self._users.get(user_id)
         if user is not None:
-            self._users.change(user_id, hides_likes=likes, hides_attendance=attendance)
+            self._users.change(
+                user_id,
+                hides_likes=likes,
+                hides_attendance=attendance,
+                shows_future_attendance=shows_future,
+            )
         return user is not None

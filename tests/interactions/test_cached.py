@@ -132,7 +132,7 @@ async def test_who_likes_is_kept_until_a_user_or_the_event_changes_elsewhere(
     database = Mongo(backend.servers.environment("interactions")["MONGO_URL"], service="test")
     for hides in (True, False):
         await until_kept(backend, path)
-        await MongoPrivacy(database).hide(fan.id, likes=hides, attendance=False)
+        await MongoPrivacy(database).hide(fan.id, likes=hides, attendance=False, shows_future=True)
         await eventually(partial(names, fan_is_named=not hides))
     await until_kept(backend, path)
     await database[EVENTS].update_one({"_id": event_id}, {"$set": {"status": "DRAFT"}})

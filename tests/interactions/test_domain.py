@@ -55,7 +55,6 @@ def test_a_blank_comment_is_none(typed: str | None, kept: str | None) -> None:
         ("title", lambda: domain.title("x" * 201)),
         ("comment", lambda: domain.comment("x" * 5_001)),
         ("text", lambda: domain.answer("x" * 2_001)),
-        ("eventId", lambda: domain.check_likeable(night(status="DRAFT"))),
         ("eventId", lambda: domain.check_reviewable(night(status="PUBLISHED"), "anna")),
         ("eventId", lambda: domain.check_reviewable(night(status="COMPLETED"), "band")),
     ],

@@ -304,6 +304,7 @@ async def test_tickets_count_for_a_creator_who_is_told_of_later(
 async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
     replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
 ) -> None:
+    await replicas[0]["events"].put("e", Event(status="PUBLISHED"), 9)
     attendance, stored = AttendanceUseCases(**replicas[0]), replicas[0]["attendance"]
     for second in arrivals:
         told = attendance.refunded if second == 1 else attendance.confirmed
@@ -317,6 +318,7 @@ async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
 async def test_an_order_that_the_last_refund_has_overtaken_makes_no_guest(
     replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
 ) -> None:
+    await replicas[0]["events"].put("e", Event(status="PUBLISHED"), 9)
     attendance = AttendanceUseCases(**replicas[0])
     for second in arrivals:
         told = attendance.refunded if second == 2 else attendance.confirmed
@@ -328,6 +330,7 @@ async def test_an_order_that_the_last_refund_has_overtaken_makes_no_guest(
 async def test_an_order_and_its_refund_at_once_on_two_replicas_make_no_guest(
     replicas: list[dict[str, Any]],
 ) -> None:
+    await replicas[0]["events"].put("e", Event(status="PUBLISHED"), 9)
     one, other = (AttendanceUseCases(**stores) for stores in replicas)
     for name in PEOPLE[:8]:
         await asyncio.gather(

@@ -151,7 +151,7 @@ async def context() -> Context:
 Ask = Callable[[Context], Awaitable[object]]
 REFUSED: list[tuple[str, type[RefusedError], Ask]] = [
     ("a like of what is unknown", NotFoundError, lambda c: c.likes.like(ANNA, "x")),
-    ("a like of a draft", InvalidError, lambda c: c.likes.like(ANNA, "plan")),
+    ("a like of a draft", NotFoundError, lambda c: c.likes.like(ANNA, "plan")),
     ("taking back no like", NotFoundError, lambda c: c.likes.unlike(ANNA, "next", "anna")),
     ("taking back another's", ForbiddenError, lambda c: c.likes.unlike(ANNA, "next", "bruno")),
     ("a draft's likes", NotFoundError, lambda c: c.likes.of_event("plan", ALL)),
@@ -251,7 +251,7 @@ async def test_who_hides_is_named_in_no_list_though_it_was_stored_at_that_moment
 ) -> None:
     await context.likes.like(ANNA, "past")
     # The like's transaction and the change's did not see each other.
-    await context.likes.privacy.hide("anna", likes=True, attendance=True)
+    await context.likes.privacy.hide("anna", likes=True, attendance=True, shows_future=True)
     liked = await context.likes.of_event("past", ALL)
     there = await context.attendance.of_event(None, "past", ALL)
     assert [(one.total, one.hidden) for one in (liked, there)] == [(1, 1), (2, 1)]
@@ -284,22 +284,19 @@ async def test_a_block_ends_follows_both_ways_and_keeps_all_new_ones_out(context
         assert not await context.follows.is_following(one, other)
     with pytest.raises(NotFoundError):
         await context.likes.like(ANNA, "next")
-    with pytest.raises(NotFoundError):
-        await context.reviews.create(ANNA, "past", "anna", WORDS)
     await context.follows.unblock(CLUB, "club", "anna")
     await context.likes.like(ANNA, "next")
 
 
-async def test_after_a_block_a_review_stays_as_it_is(context: Context) -> None:
+async def test_block_prevents_answer_but_not_editing_review(context: Context) -> None:
     await context.reviews.create(ANNA, "past", "anna", WORDS)
     await context.reviews.create(BRUNO, "past", "bruno", WORDS)
     await context.follows.block(CLUB, "club", "anna")
     await context.follows.block(BRUNO, "bruno", "club")
-    with pytest.raises(NotFoundError):
-        await context.reviews.edit(ANNA, "past", "anna", Words(1, "Mai più", None))
+    await context.reviews.edit(ANNA, "past", "anna", Words(1, "Mai più", None))
     with pytest.raises(NotFoundError):
         await context.reviews.answer(CLUB, "past", "bruno", "Grazie")
-    assert (await context.reviews.get("past", "anna")).rating == WORDS.rating
+    assert (await context.reviews.get("past", "anna")).rating == 1
     await context.reviews.remove(ANNA, "past", "anna")
 
 
@@ -377,7 +374,7 @@ async def test_friends_come_first_among_the_guests(context: Context) -> None:
 async def test_nights_are_filtered(context: Context, wanted: NightFilter, found: list[str]) -> None:
     await context.bought("next", "anna")
     await context.reviews.create(ANNA, "past", "anna", WORDS)
-    nights, total, hidden = await context.attendance.of_user(None, "anna", ALL, wanted)
+    nights, total, hidden = await context.attendance.of_user(ANNA, "anna", ALL, wanted)
     assert ([night.event_id for night in nights], total, hidden) == (found, len(found), 0)
 
 
@@ -486,13 +483,15 @@ def test_a_period_has_both_of_its_ends() -> None:
     assert days("9999-12-30", "9999-12-31")[-1] == date.max
 
 
-async def test_who_buys_a_ticket_is_told_of_unless_they_hide_it(context: Context) -> None:
+@pytest.mark.parametrize("hides", [True, False])
+@pytest.mark.parametrize("opts_in", [True, False])
+async def test_attendance_is_published_only_after_opt_in(
+    context: Context, *, hides: bool, opts_in: bool
+) -> None:
+    await context.privacy.change(ANNA, "anna", likes=False, attendance=hides, shows_future=opts_in)
     await context.told(OrderConfirmed(order_id="o", user_id="anna", event_id="next"))
-    assert [kind for kind, _ in context.outbox.types] == ["interactions.attendance.created"]
-    await context.privacy.change(BRUNO, "bruno", likes=False, attendance=True)
-    before = len(context.outbox.sent)
-    await context.told(OrderConfirmed(order_id="p", user_id="bruno", event_id="next"))
-    assert len(context.outbox.sent) == before
+    is_published = "interactions.attendance.created" in dict(context.outbox.types)
+    assert is_published == (opts_in and not hides)
 
 
 async def test_who_is_paid_back_does_not_go_unless_they_keep_tickets(context: Context) -> None:
@@ -508,3 +507,10 @@ async def test_what_an_erasure_has_not_reached_yet_is_told_to_nobody(context: Co
     await context.likes.like(ANNA, "past")
     await context.likes.users.delete("anna")
     assert not await context.likes.has_liked(None, "past", "anna")
+
+
+async def test_collaborator_cannot_answer_review_after_leaving(context: Context) -> None:
+    await context.reviews.create(ANNA, "past", "anna", WORDS)
+    await context.told(EventUpdated(event_id="past", status="COMPLETED", collaborator_ids=[]), 99)
+    with pytest.raises(ForbiddenError):
+        await context.reviews.answer(BAND, "past", "anna", "Grazie")

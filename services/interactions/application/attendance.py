@@ -64,9 +64,12 @@ class AttendanceUseCases(Ports):
         await self.follows.touch(user_id)
         user = await self.users.get(user_id)
         hidden = user is not None and user.hides_attendance
-        revision = await self.attendance.add(event_id, user_id, when, hidden=hidden, early=True)
+        opted_in = user is not None and user.shows_future_attendance
+        revision = await self.attendance.add(
+            event_id, user_id, when, hidden=hidden, early=True, opted_in=opted_in
+        )
         event = await self.events.get(event_id)
-        if user is None or hidden or revision is None:
+        if user is None or hidden or not opted_in or revision is None:
             return
         if event is None or event.status != "PUBLISHED":  # others can still go there, too
             return
@@ -83,6 +86,9 @@ class AttendanceUseCases(Ports):
         """Note that somebody has no ticket any more, unless a later order has overtaken this."""
         if await self._is_gone(event_id, user_id):
             return
+        event = await self.events.get(event_id)
+        if event is not None and event.had_started_by(parse_instant(at)):
+            return  # An organizer must not be able to prevent a review with a refund.
         if not await self.purchase_times.note(event_id, user_id, parse_instant(at), refund=True):
             await self.attendance.remove(event_id, user_id)
 
@@ -100,10 +106,11 @@ class AttendanceUseCases(Ports):
         if visitor is not None and visitor.user_id is not None:
             ties = await self.follows.ties(visitor.user_id, MAX_FOLLOWED)
             friends = {tie.target for tie in ties}
-        ids = await self.attendance.users(event_id, asked, first=friends)
-        items = await named(self.users, ids, friends)
-        found = People(items, event.participants, await self.attendance.hidden(event_id))
-        return found.without(lambda user: user.hides_attendance)
+        needs_opt_in = event.status != domain.COMPLETED
+        ids = await self.attendance.users(event_id, asked, first=friends, needs_opt_in=needs_opt_in)
+        hidden = await self.attendance.hidden(event_id, needs_opt_in=needs_opt_in)
+        people = People(await named(self.users, ids, friends), event.participants, hidden)
+        return people.without(lambda user: not user.shows_attendance_at(event))
 
     async def of_user(
         self,
@@ -123,7 +130,8 @@ class AttendanceUseCases(Ports):
         if user.hides_attendance and not is_self(visitor, user_id):
             total = await self.attendance.count(user_id)
             return [], total, total
-        if wanted == EVERY_NIGHT:
+        sees_all = is_self(visitor, user_id) or user.shows_future_attendance
+        if wanted == EVERY_NIGHT and sees_all:
             ties = await self.attendance.ties(user_id, asked, oldest=oldest)
             total = await self.attendance.count(user_id)
             nights = await self._nights(user_id, [tie.target for tie in ties])
@@ -132,7 +140,12 @@ class AttendanceUseCases(Ports):
         nights = await self._nights(user_id, [tie.target for tie in ties])
         events = await self.events.get_many([night.event_id for night in nights])
         found = [n for n in nights if n.event_id in events and wanted.fits(n, events[n.event_id])]
-        return found[asked.offset : asked.offset + asked.limit], len(found), 0
+        visible = [
+            night for night in found if sees_all or user.shows_attendance_at(events[night.event_id])
+        ]
+        # With a filter, even the number of hidden events would reveal where the user is going.
+        hidden = len(nights) - len(visible) if wanted == EVERY_NIGHT else 0
+        return visible[asked.offset : asked.offset + asked.limit], len(visible) + hidden, hidden
 
     async def _nights(self, user_id: str, event_ids: Sequence[str]) -> list[Night]:
         reviewed = await self.reviews.reviewed(event_ids, user_id)
@@ -149,8 +162,8 @@ class AttendanceUseCases(Ports):
             NotFoundError: user or event are not known (yet).
         """
         user = await known(self.users, user_id)
-        domain.check_visible(await self.events.get(event_id))
-        if user.hides_attendance and not is_self(visitor, user_id):
+        event = domain.check_visible(await self.events.get(event_id))
+        if not user.shows_attendance_at(event) and not is_self(visitor, user_id):
             return False, False
         has_ticket = await self.attendance.exists(event_id, user_id)
         return has_ticket, bool(await self.reviews.reviewed([event_id], user_id))

@@ -20,10 +20,9 @@ class LikeUseCases(Ports):
 
         Raises:
             NotFoundError: the event or the caller is not known (yet), or its creator blocked them.
-            InvalidError: it is a draft.
             ConflictError: it is liked already.
         """
-        event = domain.check_likeable(await self.events.get(event_id))
+        event = domain.check_visible(await self.events.get(event_id))
         user_id = caller.as_user()
         user = await known(self.users, user_id)
         creator_id = event.creator_id or ""

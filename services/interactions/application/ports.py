@@ -27,11 +27,19 @@ class Relation(Protocol):
 
     async def exists(self, target: str, user_id: str) -> bool: ...
     async def add(
-        self, target: str, user_id: str, at: datetime, *, hidden: bool = False, early: bool = False
+        self,
+        target: str,
+        user_id: str,
+        at: datetime,
+        *,
+        hidden: bool = False,
+        early: bool = False,
+        opted_in: bool = False,
     ) -> int | None:
         """Store a pair and return the target's revision, ``None`` where there is no target.
 
         `early`: the pair may be told of before its target is.
+        `opted_in`: the user agreed to appear in lists that need an opt-in.
         """
         ...
 
@@ -44,12 +52,12 @@ class Relation(Protocol):
         ...
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = ()
+        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
     ) -> Sequence[str]:
         """Return who does not hide it, newest first, but some before all others."""
         ...
 
-    async def hidden(self, target: str) -> int:
+    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
         """Return how many hide it."""
         ...
 
@@ -61,7 +69,7 @@ class Relation(Protocol):
         """Return how many somebody has."""
         ...
 
-    async def hide(self, user_id: str, *, hidden: bool) -> None:
+    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         """Hide or show all of somebody's."""
         ...
 
@@ -147,7 +155,9 @@ class PurchaseTimes(Protocol):
 class Privacy(Protocol):
     """What users hide."""
 
-    async def hide(self, user_id: str, *, likes: bool, attendance: bool) -> bool:
+    async def hide(
+        self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
+    ) -> bool:
         """Store what somebody hides; ``False`` where they are not known."""
         ...
 

@@ -10,8 +10,8 @@ from services.kit.identity.verifier import Identity
 class PrivacyUseCases(Ports):
     """The use cases, on ports."""
 
-    async def get(self, caller: Identity, user_id: str) -> tuple[bool, bool]:
-        """Return whether somebody hides their likes, and their attendance.
+    async def get(self, caller: Identity, user_id: str) -> tuple[bool, bool, bool]:
+        """Return whether a user hides likes, hides attendance, and shows future attendance.
 
         Raises:
             ForbiddenError: somebody else's.
@@ -19,25 +19,38 @@ class PrivacyUseCases(Ports):
         """
         caller.check_self(user_id)
         user = await known(self.users, user_id)
-        return user.hides_likes, user.hides_attendance
+        return user.hides_likes, user.hides_attendance, user.shows_future_attendance
 
     async def change(
-        self, caller: Identity, user_id: str, *, likes: bool, attendance: bool
+        self,
+        caller: Identity,
+        user_id: str,
+        *,
+        likes: bool,
+        attendance: bool,
+        shows_future: bool = False,
     ) -> None:
-        """Hide or show both, of before and from now on, and tell of it.
+        """Replace a user's privacy settings. They also apply to existing likes and tickets.
 
         Raises:
             ForbiddenError: somebody else's.
             NotFoundError: not known (yet).
         """
         caller.check_self(user_id)
-        changed = PrivacyUpdated(user_id=user_id, hides_likes=likes, hides_attendance=attendance)
+        changed = PrivacyUpdated(
+            user_id=user_id,
+            hides_likes=likes,
+            hides_attendance=attendance,
+            shows_future_attendance=shows_future,
+        )
 
         async def work() -> None:
-            if not await self.privacy.hide(user_id, likes=likes, attendance=attendance):
+            if not await self.privacy.hide(
+                user_id, likes=likes, attendance=attendance, shows_future=shows_future
+            ):
                 raise NotFoundError("no such user")
             await self.likes.hide(user_id, hidden=likes)
-            await self.attendance.hide(user_id, hidden=attendance)
+            await self.attendance.hide(user_id, hidden=attendance, opted_in=shows_future)
             revision = await self.follows.touch(user_id)
             await self.outbox.append(changed, key=user_id, version=revision or 0)
 

@@ -52,8 +52,6 @@ class ReviewUseCases(Ports):
         caller.check_self(user_id)
         event = domain.check_reviewable(await self.events.get(event_id), user_id)
         user, creator_id = await known(self.users, user_id), event.organizations[0]
-        if await self.blocks.exists(user_id, creator_id):
-            raise NotFoundError("no such event")
         if not await self.attendance.exists(event_id, user_id):
             raise NotFoundError("only who was at an event reviews it")
         if await self.reviews.get(event_id, user_id) is not None:
@@ -109,11 +107,9 @@ class ReviewUseCases(Ports):
         Raises:
             ForbiddenError: somebody else's.
             InvalidError: a bad value.
-            NotFoundError: there is none, or the event's creator blocked them since.
+            NotFoundError: there is none.
         """
         caller.check_self(user_id)
-        if await self.blocks.exists(user_id, (await self.get(event_id, user_id)).creator_id):
-            raise NotFoundError("no such event")
         rating, comment = domain.rating(words.rating), domain.comment(words.comment)
         title = None if words.title is None else domain.title(words.title)
         now = self.clock()
@@ -160,7 +156,7 @@ class ReviewUseCases(Ports):
 
         async def work() -> None:
             old = await self.get(event_id, user_id)
-            old.check_may_answer(organization_id)
+            old.check_may_answer(organization_id, await self.events.get(event_id))
             revision = await self.reviews.replace(
                 old, old.answered(organization_id, answer, self.clock())
             )
@@ -186,7 +182,7 @@ class ReviewUseCases(Ports):
 
         async def work() -> None:
             old = await self.get(event_id, user_id)
-            old.check_may_answer(caller.as_user())
+            old.check_may_answer(caller.as_user(), await self.events.get(event_id))
             if old.answer is None:
                 raise NotFoundError("no such answer")
             new = msgspec.structs.replace(old, answer=None)

@@ -80,7 +80,11 @@ class UserData(Ports):
         yield Section(name="profile copies", about="Your name as lists show it, and what you hide.")
         user = await self.users.get(user_id)
         if user is not None:
-            hidden = {"hidesLikes": user.hides_likes, "hidesAttendance": user.hides_attendance}
+            hidden = {
+                "hidesLikes": user.hides_likes,
+                "hidesAttendance": user.hides_attendance,
+                "showsFutureAttendance": user.shows_future_attendance,
+            }
             yield Item({"userId": user_id, "name": user.name, "username": user.username, **hidden})
 
     async def _reviews(self, scope: Scope) -> AsyncIterator[Review]:

@@ -67,6 +67,9 @@ class Privacy(Input, frozen=True):
 
     hides_likes: Annotated[bool, about("Whether likes are hidden.", example=True)]
     hides_attendance: Annotated[bool, about("Whether nights are hidden.", example=False)]
+    shows_future_attendance: Annotated[
+        bool, about("Whether others also see events that have not ended yet.", example=False)
+    ] = False
 
 
 class Done(View, frozen=True, kw_only=True):

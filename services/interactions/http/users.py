@@ -188,7 +188,7 @@ class UserController(Controller):
         caller: Caller,
         follows: NamedDependency[FollowUseCases],
     ) -> Done:
-        """End follows both ways; the other makes none, and no likes or reviews of one's events."""
+        """Remove follows both ways and prevent new follows and likes. Buyers can still review."""
         await follows.block(caller, user_id, other_id)
         return Done(message="User blocked", status_code=200)
 
@@ -237,7 +237,11 @@ class UserController(Controller):
     ) -> Done:
         """What is hidden still counts, but names nobody."""
         await privacy.change(
-            caller, user_id, likes=data.hides_likes, attendance=data.hides_attendance
+            caller,
+            user_id,
+            likes=data.hides_likes,
+            attendance=data.hides_attendance,
+            shows_future=data.shows_future_attendance,
         )
         return Done(message="Privacy updated", status_code=200)
 

@@ -58,7 +58,14 @@ class MongoRelation:
         return [pair in found for pair in pairs]
 
     async def add(
-        self, target: str, user_id: str, at: datetime, *, hidden: bool = False, early: bool = False
+        self,
+        target: str,
+        user_id: str,
+        at: datetime,
+        *,
+        hidden: bool = False,
+        early: bool = False,
+        opted_in: bool = False,
     ) -> int | None:
         """Store a pair and return the target's revision, ``None`` where there is no target.
 
@@ -68,6 +75,8 @@ class MongoRelation:
         revision = await self._count(target, 1, at, upsert=early)
         if revision is not None:
             row = {"target": target, "userId": user_id, "createdAt": at, "hidden": hidden}
+            if opted_in:
+                row["optedIn"] = True
             try:
                 await mongo.insert(self._rows, [{"_id": _id(target, user_id), **row}])
             except DuplicateKeyError as error:
@@ -95,10 +104,12 @@ class MongoRelation:
         return int(row["revision"])
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = ()
+        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
     ) -> Sequence[str]:
         """Return who does not hide it, newest first, but some before all others."""
         shown: Document = {"target": target, "hidden": False}
+        if needs_opt_in:
+            shown["optedIn"] = True
         ids = [_id(target, user_id) for user_id in first]
         near = await self._find({**shown, "_id": {"$in": ids}}, Window(len(ids), 0)) if ids else []
         found = near[asked.offset : asked.offset + asked.limit]
@@ -112,9 +123,12 @@ class MongoRelation:
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session()).sort(NEWEST)
         return [row["userId"] async for row in rows.skip(asked.offset).limit(asked.limit)]
 
-    async def hidden(self, target: str) -> int:
+    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
         """Return how many hide it."""
-        return await self._rows.count_documents({"target": target, "hidden": True})
+        query: Document = {"hidden": True}
+        if needs_opt_in:
+            query = {"$or": [query, {"optedIn": {"$ne": True}}]}
+        return await self._rows.count_documents({"target": target, **query})
 
     async def ties(self, user_id: str, asked: Window, *, oldest: bool = False) -> Sequence[Tie]:
         """Return somebody's, newest first."""
@@ -127,9 +141,9 @@ class MongoRelation:
         """Return how many somebody has."""
         return await self._rows.count_documents({"userId": user_id}, session=mongo.session())
 
-    async def hide(self, user_id: str, *, hidden: bool) -> None:
+    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         """Hide or show all of somebody's."""
-        change = {"$set": {"hidden": hidden}}
+        change = {"$set": {"hidden": hidden, "optedIn": opted_in}}
         await self._rows.update_many({"userId": user_id}, change, session=mongo.session())
 
     async def forget_user(self, user_id: str) -> int:
