@@ -2,6 +2,7 @@
 
 import uuid
 from datetime import datetime, timedelta
+from typing import Literal
 
 import msgspec
 from msgspec.structs import replace
@@ -24,6 +25,30 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     name: str = ""
     avatar: str = ""
     search_name: str = ""
+    username: str = ""
+
+
+class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A reason for which an organization may write to a user first: a follow or an order."""
+
+    organization_id: str
+    user_id: str
+    kind: Literal["follower", "buyer"]
+    active: bool = True
+    order_id: str = ""
+
+    @property
+    def key(self) -> str:
+        """The ID of the order, or of the follow."""
+        return self.order_id or f"{self.organization_id}:{self.user_id}"
+
+
+class Limits(msgspec.Struct, frozen=True, kw_only=True):
+    """Limits on what one user can send."""
+
+    messages_per_10_seconds: int
+    conversations_per_hour: int
+    unanswered_messages_per_day: int
 
 
 class Party(msgspec.Struct, frozen=True):

@@ -2,12 +2,20 @@
 
 from typing import NamedTuple
 
-from services.chat.domain import User
+from msgspec.structs import replace
+
+from services.chat.application.ports import Contacts
+from services.chat.domain import Contact, User
 from services.contracts import texts
 from services.contracts.messages import (
     Block,
     BlockCreated,
     BlockDeleted,
+    Follow,
+    FollowCreated,
+    FollowDeleted,
+    OrderConfirmed,
+    OrderRefunded,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -24,6 +32,7 @@ class UseCases(NamedTuple):
 
     users: Replica[User]
     blocks: Blocks
+    contacts: Contacts
     erasure: Erasure
 
 
@@ -35,6 +44,7 @@ async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Del
     user = User(
         role=message.role,
         name=message.name,
+        username=message.username,
         avatar=message.avatar,
         search_name=texts.folded(message.name),
     )
@@ -52,3 +62,36 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
     await use_cases.blocks.set_block(
         message.blocker_id, message.blocked_id, delivery.version, active=active
     )
+
+
+@subscriptions.on(FollowCreated, FollowDeleted)
+async def _follow_changed(use_cases: UseCases, message: Follow, delivery: Delivery) -> None:
+    contact = Contact(
+        organization_id=message.followed_id,
+        user_id=message.follower_id,
+        kind="follower",
+        active=isinstance(message, FollowCreated),
+    )
+    await use_cases.contacts.record(contact, delivery.version)
+
+
+@subscriptions.on(OrderConfirmed)
+async def _order_confirmed(
+    use_cases: UseCases, message: OrderConfirmed, delivery: Delivery
+) -> None:
+    if message.creator_id:
+        contact = Contact(
+            organization_id=message.creator_id,
+            user_id=message.user_id,
+            kind="buyer",
+            order_id=message.order_id,
+        )
+        await use_cases.contacts.record(contact, delivery.version)
+
+
+@subscriptions.on(OrderRefunded)
+async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
+    # Returned free tickets end the contact. A buyer who paid may need to ask about the refund.
+    is_free_return = message.is_whole and message.amount == 0
+    if is_free_return and (contact := await use_cases.contacts.get(message.order_id)):
+        await use_cases.contacts.record(replace(contact, active=False), delivery.version)

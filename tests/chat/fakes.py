@@ -2,13 +2,13 @@
 
 from collections import Counter
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from operator import attrgetter
 
 from msgspec.structs import replace
 
 from fakes import Database, Replica, Table
-from services.chat.domain import Conversation, Message, Party, User
+from services.chat.domain import Contact, Conversation, Message, Party, User
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import NOBODY
 from services.kit.web.paging import Window
@@ -16,12 +16,22 @@ from services.kit.web.paging import Window
 
 class Users(Replica[User]):
     async def find(
-        self, role: str, name: str, prefix: str, *, besides: Collection[str], limit: int
+        self,
+        role: str,
+        name: str,
+        prefix: str,
+        *,
+        besides: Collection[str],
+        limit: int,
+        among: Collection[str] | None = None,
     ) -> Sequence[Party]:
         found = [
             Party(key, user)
             for key, user in self.items()
-            if user.role == role and name in user.search_name and key.startswith(prefix)
+            if user.role == role
+            and name in user.search_name
+            and key.startswith(prefix)
+            and (among is None or key in among)
         ]
         found.sort(key=lambda party: party.user.search_name)
         return [party for party in found if party.id not in besides][:limit]
@@ -66,8 +76,11 @@ class Messages:
             if row.unread_by == user_id and row.conversation_id in conversation_ids
         )
 
-    async def count_unread(self, user_id: str) -> int:
-        return sum(row.unread_by == user_id for row in self.rows.values())
+    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
+        return sum(
+            row.unread_by == user_id and row.sender_id not in hidden_senders
+            for row in self.rows.values()
+        )
 
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None
@@ -136,8 +149,13 @@ class Conversations:
         found = [row for row in self.rows.values() if user_id in row.parties]
         return sorted(found, key=attrgetter("updated_at"), reverse=True)
 
-    async def page(self, user_id: str, asked: Window) -> Sequence[Conversation]:
-        return self._mine(user_id)[asked.offset : asked.offset + asked.limit + 1]
+    async def page(
+        self, user_id: str, asked: Window, hidden_partners: Collection[str] = ()
+    ) -> Sequence[Conversation]:
+        visible = [
+            row for row in self._mine(user_id) if row.partner(user_id) not in hidden_partners
+        ]
+        return visible[asked.offset : asked.offset + asked.limit + 1]
 
     async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
         found = {one: self._messages.of(one) for one in conversation_ids}
@@ -152,3 +170,44 @@ class Conversations:
             one, other = (NOBODY if party == user_id else party for party in row.parties)
             self.rows[row.id] = replace(row, parties=(one, other))
         return len(mine) - len(kept), len(kept)
+
+
+class Contacts:
+    def __init__(self, database: Database) -> None:
+        self._rows = Replica[Contact](database)
+
+    async def record(self, contact: Contact, version: int) -> None:
+        await self._rows.put(contact.key, contact, version)
+
+    async def get(self, key: str) -> Contact | None:
+        return await self._rows.get(key)
+
+    async def of_organization(
+        self, organization_id: str, among: Collection[str] | None = None
+    ) -> Sequence[Contact]:
+        own = [row for _, row in self._rows.items() if row.organization_id == organization_id]
+        return [row for row in own if row.active and (among is None or row.user_id in among)]
+
+    async def of_user(self, user_id: str) -> Sequence[Contact]:
+        return [row for _, row in self._rows.items() if row.active and row.user_id == user_id]
+
+    async def forget_user(self, user_id: str) -> int:
+        keys = [
+            key for key, row in self._rows.items() if user_id in {row.organization_id, row.user_id}
+        ]
+        return sum([await self._rows.delete(key) for key in keys])
+
+
+class RateCounters:
+    def __init__(self) -> None:
+        self._windows: dict[str, tuple[int, datetime, str]] = {}
+
+    async def increment(
+        self, key: str, now: datetime, window: timedelta, owner: str = ""
+    ) -> tuple[int, datetime]:
+        count, end, last_owner = self._windows.get(key, (0, now, owner))
+        if end <= now or last_owner != owner:
+            count = 0
+            end = now + window
+        self._windows[key] = count + 1, end, owner
+        return count + 1, end

@@ -8,13 +8,17 @@ import pymongo.monitoring
 import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
+from chat.test_use_cases import LIMITS
 from services.chat.application.conversations import ConversationUseCases
 from services.chat.application.messages import MessageUseCases
+from services.chat.application.rate_limits import RateLimits
 from services.chat.application.user_data import UserData
-from services.chat.domain import Message, User
-from services.chat.storage import conversations, messages, users
+from services.chat.domain import Contact, Message, User
+from services.chat.storage import contacts, conversations, messages, users
+from services.chat.storage.contacts import MongoContacts
 from services.chat.storage.conversations import MongoConversations
 from services.chat.storage.messages import MongoMessages
+from services.chat.storage.rate_counters import MongoRateCounters
 from services.chat.storage.users import MongoUsers
 from services.contracts.errors import ConflictError, InvalidError
 from services.kit import database_context
@@ -36,11 +40,18 @@ def ports(database: Mongo) -> dict[str, Any]:
     return {
         "users": MongoUsers(database, User, "http://media.here"),
         "blocks": MongoBlocks(database),
+        "contacts": MongoContacts(database),
         "conversations": MongoConversations(database),
         "messages": MongoMessages(database),
         "outbox": Outbox(database),
         "transaction": GroupCommit(database),
     }
+
+
+def message_use_cases(stores: dict[str, Any]) -> MessageUseCases:
+    # A transaction's session only works with the client that started it.
+    counters = MongoRateCounters(stores["contacts"]._rows.database)
+    return MessageUseCases(**stores, rate_limits=RateLimits(counters, LIMITS))
 
 
 def as_caller(user_id: str) -> Identity:
@@ -56,9 +67,12 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
     other = database.reopened()
     found = [ports(database), ports(other)]
     own = {**conversations.INDEXES, **messages.INDEXES, **users.INDEXES, **BLOCK_INDEXES}
-    await database.ensure_indexes({**database_context.INDEXES, **own})
+    await database.ensure_indexes({**database_context.INDEXES, **own, **contacts.INDEXES})
     for name, role in (("club", "organization"), ("anna", "member"), ("bruno", "member")):
         await found[0]["users"].put(name, User(role=role, name=name, search_name=name), 1)
+        await found[0]["contacts"].record(
+            Contact(organization_id="club", user_id=name, kind="follower"), 1
+        )
     yield found
     await other.close()
 
@@ -66,7 +80,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
 async def test_first_messages_sent_at_once_are_in_one_conversation(
     replicas: list[dict[str, Any]], database: Mongo
 ) -> None:
-    services = [MessageUseCases(**one) for one in replicas]
+    services = [message_use_cases(one) for one in replicas]
     pairs = [(CLUB, "anna") if number % 2 else (ANNA, "club") for number in range(20)]
     found = await asyncio.gather(
         *(
@@ -89,7 +103,7 @@ async def test_first_messages_sent_at_once_are_in_one_conversation(
 async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
     replicas: list[dict[str, Any]], database: Mongo
 ) -> None:
-    services = [MessageUseCases(**one) for one in replicas]
+    services = [message_use_cases(one) for one in replicas]
     chat = (await services[0].start(ANNA, "anna", "club", "Ciao", None)).conversation_id
     sent = await asyncio.gather(
         *(
@@ -104,7 +118,7 @@ async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
-    writing, finding, data = MessageUseCases(**one), ConversationUseCases(**one), UserData(**one)
+    writing, finding, data = message_use_cases(one), ConversationUseCases(**one), UserData(**one)
     await one["blocks"].set_block("club", "x", 1, active=True)
     RECORDER.commands.clear()
     RECORDER.on = True
@@ -124,7 +138,7 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     assert [message.content for message in thread.page.items] == ["Benvenuti", "Ciao"]
     assert await finding.unread(ANNA, "anna") == 0
     await writing.withdraw(CLUB, "club", chat, answer.id)
-    assert len([line async for line in data.export("club")]) == 7
+    assert len([line async for line in data.export("club")]) == 9
     await database.transaction(lambda: data.erase("anna"))
     assert (await finding.page(CLUB, "club", ALL)).items == []
     RECORDER.on = False
@@ -136,13 +150,13 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
 async def test_a_retry_that_a_withdrawal_overtakes_brings_nothing_back(
     replicas: list[dict[str, Any]], database: Mongo
 ) -> None:
-    service = MessageUseCases(**replicas[0])
+    service = message_use_cases(replicas[0])
     sent = await service.start(ANNA, "anna", "club", "Ciao", "key")
 
     async def after_the_withdrawal(work: Callable[[], Awaitable[Message]]) -> Message:
         await service.withdraw(ANNA, "anna", sent.conversation_id, sent.id)
         return await database.transaction(work)
 
-    overtaken = MessageUseCases(**replicas[0] | {"transaction": after_the_withdrawal})
+    overtaken = message_use_cases(replicas[0] | {"transaction": after_the_withdrawal})
     with pytest.raises(ConflictError, match="taken back"):
         await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")

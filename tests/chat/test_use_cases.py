@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from chat.fakes import Conversations, Messages, Users
+from chat.fakes import Contacts, Conversations, Messages, RateCounters, Users
 from fakes import (
     ANOTHER_PICTURE,
     PICTURE,
@@ -19,8 +19,9 @@ from services.chat import messaging
 from services.chat.application.conversations import ConversationUseCases
 from services.chat.application.messages import MessageUseCases
 from services.chat.application.pictures import PictureUseCases
+from services.chat.application.rate_limits import RateLimits
 from services.chat.application.user_data import UserData
-from services.chat.domain import MAX_CONTENT, Message
+from services.chat.domain import MAX_CONTENT, Limits, Message
 from services.contracts import messages as contracts
 from services.contracts.errors import (
     ConflictError,
@@ -59,6 +60,11 @@ def as_caller(user_id: str) -> Identity:
 CLUB, BAND, ANNA, BRUNO = map(as_caller, PEOPLE)
 
 
+LIMITS = Limits(
+    messages_per_10_seconds=1_000, conversations_per_hour=1_000, unanswered_messages_per_day=1_000
+)
+
+
 class Context:
     """The whole context on fakes, with two organizations and two members."""
 
@@ -70,13 +76,17 @@ class Context:
         ports: dict[str, Any] = {
             "users": users,
             "blocks": blocks,
+            "contacts": Contacts(self.database),
             "conversations": Conversations(self.database, self.stored),
             "messages": self.stored,
             "outbox": self.outbox,
             "transaction": self.database.transaction,
             "clock": self.clock,
         }
-        self.messages, self.conversations = MessageUseCases(**ports), ConversationUseCases(**ports)
+        self.messages = MessageUseCases(
+            **ports, rate_limits=RateLimits(RateCounters(), LIMITS, self.clock)
+        )
+        self.conversations = ConversationUseCases(**ports)
         self.data = UserData(**ports)
         self.pictures = PictureUseCases(
             **ports, pictures=Pictures(self.database), intents=self.intents
@@ -89,7 +99,7 @@ class Context:
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        handled = messaging.UseCases(users, blocks, erasure)
+        handled = messaging.UseCases(users, blocks, ports["contacts"], erasure)
         self._handlers = messaging.subscriptions.handlers(handled)
 
     @property
@@ -148,6 +158,11 @@ async def context() -> Context:
     made = Context()
     for user_id in PEOPLE:
         await made.told(_profile(UserCreated, user_id, user_id.title()))
+        await made.told(
+            contracts.FollowCreated(
+                followed_id="club", follower_id=user_id, follower_name="", follower_avatar=""
+            )
+        )
     return made
 
 

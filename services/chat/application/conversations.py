@@ -36,7 +36,8 @@ class ConversationUseCases(Ports):
             ForbiddenError: somebody else's.
         """
         caller.check_self(user_id)
-        page = cut(await self.conversations.page(user_id, asked), asked)
+        hidden = await self.hidden_partners(user_id)
+        page = cut(await self.conversations.page(user_id, asked, hidden), asked)
         return Page(await self._summaries(user_id, page.items), asked, page.has_more)
 
     async def get(self, caller: Identity, user_id: str, conversation_id: str) -> Summary:
@@ -74,7 +75,7 @@ class ConversationUseCases(Ports):
             ForbiddenError: somebody else's.
         """
         caller.check_self(user_id)
-        return await self.messages.count_unread(user_id)
+        return await self.messages.count_unread(user_id, await self.hidden_partners(user_id))
 
     async def search(
         self, caller: Identity, user_id: str, name: str, prefix: str, asked: Window
@@ -92,7 +93,9 @@ class ConversationUseCases(Ports):
             ForbiddenError: somebody else's.
         """
         caller.check_self(user_id)
-        mine = await self.conversations.page(user_id, MAX_SEARCHED)
+        mine = await self.conversations.page(
+            user_id, MAX_SEARCHED, await self.hidden_partners(user_id)
+        )
         partners = {one.partner(user_id): one for one in mine}
         users = await self.users.get_many(list(partners))
         fitting = [
@@ -113,14 +116,19 @@ class ConversationUseCases(Ports):
     async def _suggestions(
         self, user_id: str, name: str, prefix: str, partners: Collection[str], limit: int
     ) -> Sequence[Summary]:
-        """Return whom somebody could write to: organizations for members, members for those."""
+        """Suggest organizations to a member, and its followers and buyers to an organization."""
         wanted = texts.folded(name)
         if name.strip() and not wanted:
             return ()
         user, blocks = (await self.parties(user_id))[0], await self.blocks.of(user_id)
         besides = {user_id, *partners, *(block.other(user_id) for block in blocks)}
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
-        found = await self.users.find(role, wanted, prefix, besides=besides, limit=limit)
+        among = None
+        if role == MEMBER:
+            among = {contact.user_id for contact in await self.contacts.of_organization(user_id)}
+        found = await self.users.find(
+            role, wanted, prefix, besides=besides, limit=limit, among=among
+        )
         older = await self._older(user_id, found) if len(partners) > MAX_SEARCHED.limit else {}
         new = [one for one in found if one.id not in older]
         pairs = [(user, one) if role == MEMBER else (one, user) for one in new]

@@ -2,14 +2,17 @@
 
 from collections.abc import Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 
 import msgspec
 
 from services.chat import domain
 from services.chat.application.ports import Ports
+from services.chat.application.rate_limits import RateLimits
 from services.chat.domain import Conversation, Message, Party
 from services.contracts.errors import (
     ConflictError,
+    ForbiddenError,
     InvalidError,
     KeyReusedError,
 )
@@ -36,8 +39,11 @@ class Thread(msgspec.Struct, frozen=True):
     reader_id: str
 
 
+@dataclass(frozen=True, kw_only=True)
 class MessageUseCases(Ports):
-    """The use cases, on ports."""
+    """Sends, edits and reads messages. Above a limit, writing raises `TooManyRequestsError`."""
+
+    rate_limits: RateLimits
 
     async def start(
         self,
@@ -54,7 +60,7 @@ class MessageUseCases(Ports):
         First messages that are sent at once, by either, are all in the one conversation of the two.
 
         Raises:
-            ForbiddenError: as somebody else.
+            ForbiddenError: as another user, or to a member who is neither follower nor buyer.
             InvalidError: a bad text or key; a user who is not known (yet), blocks the sender or may
                 not be written to; or an organization with whom there is a conversation already.
             KeyReusedError: the key was used for another message.
@@ -70,12 +76,22 @@ class MessageUseCases(Ports):
         if known and recipient_id == pair[0] and await self.messages.get(draft.id) is None:
             words = "you have a conversation with them already: write there"
             raise InvalidError(f"recipientId: {words}", field="recipientId")
+        await self.rate_limits.count_message(user_id)
+        if known is None:
+            await self._check_may_write_first(user_id, recipient)
 
         async def work() -> Message:
             conversation = await self.conversations.open(pair, self.clock())
             return await self._append(conversation, sender, draft)
 
         return await self.transaction(work)
+
+    async def _check_may_write_first(self, user_id: str, recipient: Party) -> None:
+        is_open_to_all = recipient.user.role == domain.ORGANIZATION
+        if not is_open_to_all and not await self.contacts.of_organization(user_id, [recipient.id]):
+            message = "recipientId: organizations can write first only to followers and buyers"
+            raise ForbiddenError(message, code="not-a-contact", field="recipientId")
+        await self.rate_limits.count_conversation(user_id)
 
     async def send(
         self,
@@ -100,6 +116,7 @@ class MessageUseCases(Ports):
         conversation_id = domain.conversation_id(conversation_id)
         draft = _draft(user_id, content, event_id, key)
         sender = await self.writer(user_id, conversation_id)
+        await self.rate_limits.count_message(user_id)
 
         async def work() -> Message:
             conversation = await self.conversations.advance(conversation_id, self.clock())
@@ -126,6 +143,7 @@ class MessageUseCases(Ports):
                 raise KeyReusedError(words, field="Idempotency-Key")
             return stored
         await self._check_kept(draft)
+        await self.rate_limits.count_unanswered(conversation.id, sender.id)
         message = Message(
             id=draft.id,
             conversation_id=conversation.id,
@@ -165,6 +183,7 @@ class MessageUseCases(Ports):
         caller.check_self(user_id)
         conversation_id, words = domain.conversation_id(conversation_id), domain.content(content)
         await self.writer(user_id, conversation_id)
+        await self.rate_limits.count_message(user_id)
 
         async def work() -> Message:
             message = await self.changeable(user_id, conversation_id, message_id)

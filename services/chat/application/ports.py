@@ -3,11 +3,11 @@
 import asyncio
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Protocol
 
 from services.chat import domain
-from services.chat.domain import Conversation, Message, Party, User
+from services.chat.domain import Contact, Conversation, Message, Party, User
 from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
 from services.contracts.messages import MessageDeleted, MessageUpdated
 from services.kit.runtime.clock import Clock, utc_now
@@ -19,7 +19,14 @@ class Users(Replica[User], Protocol):
     """The copies of users."""
 
     async def find(
-        self, role: str, name: str, prefix: str, *, besides: Collection[str], limit: int
+        self,
+        role: str,
+        name: str,
+        prefix: str,
+        *,
+        besides: Collection[str],
+        limit: int,
+        among: Collection[str] | None = None,
     ) -> Sequence[Party]:
         """Return users of a role by name, besides some.
 
@@ -29,6 +36,38 @@ class Users(Replica[User], Protocol):
             prefix: with which their id starts.
             besides: ids to leave out.
             limit: how many at most.
+            among: if given, only users with these IDs.
+        """
+        ...
+
+
+class Contacts(Protocol):
+    """Who follows and who has bought from each organization."""
+
+    async def get(self, key: str) -> Contact | None: ...
+
+    async def record(self, contact: Contact, version: int) -> None: ...
+
+    async def of_organization(
+        self, organization_id: str, among: Collection[str] | None = None
+    ) -> Sequence[Contact]:
+        """Return an organization's active contacts, optionally only those with some users."""
+        ...
+
+    async def of_user(self, user_id: str) -> Sequence[Contact]: ...
+
+    async def forget_user(self, user_id: str) -> int: ...
+
+
+class RateCounters(Protocol):
+    """Fixed-window counters."""
+
+    async def increment(
+        self, key: str, now: datetime, window: timedelta, owner: str = ""
+    ) -> tuple[int, datetime]:
+        """Count one use, and return the count and the end of its window.
+
+        A new window starts when the last one has ended, or when `owner` differs from the last call.
         """
         ...
 
@@ -54,7 +93,9 @@ class Conversations(Protocol):
         """
         ...
 
-    async def page(self, user_id: str, asked: Window) -> Sequence[Conversation]:
+    async def page(
+        self, user_id: str, asked: Window, hidden_partners: Collection[str] = ()
+    ) -> Sequence[Conversation]:
         """Return somebody's, the last written first, and one more than asked for."""
         ...
 
@@ -91,7 +132,7 @@ class Messages(Protocol):
         """Return how many somebody has not read, by conversation, where there are any."""
         ...
 
-    async def count_unread(self, user_id: str) -> int:
+    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
         """Return how many somebody has not read in all."""
         ...
 
@@ -120,6 +161,7 @@ class Ports:
 
     users: Users
     blocks: Blocks
+    contacts: Contacts
     conversations: Conversations
     messages: Messages
     outbox: Outbox
@@ -186,9 +228,25 @@ class Ports:
         sender, recipient = parties
         if not sender.user.role:
             raise InvalidError("userId: no such user", field="userId")
+        blocks = [
+            block
+            for block in blocks
+            if await self._except_buyers(block.blocker_id, {block.blocked_id})
+        ]
         if any(block.blocker_id == user_id for block in blocks):
             raise ForbiddenError("you block this user")
         return sender, Party(other_id) if blocks else recipient
+
+    async def hidden_partners(self, user_id: str) -> Collection[str]:
+        """Return the users whose conversations and messages are hidden by this user's blocks."""
+        blocks = await self.blocks.of(user_id)
+        blocked_ids = {block.blocked_id for block in blocks if block.blocker_id == user_id}
+        return await self._except_buyers(user_id, blocked_ids) if blocked_ids else ()
+
+    async def _except_buyers(self, blocker_id: str, blocked_ids: set[str]) -> set[str]:
+        """Leave out the blocker's buyers, who keep the right to ask about their orders."""
+        contacts = await self.contacts.of_organization(blocker_id, blocked_ids)
+        return blocked_ids - {contact.user_id for contact in contacts if contact.kind == "buyer"}
 
     async def store_change(self, message: Message) -> None:
         """Store another version of a message and tell of it; in the caller's transaction."""

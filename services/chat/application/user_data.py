@@ -30,6 +30,7 @@ class UserData(Ports):
                 "messages": messages,
                 "conversations": removed,
                 "blocks": await self.blocks.forget_user(user_id),
+                "contacts": await self.contacts.forget_user(user_id),
                 "profile copies": await self.users.delete(user_id),
             },
             kept=[Kept(kind="conversations", count=kept, reason=KEPT_REASON)] if kept else [],
@@ -57,7 +58,17 @@ class UserData(Ports):
         for block in await self.blocks.of(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
+        yield Section(name="contacts", about="Organizations that may write to you first, and why.")
+        for contact in await self.contacts.of_user(user_id):
+            yield Item({"organizationId": contact.organization_id, "kind": contact.kind})
         yield Section(name="profile copies", about="Your name and picture as others see them here.")
         user = await self.users.get(user_id)
         if user is not None:
-            yield Item({"userId": user_id, "name": user.name, "avatar": user.avatar})
+            yield Item(
+                {
+                    "userId": user_id,
+                    "name": user.name,
+                    "username": user.username,
+                    "avatar": user.avatar,
+                }
+            )

@@ -45,7 +45,7 @@ class UserController(Controller):
 
     @post(
         "/conversations",
-        responses=documented(400, 401, 403, 409, 422, 503),
+        responses=documented(400, 401, 403, 409, 422, 429, 503),
         summary="Write to somebody for the first time",
     )
     async def start(
@@ -134,7 +134,7 @@ class UserController(Controller):
 
     @post(
         "/conversations/{conversation_id:str}/messages",
-        responses=documented(400, 401, 403, 404, 409, 422, 503),
+        responses=documented(400, 401, 403, 404, 409, 422, 429, 503),
         summary="Write in a conversation",
     )
     async def send(
@@ -154,7 +154,7 @@ class UserController(Controller):
 
     @put(
         "/conversations/{conversation_id:str}/messages/{message_id:str}",
-        responses=documented(400, 401, 403, 404, 409, 503),
+        responses=documented(400, 401, 403, 404, 409, 429, 503),
         summary="Change a message",
     )
     async def edit(

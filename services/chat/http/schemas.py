@@ -46,6 +46,7 @@ class PartyView(View, frozen=True):
     id: str
     name: str
     avatar: str
+    username: str
 
 
 class LastMessage(View, frozen=True):
@@ -133,7 +134,7 @@ class UnreadCount(View, frozen=True):
 
 def party(one: Party) -> PartyView:
     """Return one of the two."""
-    return PartyView(one.id, one.user.name, one.user.avatar)
+    return PartyView(one.id, one.user.name, one.user.avatar, one.user.username)
 
 
 def _last(message: Message) -> LastMessage:

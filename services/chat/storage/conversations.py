@@ -1,7 +1,7 @@
 """Conversations: a document for each pair of users; what they wrote is in `messages.py`."""
 
 import uuid
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 
 from pymongo import DESCENDING, IndexModel, ReturnDocument
@@ -99,9 +99,14 @@ class MongoConversations:
             raise NotFoundError("no such conversation")
         return from_document(row, Conversation)
 
-    async def page(self, user_id: str, asked: Window) -> Sequence[Conversation]:
+    async def page(
+        self, user_id: str, asked: Window, hidden_partners: Collection[str] = ()
+    ) -> Sequence[Conversation]:
         """Return somebody's, the last written first, and one more than asked for."""
-        rows = self._rows.find({"parties": user_id}).sort(NEWEST).skip(asked.offset)
+        query: Document = {"parties": user_id}
+        if hidden_partners:
+            query["$nor"] = [{"parties": {"$in": list(hidden_partners)}}]
+        rows = self._rows.find(query).sort(NEWEST).skip(asked.offset)
         return [from_document(row, Conversation) async for row in rows.limit(asked.limit + 1)]
 
     async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:

@@ -4,7 +4,7 @@
 where it is, and no counter can differ from it.
 """
 
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import timedelta
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
@@ -88,9 +88,12 @@ class MongoMessages:
         rows = await self._rows.aggregate([{"$match": query}, {"$group": count}])
         return {row["_id"]: row["unread"] async for row in rows}
 
-    async def count_unread(self, user_id: str) -> int:
+    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
         """Return how many somebody has not read in all."""
-        return await self._rows.count_documents({"unreadBy": user_id})
+        query: Document = {"unreadBy": user_id}
+        if hidden_senders:
+            query["senderId"] = {"$nin": list(hidden_senders)}
+        return await self._rows.count_documents(query)
 
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None

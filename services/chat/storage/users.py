@@ -19,7 +19,14 @@ class MongoUsers(MongoPeople[User]):
     """The copies of users."""
 
     async def find(
-        self, role: str, name: str, prefix: str, *, besides: Collection[str], limit: int
+        self,
+        role: str,
+        name: str,
+        prefix: str,
+        *,
+        besides: Collection[str],
+        limit: int,
+        among: Collection[str] | None = None,
     ) -> Sequence[Party]:
         """Return users of a role by name, besides some."""
         query: Document = {
@@ -27,6 +34,8 @@ class MongoUsers(MongoPeople[User]):
             "searchName": {"$regex": texts.pattern(name)},
             "_id": {"$nin": list(besides), "$regex": f"^{re.escape(prefix)}"},
         }
+        if among is not None:
+            query["_id"]["$in"] = list(among)
         order = [("searchName", ASCENDING), ("_id", ASCENDING)]
         ids = [
             row["_id"] async for row in self._rows.find(query, {"_id": 1}).sort(order).limit(limit)

@@ -1,0 +1,47 @@
+"""The replica of who follows and who has bought from each organization."""
+
+from collections.abc import Collection, Sequence
+
+import msgspec
+from pymongo import IndexModel
+
+from services.chat.domain import Contact
+from services.kit.storage import mongo
+from services.kit.storage.mongo import Document, Indexes, Mongo
+from services.kit.storage.replica import MongoReplica
+
+COLLECTION = "contacts"
+MAX_CONTACTS = 20_000
+INDEXES: Indexes = {COLLECTION: [IndexModel(["organizationId", "userId"]), IndexModel("userId")]}
+
+
+class MongoContacts(MongoReplica[Contact]):
+    """Stores one document per follow and per order."""
+
+    def __init__(self, database: Mongo) -> None:
+        super().__init__(database, COLLECTION, Contact)
+
+    async def record(self, contact: Contact, version: int) -> None:
+        """Store a contact, unless one of the two accounts was deleted."""
+        if not await self.deleted(contact.organization_id, contact.user_id):
+            await self.put(contact.key, contact, version)
+
+    async def of_organization(
+        self, organization_id: str, among: Collection[str] | None = None
+    ) -> Sequence[Contact]:
+        """Return an organization's active contacts, optionally only those with some users."""
+        users = {} if among is None else {"userId": {"$in": list(among)}}
+        return await self._find_active({"organizationId": organization_id, **users})
+
+    async def of_user(self, user_id: str) -> Sequence[Contact]:
+        """Return the active contacts in which a user is the follower or buyer."""
+        return await self._find_active({"userId": user_id})
+
+    async def _find_active(self, query: Document) -> Sequence[Contact]:
+        rows = self._rows.find({**query, "active": True}).limit(MAX_CONTACTS)
+        return [msgspec.convert(row, Contact) async for row in rows]
+
+    async def forget_user(self, user_id: str) -> int:
+        """Delete every contact that names a user, and return their number."""
+        query = {"$or": [{"organizationId": user_id}, {"userId": user_id}]}
+        return await mongo.delete_within_budget(self._rows, query)
