@@ -12,10 +12,12 @@ from services.notifications.application.announcements import AnnouncementUseCase
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.user_data import UserData
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.gateways.contacts import HttpContacts
 from services.notifications.gateways.smtp import MailSettings, SmtpMailer
+from services.notifications.gateways.ticketing import HttpTicketDocuments
 from services.notifications.gateways.web_push import WebPush
 from services.notifications.http.api import API
 from services.notifications.http.mails import SignedUnsubscriptions
@@ -27,6 +29,7 @@ class Settings(MailSettings, frozen=True, kw_only=True):
     """Redis is optional: without it, replicas hear of each other within seconds."""
 
     users_url: Url
+    ticketing_url: Url
     redis_url: RedisUrl = ""
     redis_ca_file: CaFile = ""
 
@@ -48,6 +51,14 @@ def build(settings: Settings) -> Service:
         mailer=SmtpMailer(settings),
         unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), key),
     )
+    transactional_emails = TransactionalEmails(
+        queue=news.email_queue,
+        events=news.events,
+        contacts=mails.contacts,
+        tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
+        mailer=mails.mailer if settings.smtp_host else None,
+        app_url=mails.app,
+    )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
     web_push = WebPushUseCases(**vars(news), recipients=pushed, push_service=push)
     erasures = context.erasure(data), context.event_erasure(announcements.event_deleted)
@@ -58,7 +69,12 @@ def build(settings: Settings) -> Service:
         export=data.export,
         dependencies={"notifications": news, "mails": mails, "web_push": web_push},
         prepare=[key.prepare],
-        jobs={**announcements.jobs, "mails": mails.run, "web push": web_push.run},
+        jobs={
+            **announcements.jobs,
+            "mails": mails.run,
+            "transactional emails": transactional_emails.run,
+            "web push": web_push.run,
+        },
         close=[outside.aclose],
         sockets=sockets,
         indexes=INDEXES,

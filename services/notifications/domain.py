@@ -27,6 +27,8 @@ ListedKind = Literal[
     "payment-disputed",
     "tickets-sold",
     "tickets-refunded",
+    "refund-failed",
+    "collaboration-invited",
 ]
 Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
 # What is pushed to devices besides what is listed.
@@ -43,6 +45,12 @@ REPLAY = timedelta(days=7)
 REMINDER = timedelta(hours=6)
 # What is of no use once the night has begun.
 URGENT: Final[frozenset[ListedKind]] = frozenset({"event-changed", "event-cancelled", "reminder"})
+# These kinds are always emailed, whatever the user's preferences are.
+TRANSACTIONAL: Final = frozenset(
+    {"order-confirmed", "order-refunded", "payment-failed", "refund-failed"}
+)
+# These kinds are always emailed to users who have tickets for the event.
+TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"})
 PUSHED: Final[frozenset[PushedKind]] = frozenset({*get_args(ListedKind), "message"})
 # What is read or taken back by then is not mailed.
 MAIL_DELAY = timedelta(minutes=5)
@@ -188,13 +196,21 @@ class Subscription(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 class Interest(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """Whether somebody follows an organization, or likes an event: the subject.
 
-    ``creator_id`` is who made the event.
+    ``creator_id`` is who made the event. ``is_order`` marks an interest that comes from an order.
     """
 
     user_id: str
     subject_id: str
     active: bool
     creator_id: str | None = None
+    is_order: bool = False
+
+
+class Profile(msgspec.Struct, frozen=True):
+    """The current name and avatar of a user who has edited their profile."""
+
+    name: str
+    avatar: str
 
 
 class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -225,7 +241,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def is_over(self) -> bool:
-        """Whether it was cancelled or has begun, so that a late invitation is no news."""
+        """Whether it is cancelled or completed, so that a late invitation is no news."""
         return self.status in {"CANCELLED", "COMPLETED"}
 
     def when_and_where(self) -> Mapping[str, str | None]:

@@ -8,6 +8,7 @@ from services.contracts.messages import (
     Block,
     BlockCreated,
     BlockDeleted,
+    CollaboratorInvited,
     EventCancelled,
     EventCompleted,
     EventCreated,
@@ -26,6 +27,7 @@ from services.contracts.messages import (
     OrderConfirmed,
     OrderDisputed,
     OrderRefunded,
+    OrderRefundFailed,
     OrderRejected,
     PrivacyUpdated,
     ReviewAnswerDeleted,
@@ -33,6 +35,7 @@ from services.contracts.messages import (
     ReviewCreated,
     ReviewDeleted,
     UserDeleted,
+    UserUpdated,
 )
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
@@ -41,7 +44,7 @@ from services.kit.multi_pass import MultiPass
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifications import NotificationUseCases
-from services.notifications.domain import Event, Interest, Privacy
+from services.notifications.domain import Event, Interest, Privacy, Profile
 
 
 class UseCases(NamedTuple):
@@ -55,8 +58,9 @@ class UseCases(NamedTuple):
 
 
 subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notifications")
-# Somebody waits for an answer while thousands follow or buy tickets.
-chat_subscriptions = subscriptions.beside("notifications_chat_queue")
+# Chat has its own queue, so that it does not wait behind a rush of sales. It is partitioned by
+# conversation, so that one busy conversation does not delay all the others.
+chat_subscriptions = subscriptions.beside("notifications_chat_queue", partitions=4)
 
 
 @subscriptions.on_batch("notifications_likes_queue", LikeCreated, LikeDeleted)
@@ -92,13 +96,16 @@ async def _interested(
     *,
     delivery: Delivery,
     active: bool = True,
-    reason: str = "",
+    order_id: str = "",
 ) -> None:
     """Keep whether somebody has an interest in something; each reason for one has its own."""
     interests = use_cases.notifications.interests
     if not await interests.deleted(user_id, subject_id):
-        interest = Interest(user_id=user_id, subject_id=subject_id, active=active)
-        await interests.put(f"{user_id}:{subject_id}{reason}", interest, delivery.version)
+        interest = Interest(
+            user_id=user_id, subject_id=subject_id, active=active, is_order=bool(order_id)
+        )
+        key = f"{user_id}:{subject_id}:{order_id}" if order_id else f"{user_id}:{subject_id}"
+        await interests.put(key, interest, delivery.version)
 
 
 @subscriptions.on(BlockCreated, BlockDeleted)
@@ -116,12 +123,14 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
 @subscriptions.on(PrivacyUpdated)
 async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery) -> None:
     """Take back what others were told of somebody who hides it from now on."""
-    privacy = Privacy(hides_likes=message.hides_likes, hides_attendance=message.hides_attendance)
+    # Notifications only ever mention future attendance.
+    hides_attendance = message.hides_attendance or not message.shows_future_attendance
+    privacy = Privacy(hides_likes=message.hides_likes, hides_attendance=hides_attendance)
     await use_cases.notifications.privacy.put(message.user_id, privacy, delivery.version)
     withdraw = use_cases.notifications.notifications.withdraw
     if message.hides_likes:
         await use_cases.likes.hide(message.user_id)
-    if message.hides_attendance:
+    if hides_attendance:
         await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
         await withdraw("friend-goes", message.user_id)
 
@@ -187,11 +196,28 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
         await use_cases.announcements.announcements.stop("friend-goes", *going)
         await use_cases.notifications.notifications.withdraw("friend-goes", *going)
     tell = use_cases.notifications.tell
-    metadata, key = _order(message), delivery.id
+    metadata = _refund(message)
+    key = delivery.id
     await tell("order-refunded", [message.user_id], metadata, message.order_id, key=key)
     if message.creator_id and message.creator_id != message.user_id:
         about = message.event_id, message.order_id
         await tell("tickets-refunded", [message.creator_id], metadata, *about, key=key)
+
+
+@subscriptions.on(OrderRefundFailed)
+async def _refund_failed(
+    use_cases: UseCases, message: OrderRefundFailed, delivery: Delivery
+) -> None:
+    user_ids = sorted({message.user_id, message.creator_id or message.user_id})
+    await use_cases.notifications.tell(
+        "refund-failed", user_ids, _refund(message), message.order_id, key=delivery.id
+    )
+
+
+def _refund(message: OrderRefunded | OrderRefundFailed) -> dict[str, object]:
+    if message.amount is None:
+        return {**_order(message)}
+    return {**_order(message), "amount": message.amount, "currency": message.currency}
 
 
 @subscriptions.on(OrderRejected)
@@ -223,8 +249,7 @@ async def _holds_tickets(
 ) -> None:
     ids = message.user_id, message.event_id
     # Versions count the changes of one order: each has an interest of its own.
-    reason = f":{message.order_id}"
-    await _interested(use_cases, *ids, delivery=delivery, active=active, reason=reason)
+    await _interested(use_cases, *ids, delivery=delivery, active=active, order_id=message.order_id)
     await use_cases.announcements.tell_if_cancelled(message.event_id, message.user_id)
 
 
@@ -264,6 +289,7 @@ async def _written(use_cases: UseCases, message: MessageCreated, _: Delivery) ->
         metadata["eventId"] = message.event_id
     both = message.receiver_id, message.sender_id
     about = message.sender_id, message.message_id
+    await use_cases.notifications.notifications.add_partners(*both)
     await use_cases.notifications.tell("message", both, metadata, *about)
 
 
@@ -339,6 +365,26 @@ async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Del
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
     await use_cases.event_erasure.run_pass(message.event_id)
+
+
+@subscriptions.on(CollaboratorInvited)
+async def _invited(use_cases: UseCases, message: CollaboratorInvited, _: Delivery) -> None:
+    metadata = {
+        "creatorId": message.creator_id,
+        "creatorName": message.creator_name,
+        "eventId": message.event_id,
+        "eventName": message.event_name,
+    }
+    about = message.creator_id, message.event_id
+    await use_cases.notifications.tell(
+        "collaboration-invited", [message.invitee_id], metadata, *about
+    )
+
+
+@subscriptions.on(UserUpdated)
+async def _user_updated(use_cases: UseCases, message: UserUpdated, delivery: Delivery) -> None:
+    profile = Profile(message.name, message.avatar)
+    await use_cases.notifications.profiles.put(message.id, profile, delivery.version)
 
 
 @subscriptions.on(UserDeleted)

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime
 from operator import attrgetter
 
 from msgspec.structs import replace
@@ -27,6 +28,13 @@ class Notifications:
         self.rows: Table[Notification] = Table(database)
         self._numbers: Table[int] = Table(database)
         self._preferences: Table[Preferences] = Table(database)
+        self._partners: Table[bool] = Table(database)
+
+    async def add_partners(self, one: str, other: str) -> None:
+        self._partners[f"{one}:{other}"] = self._partners[f"{other}:{one}"] = True
+
+    async def have_written(self, one: str, other: str) -> bool:
+        return f"{one}:{other}" in self._partners
 
     async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
         stored = []
@@ -49,7 +57,10 @@ class Notifications:
         found = self._listed(user_id, version, unread_only=unread_only)
         return found[asked.offset : asked.offset + asked.limit]
 
-    async def before(self, user_id: str, number: int | None, limit: int) -> Sequence[Notification]:
+    async def before(
+        self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
+    ) -> Sequence[Notification]:
+        del with_blocked  # Blocks are applied by the query, which the storage tests cover.
         found = self._listed(user_id, "v2", unread_only=False)
         return [row for row in found if number is None or row.number < number][:limit]
 
@@ -160,6 +171,10 @@ class Interests(Replica[Interest]):
         found = [one for _, one in self.items() if one.active and one.subject_id == subject_id]
         return sorted(one.user_id for one in found if one.user_id > after)[:limit]
 
+    async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
+        orders = [row for _, row in self.items() if row.is_order and row.subject_id == event_id]
+        return {row.user_id for row in orders if row.active and row.user_id in among}
+
     async def subjects(self, user_id: str) -> Sequence[str]:
         found = [one for _, one in self.items() if one.active and one.user_id == user_id]
         return [one.subject_id for one in found]
@@ -238,3 +253,32 @@ class Sockets:
 
     async def is_online(self, user_id: str) -> bool:
         return any(key[0] == user_id for key in self.heard)
+
+
+class EmailQueue:
+    def __init__(self, database: Database) -> None:
+        self.rows: Table[Notification] = Table(database)
+        self._due: Table[datetime] = Table(database)
+
+    async def add(self, notifications: Sequence[Notification]) -> None:
+        for item in notifications:
+            if item.id not in self.rows:
+                self.rows[item.id] = item
+                self._due[item.id] = item.created_at
+
+    async def known(self, notification_ids: Collection[str]) -> Collection[str]:
+        return [key for key in notification_ids if key in self.rows]
+
+    async def claim(self, now: datetime) -> Notification | None:
+        return next((self.rows[key] for key, due in self._due.items() if due <= now), None)
+
+    async def postpone(self, notification_id: str, until: datetime) -> None:
+        self._due[notification_id] = until
+
+    async def finish(self, notification_id: str) -> None:
+        del self._due[notification_id]
+
+    async def forget_user(self, user_id: str) -> None:
+        for key in [key for key, item in self.rows.items() if item.user_id == user_id]:
+            del self.rows[key]
+            self._due.pop(key, None)

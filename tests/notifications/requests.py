@@ -33,6 +33,24 @@ async def _read(scene: Scene, asked: Asked) -> Call:
     return Call(asked.path.format(notification_id=scene.kept["notification"]))
 
 
+@request("notifications GET /v2/notifications")
+async def _list(scene: Scene, asked: Asked) -> Call:
+    """Put an invitation to a draft on the collaborator's first page; it names the draft."""
+    if asked.caller == "collaborator":
+        invited = scene.people["collaborator"]
+        event_id = await scene.client.create_event(
+            scene.owner, title=scene.secret_title, status="DRAFT", collaboratorIds=[invited.id]
+        )
+
+        async def is_notified() -> bool:
+            page = await scene.client.notifications("GET", asked.path, headers=invited.auth)
+            return event_id in page.text
+
+        await eventually(is_notified)
+        await scene.client.accept_invitation(invited, event_id)
+    return Call(asked.path)
+
+
 @request("notifications DELETE /v2/notifications/devices")
 async def _device(_: Scene, __: Asked) -> Call:
     return Call(

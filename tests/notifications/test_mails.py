@@ -1,7 +1,9 @@
 """Mails: when they are due, what they say, and that each is sent once, by a real mail server."""
 
 import asyncio
+import base64
 import email.policy
+import json
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace
@@ -154,8 +156,8 @@ async def test_news_is_mailed_once_and_together(post: Post) -> None:
     await post.tell("event-changed", "e")
     (mail,) = await post.send(minutes=2)
     assert (mail.to, mail.subject) == ("anna@example.com", "Ci sono 2 novità per te")
-    assert "Notte sta per iniziare: 2 maggio 2026, 22:00 CEST, Teatro" in mail.text
-    assert "<li>Notte è cambiato" in mail.html
+    assert "Notte & <b> sta per iniziare: 2 maggio 2026, 22:00 CEST, Teatro" in mail.text
+    assert "<li>Notte &amp; &lt;b&gt; è cambiato" in mail.html
     assert len(await post.send(days=1)) == 1
     await post.tell("event-cancelled", "e")
     assert len(await post.send(minutes=6)) == 2
@@ -270,7 +272,7 @@ async def test_of_a_dispute_that_is_decided_only_the_outcome_is_mailed(post: Pos
     await post.tell("payment-disputed", "e")
     await post.tell("payment-disputed", "e", outcome="won")
     (mail,) = await post.send(minutes=6)
-    won = Item("i", "payment-disputed", {"eventName": "Notte", "outcome": "won"}, NIGHT)
+    won = Item("i", "payment-disputed", {"eventName": NIGHT.name, "outcome": "won"}, NIGHT)
     assert wording.line(won, "it") in mail.text
     assert mail.subject == "Ci sono 2 novità per te"
 
@@ -315,7 +317,7 @@ async def test_a_crowd_of_sales_hides_no_dispute_before_it(post: Post) -> None:
     for order in range(MAX_ITEMS):
         await post.tell("tickets-sold", f"order {order}", "e")
     (mail,) = await post.send(minutes=6)
-    disputed = Item("i", "payment-disputed", {"eventName": "Notte"}, NIGHT)
+    disputed = Item("i", "payment-disputed", {"eventName": NIGHT.name}, NIGHT)
     assert wording.line(disputed, "it") in mail.text
 
 
@@ -450,3 +452,16 @@ async def test_the_product_mails_that_a_liked_night_is_cancelled(product: Client
 
     await eventually(mailed)
     await database.close()
+
+
+async def test_refreshed_token_reports_verified_email(product: Client) -> None:
+    member = await product.register()
+    keycloak = Keycloak(product, product.http)
+    (account,) = await keycloak.call("GET", f"eventonight/users?exact=true&email={member.email}")
+    await keycloak.call(
+        "PUT", f"eventonight/users/{account['id']}", {**account, "emailVerified": True}
+    )
+    refreshed = await product.users("POST", "/refresh", json={"refreshToken": member.refresh})
+    for token, is_verified in ((member.access, False), (refreshed.json()["accessToken"], True)):
+        claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+        assert claims["email_verified"] is is_verified

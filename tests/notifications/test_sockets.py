@@ -101,7 +101,7 @@ async def test_the_newer_list_is_the_clients_to_read_and_to_choose(
     assert (wrong.status_code, "muted" in wrong.json()["detail"]) == (400, True)
 
 
-async def test_who_is_connected_is_seen(product: Client, two: Two) -> None:
+async def test_presence_is_visible_only_to_conversation_partners(product: Client, two: Two) -> None:
     path = f"/users/{two.member.id}/is-online"
 
     async def online() -> bool:
@@ -109,7 +109,10 @@ async def test_who_is_connected_is_seen(product: Client, two: Two) -> None:
         assert answer.json()["userId"] == two.member.id
         return bool(answer.json()["isOnline"])
 
-    assert await online()
+    assert not await online()
+    assert two.theirs.events("user-online") == two.mine.events("user-online") == []
+    await product.converse(two.member, two.organizer)
+    await eventually(online)
     await two.mine.line.disconnect()
 
     async def gone() -> bool:

@@ -303,7 +303,7 @@ async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], databa
     assert len((await reading.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
     await one["notifications"].after("anna", 0, 9)
     await one["notifications"].newest(["anna"])
-    assert len([line async for line in data.export("anna")]) == 9
+    assert len([line async for line in data.export("anna")]) == 10
     assert len((await reading.newer(ANNA, 9, 1)).items) == 1
     await database.transaction(lambda: LikeUseCases(**one).changed([(like("anna"), 1)]))
     stored: MongoNotifications = one["notifications"]
@@ -401,3 +401,15 @@ async def test_a_kind_of_a_newer_version_hides_no_other(database: Mongo) -> None
     await database["notifications"].update_one({"_id": news[0].id}, {"$set": {"type": "new"}})
     assert [one.number for one in await store.before("zoe", None, 10)] == [2]
     assert [one.number for one in await store.after("zoe", 0, 10)] == [2]
+
+
+async def test_block_suspends_partnership_in_both_directions(
+    replicas: list[dict[str, Any]],
+) -> None:
+    store = replicas[0]["notifications"]
+    await store.add_partners("anna", "club")
+    for version, is_blocked in enumerate((True, False), start=1):
+        await replicas[0]["blocks"].set_block("club", "anna", version, active=is_blocked)
+        for user_id, other_id in (("anna", "club"), ("club", "anna")):
+            assert await store.partners(user_id) == ([] if is_blocked else [other_id])
+            assert await store.have_written(user_id, other_id) is not is_blocked

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from fakes import Blocks, Clock, Database, Intents, Outbox, Replica
 from notifications.fakes import (
     Announcements,
+    EmailQueue,
     Events,
     Interests,
     Notifications,
@@ -20,7 +21,6 @@ from services.contracts.errors import ForbiddenError, NotFoundError
 from services.contracts.messages import (
     AttendanceCreated,
     BlockCreated,
-    BlockDeleted,
     EventCancelled,
     EventCreated,
     EventDeleted,
@@ -84,6 +84,8 @@ class Context:
             announcements=Announcements(self.database),
             blocks=Blocks(self.database),
             privacy=Replica(self.database),
+            profiles=Replica(self.database),
+            email_queue=EmailQueue(self.database),
             subscriptions=Subscriptions(self.database),
             live=self.sockets,
             transaction=self.database.transaction,
@@ -441,7 +443,7 @@ async def test_a_second_dispute_of_an_order_is_told_too(context: Context) -> Non
 
 
 async def test_a_night_concerns_a_buyer_until_the_last_order_is_refunded(context: Context) -> None:
-    ids = {"user_id": "anna", "event_id": "e"}
+    ids: Any = {"user_id": "anna", "event_id": "e"}
     for order_id in "ab":
         await context.told(OrderConfirmed(**ids, order_id=order_id), 1)
     for order_id, keeps in (("a", True), ("b", False)):
@@ -486,6 +488,7 @@ async def test_nothing_is_left_of_who_leaves_and_nothing_comes_late(context: Con
         "interests": 3,
         "blocks": 0,
         "privacy": 0,
+        "profile copies": 0,
         "devices": 0,
     }
     for message in (follow(), like(), WRITTEN, follow("club", "anna")):
@@ -497,14 +500,10 @@ async def test_nothing_is_left_of_who_leaves_and_nothing_comes_late(context: Con
     assert "anna" not in str(context.notifications.notifications.rows)  # type: ignore[attr-defined]
 
 
-async def test_whoever_is_blocked_does_not_see_who_is_here(context: Context) -> None:
+async def test_presence_is_hidden_until_users_have_a_conversation(context: Context) -> None:
     await context.told(like())
-    assert await context.notifications.is_online(ANNA, "club")
-    block = {"blocker_id": "club", "blocked_id": "anna"}
-    await context.told(BlockCreated(**block))
     assert not await context.notifications.is_online(ANNA, "club")
-    assert await context.notifications.is_online(as_caller("bruno"), "club")
-    await context.told(BlockDeleted(**block))
+    await context.told(WRITTEN)
     assert await context.notifications.is_online(ANNA, "club")
 
 

@@ -15,6 +15,7 @@ from services.kit.runtime.clock import local_text
 from services.notifications.application.ports import Ports
 from services.notifications.domain import (
     REMINDER,
+    TRANSACTIONAL_FOR_BUYERS,
     Announcement,
     Event,
     ListedKind,
@@ -86,7 +87,9 @@ class AnnouncementUseCases(Ports):
         if event is not None and event.status == "CANCELLED":
             # With the announcement's id as its key, so that nobody is told twice.
             key = f"{CANCELLED}:{event_id}"
-            await self.tell(CANCELLED, [user_id], _cancellation(event_id, event), key=key)
+            await self.tell(
+                CANCELLED, [user_id], _cancellation(event_id, event), key=key, always_email=True
+            )
 
     async def event_deleted(self, event_id: str) -> None:
         """Forget an event: nobody is told of it any more, but that it was cancelled."""
@@ -130,6 +133,9 @@ class AnnouncementUseCases(Ports):
             notification(one.type, user_id, one.metadata, one.about, at, one.id)
             for user_id in dict.fromkeys(user_ids)
         ]
+        if one.type in TRANSACTIONAL_FOR_BUYERS:
+            buyer_ids = await self.interests.buyers(one.subject_id, user_ids)
+            await self.email_queue.add([item for item in news if item.user_id in buyer_ids])
         if news and one.type == "friend-goes":
             await self._deliver_unless_blocked(news, one.subject_id)
         else:

@@ -23,6 +23,8 @@ class MailUseCases(Deliveries):
     async def send(self, recipient: Recipient) -> bool:
         """Mail somebody what is still news, and return whether there was any."""
         items = await self.news(recipient, recipient.preferences.mailed)
+        sent_separately = await self.email_queue.known([item.id for item in items])
+        items = [item for item in items if item.id not in sent_separately]
         if not items:
             return False
         try:

@@ -130,8 +130,9 @@ class NotificationUseCases(Ports):
         await self.live.end_session(session)
 
     async def is_online(self, caller: Identity, user_id: str) -> bool:
-        """Tell any user whether another one is connected; whoever blocks them never is."""
-        if await self.blocks.between(caller.as_user(), user_id):
+        """Return whether a user is connected. It is False unless the two have a conversation."""
+        caller_id = caller.as_user()
+        if caller_id != user_id and not await self.notifications.have_written(caller_id, user_id):
             return False
         return await self.live.is_online(user_id)
 

@@ -17,6 +17,7 @@ from services.notifications.application.wording import Words
 from services.notifications.domain import (
     CHAT,
     OLDER,
+    TRANSACTIONAL,
     Announcement,
     Event,
     Interest,
@@ -25,6 +26,7 @@ from services.notifications.domain import (
     Notification,
     Preferences,
     Privacy,
+    Profile,
     PushedKind,
     Subscription,
     notification,
@@ -50,7 +52,9 @@ class Notifications(Protocol):
         """Return a part of a user's list, newest first."""
         ...
 
-    async def before(self, user_id: str, number: int | None, limit: int) -> Sequence[Notification]:
+    async def before(
+        self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
+    ) -> Sequence[Notification]:
         """Return what came before a number in a user's newer list, newest first."""
         ...
 
@@ -71,6 +75,14 @@ class Notifications(Protocol):
         Returns:
             how many of those are theirs.
         """
+        ...
+
+    async def add_partners(self, one: str, other: str) -> None:
+        """Record that two users have a conversation."""
+        ...
+
+    async def have_written(self, one: str, other: str) -> bool:
+        """Return whether two users are conversation partners and neither blocks the other."""
         ...
 
     async def has_left(self, user_id: str, session: str) -> bool:
@@ -128,6 +140,10 @@ class Interests(Replica[Interest], Protocol):
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
         """Return who has an interest in a subject, in the order of their ids, after one of them."""
+        ...
+
+    async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
+        """Return which of some users have tickets for an event."""
         ...
 
     async def subjects(self, user_id: str) -> Sequence[str]:
@@ -283,10 +299,47 @@ class Contacts(Protocol):
         ...
 
 
+class EmailQueue(Protocol):
+    """The transactional emails, each stored as a copy of its notification."""
+
+    async def add(self, notifications: Sequence[Notification]) -> None:
+        """Queue an email for each notification that has none yet, in the caller's transaction."""
+        ...
+
+    async def known(self, notification_ids: Collection[str]) -> Collection[str]:
+        """Return which of some notifications have a queued or sent email."""
+        ...
+
+    async def claim(self, now: datetime) -> Notification | None:
+        """Return the next due email, and hide it from other workers for a while."""
+        ...
+
+    async def postpone(self, notification_id: str, until: datetime) -> None: ...
+
+    async def finish(self, notification_id: str) -> None: ...
+
+    async def forget_user(self, user_id: str) -> None: ...
+
+
+class TicketDocuments(Protocol):
+    """The tickets that are attached to order confirmations."""
+
+    async def pdf(self, order_id: str) -> bytes:
+        """Return the valid tickets of an order as a PDF.
+
+        Raises:
+            NotFoundError: the order has no valid tickets.
+            UnavailableError: the ticketing service is unavailable or busy.
+        """
+        ...
+
+
 class Mailer(Protocol):
     """What takes mails."""
 
-    async def send(self, address: str, words: Words, *, stop: str) -> bool:
+    async def send(
+        self, address: str, words: Words, *, stop: str | None, tickets: bytes | None = None
+    ) -> bool:
         """Send a mail, and return whether it was taken: some addresses are refused for good.
 
         Raises:
@@ -342,6 +395,8 @@ class Ports:
     blocks: Blocks
     privacy: Replica[Privacy]
     subscriptions: Subscriptions
+    profiles: Replica[Profile]
+    email_queue: EmailQueue
     live: Live
     transaction: Transaction
     clock: Clock = utc_now
@@ -353,6 +408,7 @@ class Ports:
         metadata: Mapping[str, Any],
         *about: str,
         key: str = "",
+        always_email: bool = False,
     ) -> None:
         """Tell users something; whoever left is told nothing, and nothing of what is deleted.
 
@@ -362,15 +418,17 @@ class Ports:
             metadata: what they are told.
             about: ids of who did it and of what it is about; together they tell it from others.
             key: tells one time from another where each is news.
+            always_email: send a transactional email even if the kind is not transactional.
         """
         gone = await self.interests.deleted(*user_ids, *about)
         if any(one in gone for one in about):
             return
         at = self.clock()
         recipients = [one for one in user_ids if one not in gone and one != NOBODY]
-        await self.deliver(
-            [notification(kind, one, metadata, about, at, key) for one in recipients]
-        )
+        news = [notification(kind, one, metadata, about, at, key) for one in recipients]
+        if always_email or kind in TRANSACTIONAL:
+            await self.email_queue.add(news)
+        await self.deliver(news)
 
     async def deliver(self, news: Sequence[Notification]) -> None:
         """Store what users are told, in the caller's transaction, and have them hear of it."""

@@ -21,11 +21,13 @@ class UserData(Ports):
         # A batch of likes that is under way would not see that they have left.
         await self.notifications.lock("like")
         await self.announcements.remove(user_id)
+        await self.email_queue.forget_user(user_id)
         return Erased(
             removed={
                 "interests": await self.interests.forget(user_id),
                 "blocks": await self.blocks.forget_user(user_id),
                 "privacy": await self.privacy.delete(user_id),
+                "profile copies": await self.profiles.delete(user_id),
                 "devices": await self.subscriptions.forget(user_id),
                 "notifications": await self.notifications.forget_user(user_id),
             }
@@ -35,7 +37,7 @@ class UserData(Ports):
         """Return what is held of a person."""
         yield Section(name="notifications", about="What you were told, newest first.")
         number = None
-        while found := await self.notifications.before(user_id, number, PAGE):
+        while found := await self.notifications.before(user_id, number, PAGE, with_blocked=True):
             number = found[-1].number
             for one in found:
                 when = {"createdAt": instant_text(one.created_at), "read": one.read}
@@ -50,6 +52,9 @@ class UserData(Ports):
         yield Section(name="privacy", about="What others are not told of you.")
         if privacy := await self.privacy.get(user_id):
             yield Item(msgspec.to_builtins(privacy))
+        yield Section(name="profile copies", about="Your name and avatar in others' notifications.")
+        if profile := await self.profiles.get(user_id):
+            yield Item(msgspec.to_builtins(profile))
         yield Section(name="devices", about="Where news is pushed to.")
         for device in await self.subscriptions.of(user_id):
             yield Item({"endpoint": device.endpoint})

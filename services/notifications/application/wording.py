@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 
 import msgspec
 from babel.dates import format_date
+from babel.numbers import format_currency
 
 from services.notifications.domain import GROUPED, Event, Kind
 
@@ -87,11 +88,11 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Tes billets pour {eventName} sont prêts : {when}{where}",
     },
     "order-refunded": {
-        "en": "A refund for {eventName}: your tickets show what is still valid",
-        "it": "Un rimborso per {eventName}: nei tuoi biglietti vedi quali restano validi",
-        "de": "Eine Erstattung für {eventName}: Unter deinen Tickets siehst du, was noch gilt",
-        "es": "Un reembolso de {eventName}: en tus entradas ves cuáles siguen siendo válidas",
-        "fr": "Un remboursement pour {eventName} : tes billets indiquent ce qui reste valable",
+        "en": "Your refund for {eventName}",
+        "it": "Il tuo rimborso per {eventName}",
+        "de": "Deine Erstattung für {eventName}",
+        "es": "Tu reembolso de {eventName}",
+        "fr": "Ton remboursement pour {eventName}",
     },
     "payment-failed": {
         "en": "Your payment for {eventName} failed: the order is cancelled",
@@ -121,6 +122,20 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "es": "Se han reembolsado entradas de {eventName} desde el proveedor de pagos",
         "fr": "Des billets pour {eventName} ont été remboursés chez le prestataire de paiement",
     },
+    "refund-failed": {
+        "en": "A refund for {eventName} failed",
+        "it": "Un rimborso per {eventName} non è riuscito",
+        "de": "Eine Erstattung für {eventName} ist fehlgeschlagen",
+        "es": "Un reembolso de {eventName} ha fallado",
+        "fr": "Un remboursement pour {eventName} a échoué",
+    },
+    "collaboration-invited": {
+        "en": "{creatorName} invited you to co-host an event",
+        "it": "{creatorName} ti ha invitato a collaborare a un evento",
+        "de": "{creatorName} lädt dich als Mitveranstalter ein",
+        "es": "{creatorName} te ha invitado a coorganizar un evento",
+        "fr": "{creatorName} t'invite à co-organiser un événement",
+    },
     "reminder": {
         "en": "{eventName} begins soon: {when}{where}",
         "it": "{eventName} sta per iniziare: {when}{where}",
@@ -144,6 +159,52 @@ OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
         "de": "Über die angefochtene Zahlung für {eventName} ist entschieden: Sie geht zurück",
         "es": "La disputa de un pago de {eventName} está resuelta: el banco lo ha devuelto",
         "fr": "La contestation d'un paiement pour {eventName} est close : la banque l'a annulé",
+    },
+}
+# Replaces the line of a refund when no money is involved.
+TICKETS_CANCELLED: Final = {
+    "en": "Tickets for {eventName} were cancelled",
+    "it": "Biglietti annullati per {eventName}",
+    "de": "Tickets für {eventName} wurden storniert",
+    "es": "Se han anulado entradas de {eventName}",
+    "fr": "Des billets pour {eventName} ont été annulés",
+}
+# The second paragraph of a transactional email.
+DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
+    "order-confirmed": {
+        "en": "Your tickets are attached. Show the QR code at the door.",
+        "it": "Trovi i biglietti in allegato. Mostra il codice QR all'ingresso.",
+        "de": "Deine Tickets findest du im Anhang. Zeig den QR-Code am Einlass vor.",
+        "es": "Te adjuntamos tus entradas. Muestra el código QR en la puerta.",
+        "fr": "Tes billets sont en pièce jointe. Présente le QR code à l'entrée.",
+    },
+    "order-refunded": {
+        "en": "We are refunding {amount} to your original payment method.",
+        "it": "Ti rimborsiamo {amount} sul metodo di pagamento originale.",
+        "de": "Wir erstatten dir {amount} über deine ursprüngliche Zahlungsart.",
+        "es": "Te reembolsaremos {amount} en tu método de pago original.",
+        "fr": "Nous te remboursons {amount} sur ton moyen de paiement d'origine.",
+    },
+    "refund-failed": {
+        "en": "Still owed: {amount}. Open the order to retry the refund.",
+        "it": "Importo ancora dovuto: {amount}. Apri l'ordine per riprovare il rimborso.",
+        "de": "Offener Betrag: {amount}. Öffne die Bestellung, um es erneut zu versuchen.",
+        "es": "Importe pendiente: {amount}. Abre el pedido para reintentar el reembolso.",
+        "fr": "Montant restant dû : {amount}. Ouvre la commande pour relancer le remboursement.",
+    },
+    "event-changed": {
+        "en": "Your tickets remain valid.",
+        "it": "I tuoi biglietti restano validi.",
+        "de": "Deine Tickets bleiben gültig.",
+        "es": "Tus entradas siguen siendo válidas.",
+        "fr": "Tes billets restent valables.",
+    },
+    "event-cancelled": {
+        "en": "Paid tickets are refunded automatically to your original payment method.",
+        "it": "I biglietti pagati sono rimborsati automaticamente sul metodo di pagamento usato.",
+        "de": "Bezahlte Tickets werden automatisch über deine ursprüngliche Zahlungsart erstattet.",
+        "es": "Las entradas pagadas se reembolsan automáticamente en tu método de pago original.",
+        "fr": "Les billets payés sont remboursés automatiquement sur ton moyen de paiement.",
     },
 }
 SEVERAL: Final = {
@@ -223,6 +284,8 @@ def line(item: Item, language: str) -> str:
     place = event.location_name, event.location_address
     names["where"] = "".join(f", {part}" for part in place if part)
     words = OUTCOMES.get(names.get("outcome", "")) or LINES.get(item.kind, {FALLBACK: MESSAGE})
+    if item.kind == "order-refunded" and item.metadata.get("amount") == 0:
+        words = TICKETS_CANCELLED
     return said(words, language).format_map(_Names(names))
 
 
@@ -255,6 +318,32 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
             f'<!doctype html><html lang="{_known(language)}"><body style="font-family:sans-serif">'
             f'<ul>{listed}</ul><p><a href="{escape(app)}">{opens}</a></p>'
             f'<p style="font-size:small"><a href="{escape(stop)}">{stops}</a></p></body></html>'
+        ),
+    )
+
+
+def transactional_email(item: Item, language: str, app_url: str) -> Words:
+    """Return the email about an order or a booked event. `app_url` ends in a slash."""
+    locale = _known(language)
+    metadata = item.metadata
+    paragraphs = [line(item, language)]
+    details = said(DETAILS[item.kind], language) if item.kind in DETAILS else ""
+    if metadata.get("amount"):
+        amount = format_currency(metadata["amount"], metadata["currency"], locale=locale)
+        paragraphs.append(details.format(amount=amount))
+    elif details and "{amount}" not in details:
+        paragraphs.append(details)
+    order_id = metadata.get("orderId")
+    path = f"orders/{order_id}" if order_id else f"events/{metadata['eventId']}"
+    url = f"{app_url}{locale}/{path}"
+    label = said(OPEN, language)
+    body = "".join(f"<p>{escape(paragraph)}</p>" for paragraph in paragraphs)
+    return Words(
+        subject=paragraphs[0][:MAX_SUBJECT],
+        text="\n\n".join([*paragraphs, f"{label}: {url}\n"]),
+        html=(
+            f'<!doctype html><html lang="{locale}"><body style="font-family:sans-serif">'
+            f'{body}<p><a href="{escape(url)}">{label}</a></p></body></html>'
         ),
     )
 

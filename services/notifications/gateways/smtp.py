@@ -47,8 +47,16 @@ class SmtpMailer:
         self._sender = settings.mail_sender
         self._sender_name = settings.mail_sender_name
 
-    async def send(self, address: str, words: Words, *, stop: str) -> bool:
-        """Send a mail, and return whether it was taken: some addresses are refused for good.
+    async def send(
+        self, address: str, words: Words, *, stop: str | None, tickets: bytes | None = None
+    ) -> bool:
+        """Send an email. Return False if the address is rejected permanently.
+
+        Args:
+            address: the recipient.
+            words: the subject and body.
+            stop: the unsubscribe URL, or None for a transactional email.
+            tickets: a PDF to attach.
 
         Raises:
             UnavailableError: it may be taken later.
@@ -56,6 +64,8 @@ class SmtpMailer:
         if not self._host:
             return False
         message = self._message(address, words, stop)
+        if tickets is not None:
+            message.add_attachment(tickets, "application", "pdf", filename="tickets.pdf")
         try:
             await asyncio.to_thread(self._hand_over, message)
         except smtplib.SMTPRecipientsRefused as error:
@@ -68,7 +78,7 @@ class SmtpMailer:
             raise UnavailableError("the mail server does not take mails") from error
         return True
 
-    def _message(self, address: str, words: Words, stop: str) -> EmailMessage:
+    def _message(self, address: str, words: Words, stop: str | None) -> EmailMessage:
         message = EmailMessage(policy.default.clone(refold_source="none", cte_type="7bit"))
         message["From"] = formataddr((self._sender_name, self._sender))
         message["To"] = _with_ascii_domain(address)
@@ -80,8 +90,9 @@ class SmtpMailer:
         message["Message-ID"] = make_msgid(domain=self._sender.rpartition("@")[2])
         # RFC 8058: programs ask the address themselves, with POST. Raw, because folding would turn
         # an address that is longer than a line into encoded words.
-        message.set_raw("List-Unsubscribe", f"<{stop}>")
-        message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
+        if stop is not None:
+            message.set_raw("List-Unsubscribe", f"<{stop}>")
+            message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
         message["Auto-Submitted"] = "auto-generated"
         message.set_content(words.text)
         message.add_alternative(words.html, subtype="html")

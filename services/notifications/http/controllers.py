@@ -98,7 +98,7 @@ class NotificationController(Controller):
     async def is_online(
         self, user_id: FromPath[str], caller: Caller, notifications: Notifications
     ) -> OnlineStatus:
-        """Tell whether a user has a socket on any replica."""
+        """Return whether a conversation partner is connected. Other users appear offline."""
         return OnlineStatus(user_id, await notifications.is_online(caller, user_id))
 
 

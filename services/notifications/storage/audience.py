@@ -45,6 +45,16 @@ class MongoInterests(MongoReplica[Interest]):
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session())
         return [row["userId"] async for row in rows.sort("userId").limit(limit)]
 
+    async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
+        """Return which of some users have tickets for an event."""
+        query = {
+            "subjectId": event_id,
+            "active": True,
+            "userId": {"$in": list(among)},
+            "isOrder": True,
+        }
+        return await self._rows.distinct("userId", query, session=mongo.session())
+
     async def subjects(self, user_id: str) -> Sequence[str]:
         """Return whom somebody follows and what they like."""
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})

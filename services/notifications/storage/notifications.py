@@ -33,9 +33,13 @@ from services.notifications.domain import (
 )
 from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
+from services.notifications.storage.current_names import CurrentNames
 from services.notifications.storage.subscriptions import MongoSubscriptions
 
 COLLECTION = "notifications"
+# One document for each pair of users who have a conversation.
+PARTNERS = "partners"
+MAX_PARTNERS = 10_000
 REMOVALS, BOOKMARKS, ENDED, LOCKS = "removals", "bookmarks", "ended_sessions", "locks"
 # For so long after its last sign of life, a page of an older client goes on where it was.
 ABSENCE = timedelta(seconds=30)
@@ -58,6 +62,7 @@ INDEXES: mongo.Indexes = {
         IndexModel("about"),
         IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
     ],
+    PARTNERS: [IndexModel("userIds")],
     BOOKMARKS: [
         IndexModel("session"),
         IndexModel("seenAt", expireAfterSeconds=int(ABSENCE.total_seconds()), name="expiry"),
@@ -81,6 +86,8 @@ class MongoNotifications:
         self._ended = database[ENDED]
         self._ended_read_at = clock()
         self._locks = database[LOCKS]
+        self._partners = database[PARTNERS]
+        self._current_names = CurrentNames(database)
         self._has_ended = mongo.SharedRead(self._find_ended)
         self._tombstones = Tombstones(database)
         self._blocks = MongoBlocks(database)
@@ -128,7 +135,8 @@ class MongoNotifications:
         """Return what came after a number, in order."""
         query: Document = {"userId": user_id, "number": {"$gt": number}, **KNOWN}
         rows = self._rows.find(query).sort("number", ASCENDING).limit(limit)
-        return [push(from_document(row, Notification)) async for row in rows]
+        stored = [from_document(row, Notification) async for row in rows]
+        return [push(notification) for notification in await self._current_names.apply(stored)]
 
     async def has_left(self, user_id: str, session: str) -> bool:
         """Tell whether an account was deleted, or a session ended: a token may outlive both."""
@@ -153,17 +161,32 @@ class MongoNotifications:
         self._ended_read_at = now
         return found
 
-    async def apart(self, user_id: str) -> Collection[str]:
-        """Return whom somebody blocks, and who blocks them."""
-        return [block.other(user_id) for block in await self._blocks.of(user_id)]
+    async def add_partners(self, one: str, other: str) -> None:
+        """Record that two users have a conversation, unless one of the accounts was deleted."""
+        query = _pair(one, other)
+        is_known = await self._partners.find_one(query, session=mongo.session()) is not None
+        if not is_known and not await self._tombstones.among([one, other]):
+            change = {"$set": {"userIds": [one, other]}}
+            await self._partners.update_one(query, change, upsert=True, session=mongo.session())
+
+    async def partners(self, user_id: str) -> Collection[str]:
+        """Return the IDs of a user's conversation partners, except where a block applies."""
+        rows = self._partners.find({"userIds": user_id}).limit(MAX_PARTNERS)
+        user_ids = {partner_id async for row in rows for partner_id in row["userIds"]}
+        blocks = await self._blocks.of(user_id) if user_ids else ()
+        return sorted(user_ids - {user_id, *(block.other(user_id) for block in blocks)})
 
     async def have_written(self, one: str, other: str) -> bool:
-        """Tell whether two users have written to each other within a week, and none blocks."""
+        """Return whether two users are conversation partners and neither blocks the other."""
         if await self._blocks.between(one, other):
             return False
-        both = [{"about": one, "userId": other}, {"about": other, "userId": one}]
-        query = {"type": "message", "$or": both}
-        return await self._rows.find_one(query, {"_id": 1}) is not None
+        return await self._partners.find_one(_pair(one, other)) is not None
+
+    async def _not_from_blocked(self, user_id: str) -> Document:
+        """Return the condition that hides notifications about the users whom a user blocks."""
+        blocks = await self._blocks.of(user_id)
+        blocked_ids = [block.blocked_id for block in blocks if block.blocker_id == user_id]
+        return {"$nor": [{"about": {"$in": blocked_ids}}]} if blocked_ids else {}
 
     async def keep_bookmarks(self, changes: Changes) -> None:
         """Store or remove the bookmarks of sockets."""
@@ -189,22 +212,29 @@ class MongoNotifications:
     ) -> Sequence[Notification]:
         """Return a part of a user's list, newest first."""
         query = _listed(user_id, version, unread_only=unread_only)
+        query |= await self._not_from_blocked(user_id)
         return await self._newest(query, asked.limit, asked.offset)
 
-    async def before(self, user_id: str, number: int | None, limit: int) -> Sequence[Notification]:
+    async def before(
+        self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
+    ) -> Sequence[Notification]:
         """Return what came before a number in a user's newer list, newest first."""
         query = _listed(user_id, "v2") | KNOWN
+        if not with_blocked:
+            query |= await self._not_from_blocked(user_id)
         if number is not None:
             query["number"] = {"$lt": number}
         return await self._newest(query, limit)
 
     async def _newest(self, query: Document, limit: int, offset: int = 0) -> Sequence[Notification]:
         rows = self._rows.find(query).sort("number", DESCENDING).skip(offset).limit(limit)
-        return [from_document(row, Notification) async for row in rows]
+        stored = [from_document(row, Notification) async for row in rows]
+        return await self._current_names.apply(stored)
 
     async def count(self, user_id: str, version: List, *, unread_only: bool = False) -> int:
         """Return how many are in a user's list."""
         query = _listed(user_id, version, unread_only=unread_only)
+        query |= await self._not_from_blocked(user_id)
         return await self._rows.count_documents(query)
 
     async def mark_read(
@@ -221,6 +251,7 @@ class MongoNotifications:
             how many of those are theirs.
         """
         query = _listed(user_id, version, unread_only=ids is None)
+        query |= await self._not_from_blocked(user_id)
         if newest is not None:
             query["number"] = {"$lte": newest}
         if ids is not None:
@@ -272,6 +303,7 @@ class MongoNotifications:
     async def forget_user(self, user_id: str) -> int:
         """Remove what names somebody or was told to them, by `write_budget`; return how many."""
         await self._readers.delete_one({"_id": user_id}, session=mongo.session())
+        await mongo.delete_within_budget(self._partners, {"userIds": user_id})
         return await mongo.delete_within_budget(self._rows, _of(user_id))
 
     async def remove(self, about: str | Document) -> None:
@@ -310,6 +342,10 @@ class MongoNotifications:
         ids = [row["_id"] async for row in rows]
         done = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
         return done.deleted_count
+
+
+def _pair(one: str, other: str) -> Document:
+    return {"_id": ":".join(sorted((one, other)))}
 
 
 def _of(about: str | Document) -> Document:

@@ -3,10 +3,17 @@
 from typing import TypedDict
 
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks, MongoReplica
-from services.notifications.domain import Privacy
-from services.notifications.storage import audience, channels, notifications, subscriptions
+from services.kit.storage.replica import BLOCK_INDEXES, PEOPLE, MongoBlocks, MongoReplica
+from services.notifications.domain import Privacy, Profile
+from services.notifications.storage import (
+    audience,
+    channels,
+    email_queue,
+    notifications,
+    subscriptions,
+)
 from services.notifications.storage.audience import MongoAnnouncements, MongoEvents, MongoInterests
+from services.notifications.storage.email_queue import MongoEmailQueue
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.subscriptions import MongoSubscriptions
 
@@ -14,6 +21,7 @@ INDEXES: Indexes = {
     **notifications.INDEXES,
     **audience.INDEXES,
     **channels.INDEXES,
+    **email_queue.INDEXES,
     **subscriptions.INDEXES,
     **BLOCK_INDEXES,
 }
@@ -29,6 +37,8 @@ class Stores(TypedDict):
     blocks: MongoBlocks
     privacy: MongoReplica[Privacy]
     subscriptions: MongoSubscriptions
+    profiles: MongoReplica[Profile]
+    email_queue: MongoEmailQueue
 
 
 def stores(database: Mongo) -> Stores:
@@ -41,4 +51,6 @@ def stores(database: Mongo) -> Stores:
         "blocks": MongoBlocks(database),
         "privacy": MongoReplica(database, "privacy", Privacy),
         "subscriptions": MongoSubscriptions(database),
+        "profiles": MongoReplica(database, PEOPLE, Profile),
+        "email_queue": MongoEmailQueue(database),
     }
