@@ -891,10 +891,11 @@ spec:
                         type: boolean
                         default: false
                       passwordPolicy:
-                        description: Keycloak's policy text.
+                        description: Keycloak's password policy. With the bundled Keycloak, the chart
+                          requires 8 characters and adds a list of common passwords.
                         type: string
                         maxLength: 512
-                        default: length(8) and maxLength(255) and digits(1) and lowerCase(1) and specialChars(1)
+                        default: length(12) and maxLength(255) and notUsername and notEmail
                       tokens:
                         description: Lifetimes.
                         type: object
@@ -1007,8 +1008,7 @@ spec:
                       verifyEmail: false
                       otpRequired: false
                       bruteForceProtected: false
-                      passwordPolicy: length(8) and maxLength(255) and digits(1) and lowerCase(1) and
-                        specialChars(1)
+                      passwordPolicy: length(12) and maxLength(255) and notUsername and notEmail
                       tokens:
                         accessTokenLifespan: 3600
                         sessionIdleTimeout: 28800
@@ -1486,6 +1486,38 @@ spec:
                 - rule: (self.provider == 'simulated') == has(self.url)
                   message: 'url is that of the simulation: expected with provider simulated, and only
                     then'
+              abuseProtection:
+                description: Limits on what one account can do.
+                type: object
+                properties:
+                  requireVerifiedEmail:
+                    description: Whether buying tickets and offering paid tickets need a verified email
+                      address. Verification needs identity.realm.mail.
+                    type: boolean
+                    default: true
+                  messagesPer10Seconds:
+                    description: Chat messages that a user can send or edit.
+                    type: integer
+                    minimum: 1
+                    maximum: 1000000
+                    default: 30
+                  conversationsPerHour:
+                    description: Conversations that a user can start.
+                    type: integer
+                    minimum: 1
+                    maximum: 1000000
+                    default: 20
+                  unansweredMessagesPerDay:
+                    description: Messages in one conversation without a reply.
+                    type: integer
+                    minimum: 1
+                    maximum: 1000000
+                    default: 30
+                default:
+                  requireVerifiedEmail: true
+                  messagesPer10Seconds: 30
+                  conversationsPerHour: 20
+                  unansweredMessagesPerDay: 30
               wallet:
                 description: Tickets in Apple Wallet.
                 type: object

@@ -93,7 +93,7 @@ spec:
         strategy: at-least-once
     - name: notifications_chat_queue
       owner: notifications
-      partitions: 1
+      partitions: 4
       deliveryLimit: 10
       deadLetter:
         exchange: eventonight.dlx
@@ -179,6 +179,9 @@ spec:
       queue: media_queue
       routingKey: chat.message.deleted
     - exchange: eventonight
+      queue: media_queue
+      routingKey: event.published
+    - exchange: eventonight
       queue: interactions_queue
       routingKey: user.created
     - exchange: eventonight
@@ -226,6 +229,18 @@ spec:
     - exchange: eventonight
       queue: chat_queue
       routingKey: interactions.block.deleted
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: interactions.follow.created
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: interactions.follow.deleted
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.order.confirmed
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.order.refunded
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: user.created
@@ -288,6 +303,9 @@ spec:
       routingKey: payments.order.refunded
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.order.refund-failed
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.rejected
     - exchange: eventonight
       queue: notifications_queue
@@ -313,6 +331,12 @@ spec:
     - exchange: eventonight
       queue: notifications_queue
       routingKey: event.deleted
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: event.collaborator.invited
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: user.updated
     - exchange: eventonight
       queue: notifications_queue
       routingKey: user.deleted

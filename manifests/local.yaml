@@ -89,7 +89,7 @@ spec:
         strategy: at-least-once
     - name: notifications_chat_queue
       owner: notifications
-      partitions: 1
+      partitions: 4
       deliveryLimit: 10
       deadLetter:
         exchange: eventonight.dlx
@@ -175,6 +175,9 @@ spec:
       queue: media_queue
       routingKey: chat.message.deleted
     - exchange: eventonight
+      queue: media_queue
+      routingKey: event.published
+    - exchange: eventonight
       queue: interactions_queue
       routingKey: user.created
     - exchange: eventonight
@@ -222,6 +225,18 @@ spec:
     - exchange: eventonight
       queue: chat_queue
       routingKey: interactions.block.deleted
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: interactions.follow.created
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: interactions.follow.deleted
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.order.confirmed
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.order.refunded
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: user.created
@@ -284,6 +299,9 @@ spec:
       routingKey: payments.order.refunded
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.order.refund-failed
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.rejected
     - exchange: eventonight
       queue: notifications_queue
@@ -309,6 +327,12 @@ spec:
     - exchange: eventonight
       queue: notifications_queue
       routingKey: event.deleted
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: event.collaborator.invited
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: user.updated
     - exchange: eventonight
       queue: notifications_queue
       routingKey: user.deleted
@@ -387,6 +411,7 @@ spec:
       applicationURL: http://localhost:8080/
       loginTheme: eventonight
       accountTheme: eventonight
+      passwordPolicy: length(8) and maxLength(255) and notUsername and notEmail and passwordBlacklist(common.txt)
       mail:
         host: 127.0.0.1
         port: 1025
@@ -433,6 +458,8 @@ spec:
   cache:
     url: redis://127.0.0.1:6379/0
     secretRef: {name: redis}
+  abuseProtection:
+    requireVerifiedEmail: false
   payments:
     provider: simulated
     url: http://127.0.0.1:8090

@@ -287,3 +287,6 @@ memberAntiAffinity: Required
 # Of all pods, those of the services too.
 nodeSelector: {}
 tolerations: []
+
+# Overrides of spec.abuseProtection (see docs/crd.md). requireVerifiedEmail is true unless the demo is seeded.
+abuseProtection: {}

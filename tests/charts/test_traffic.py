@@ -53,6 +53,8 @@ WANTED = {
     ("users", "ticketing", 9050),
     ("users", "notifications", 9060),
     ("ticketing", "events", 9010),
+    ("events", "ticketing", 9050),
+    ("notifications", "ticketing", 9050),
     ("ticketing", "payments", 8090),
     ("payments", "ticketing", 9050),
     ("gateway", "payments", 8090),

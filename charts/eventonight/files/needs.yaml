@@ -9,6 +9,7 @@ events:
 - media
 - mongodb
 - rabbitmq
+- ticketing
 interactions:
 - keycloak
 - mongodb
@@ -22,6 +23,7 @@ notifications:
 - mongodb
 - rabbitmq
 - redis
+- ticketing
 - users
 ticketing:
 - events

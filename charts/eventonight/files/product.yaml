@@ -91,7 +91,7 @@ messaging:
       strategy: at-least-once
   - name: notifications_chat_queue
     owner: notifications
-    partitions: 1
+    partitions: 4
     deliveryLimit: 10
     deadLetter:
       exchange: eventonight.dlx
@@ -177,6 +177,9 @@ messaging:
     queue: media_queue
     routingKey: chat.message.deleted
   - exchange: eventonight
+    queue: media_queue
+    routingKey: event.published
+  - exchange: eventonight
     queue: interactions_queue
     routingKey: user.created
   - exchange: eventonight
@@ -224,6 +227,18 @@ messaging:
   - exchange: eventonight
     queue: chat_queue
     routingKey: interactions.block.deleted
+  - exchange: eventonight
+    queue: chat_queue
+    routingKey: interactions.follow.created
+  - exchange: eventonight
+    queue: chat_queue
+    routingKey: interactions.follow.deleted
+  - exchange: eventonight
+    queue: chat_queue
+    routingKey: payments.order.confirmed
+  - exchange: eventonight
+    queue: chat_queue
+    routingKey: payments.order.refunded
   - exchange: eventonight
     queue: ticketing_queue
     routingKey: user.created
@@ -286,6 +301,9 @@ messaging:
     routingKey: payments.order.refunded
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.order.refund-failed
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: payments.order.rejected
   - exchange: eventonight
     queue: notifications_queue
@@ -311,6 +329,12 @@ messaging:
   - exchange: eventonight
     queue: notifications_queue
     routingKey: event.deleted
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: event.collaborator.invited
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: user.updated
   - exchange: eventonight
     queue: notifications_queue
     routingKey: user.deleted

@@ -158,6 +158,7 @@ spec:
         {{- end }}
         - {name: data, mountPath: /opt/keycloak/data}
         - {name: theme, mountPath: /opt/keycloak/themes/eventonight, readOnly: true}
+        - {name: password-blacklists, mountPath: /opt/keycloak/data/password-blacklists, readOnly: true}
         - {name: tmp, mountPath: /tmp}
         {{- if $ca }}
         - {name: postgres-ca, mountPath: /run/secrets/postgres, readOnly: true}
@@ -174,6 +175,8 @@ spec:
       {{- end }}
       - name: data
         emptyDir: {sizeLimit: 256Mi}
+      - name: password-blacklists
+        configMap: {name: keycloak-password-blacklists}
       - name: theme
         configMap:
           name: keycloak-theme
@@ -194,6 +197,13 @@ data:
   {{ trimPrefix "files/themes/eventonight/" $path | replace "/" "." }}: |
     {{- toString $content | nindent 4 }}
   {{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "etn.meta" (list . "keycloak-password-blacklists") | nindent 2 }}
+binaryData:
+  common.txt: {{ .Files.Get "files/password-blacklists/common.txt" | b64enc }}
 ---
 {{ include "etn.budget" $part }}
 {{- end }}

@@ -72,6 +72,8 @@ spec:
       {{- end }}
       {{- $realm := dict "applicationURL" (printf "%s://%s/" $v.scheme $v.host) "mail" $mail }}
       {{- if $v.keycloak.enabled }}{{ $_ := merge $realm (dict "loginTheme" "eventonight" "accountTheme" "eventonight") }}{{ end }}
+      {{- /* Only the bundled Keycloak has the list of common passwords. */}}
+      {{- if $v.keycloak.enabled }}{{ $_ := set $realm "passwordPolicy" "length(8) and maxLength(255) and notUsername and notEmail and passwordBlacklist(common.txt)" }}{{ end }}
       {{- toYaml (mergeOverwrite $realm (deepCopy $v.realm)) | nindent 6 }}
     {{- $identity := toYaml $product.identity }}
     {{- if not $v.keycloak.enabled }}
@@ -104,6 +106,9 @@ spec:
     {{- include "etn.ca" $v.s3.external | nindent 4 }}
     bucket: {{ $v.s3.bucket }}
     secretRef: {name: {{ include "etn.secret" (list . "s3") }}}
+  {{- /* The demo accounts have no verified addresses. */}}
+  abuseProtection:
+    {{- toYaml (mergeOverwrite (dict "requireVerifiedEmail" (not $v.seed.enabled)) (deepCopy $v.abuseProtection)) | nindent 4 }}
   payments:
     provider: {{ $v.payments.provider }}
     {{- if eq $v.payments.provider "simulated" }}

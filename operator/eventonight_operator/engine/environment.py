@@ -80,6 +80,7 @@ def variables_for(
         *_broker(spec, name),
         *_database(spec, name, namespace),
         *_client(spec, name),
+        *_abuse_protection(spec),
         *(_object_store(spec) if "objectStore" in service.needs else ()),
         *(_mail(spec) if "mail" in service.needs else ()),
         *(_payments(spec) if "payments" in service.needs else ()),
@@ -240,6 +241,16 @@ def _mail_login(reference: SecretRef) -> list[Variable]:
     return [
         Variable("SMTP_USERNAME", secret=reference.name, key="username"),
         Variable("SMTP_PASSWORD", secret=reference.name, key="password"),
+    ]
+
+
+def _abuse_protection(spec: Spec) -> list[Variable]:
+    limits = spec.abuse_protection
+    return [
+        Variable("REQUIRE_VERIFIED_EMAIL", str(limits.require_verified_email).lower()),
+        Variable("MESSAGES_PER_10_SECONDS", str(limits.messages_per_10_seconds)),
+        Variable("CONVERSATIONS_PER_HOUR", str(limits.conversations_per_hour)),
+        Variable("UNANSWERED_MESSAGES_PER_DAY", str(limits.unanswered_messages_per_day)),
     ]
 
 

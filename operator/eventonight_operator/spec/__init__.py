@@ -144,6 +144,27 @@ class Payments(Camel, frozen=True, kw_only=True, rename="camel"):
     ) = None
 
 
+class AbuseProtection(Camel, frozen=True, kw_only=True, rename="camel"):
+    """Limits on what one account can do."""
+
+    require_verified_email: Annotated[
+        bool,
+        Meta(
+            description="Whether buying tickets and offering paid tickets need a verified email "
+            "address. Verification needs identity.realm.mail."
+        ),
+    ] = True
+    messages_per_10_seconds: Annotated[
+        int, Meta(ge=1, le=1_000_000, description="Chat messages that a user can send or edit.")
+    ] = 30
+    conversations_per_hour: Annotated[
+        int, Meta(ge=1, le=1_000_000, description="Conversations that a user can start.")
+    ] = 20
+    unanswered_messages_per_day: Annotated[
+        int, Meta(ge=1, le=1_000_000, description="Messages in one conversation without a reply.")
+    ] = 30
+
+
 class Wallet(Camel, frozen=True, kw_only=True, rename="camel"):
     """Tickets in Apple Wallet."""
 
@@ -232,6 +253,9 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
     object_store: Annotated[ObjectStore, Meta(description="S3.")]
     cache: Annotated[Cache, Meta(description="Redis; without it none is used.")] | None = None
     payments: Annotated[Payments, Meta(description="Payments.")] = Payments()
+    abuse_protection: Annotated[
+        AbuseProtection, Meta(description="Limits on what one account can do.")
+    ] = AbuseProtection()
     wallet: (
         Annotated[Wallet, Meta(description="Apple Wallet; without it there are no passes.")] | None
     ) = None

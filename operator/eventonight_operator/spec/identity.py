@@ -19,7 +19,7 @@ from eventonight_operator.spec.value_types import (
 )
 
 # The services sign nobody in with a longer password, so Keycloak's own pages must not take one.
-PASSWORD_POLICY = "length(8) and maxLength(255) and digits(1) and lowerCase(1) and specialChars(1)"  # noqa: S105 - a rule
+PASSWORD_POLICY = "length(12) and maxLength(255) and notUsername and notEmail"  # noqa: S105 - a rule
 # The roles that Keycloak's client realm-management has.
 RealmManagementRole = Literal[
     "create-client",
@@ -129,7 +129,13 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
             "passwords, for its owner too; users slows down whoever guesses in any case."
         ),
     ] = False
-    password_policy: Annotated[Text, Meta(description="Keycloak's policy text.")] = PASSWORD_POLICY
+    password_policy: Annotated[
+        Text,
+        Meta(
+            description="Keycloak's password policy. With the bundled Keycloak, the chart requires "
+            "8 characters and adds a list of common passwords."
+        ),
+    ] = PASSWORD_POLICY
     tokens: Annotated[Tokens, Meta(description="Lifetimes.")] = Tokens()
     mail: Annotated[Mail, Meta(description="Outgoing mail.")] | None = None
     application_url: (
