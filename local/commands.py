@@ -26,7 +26,7 @@ from local.portal import tonight
 from local.running import CLEAR_SECONDS, DOWN_SECONDS
 from local.stack import ENDED, Stack, infrastructure, provision, read_at_start, services, state_file
 
-UP_SECONDS = 600.0
+UP_SECONDS = 1800.0
 RESTART_SECONDS = 180.0
 SEED_SECONDS = 300
 # Not the browser's: the demo would use up the mails that new accounts of one address get.
@@ -380,9 +380,14 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
         if ended:
             console.print(_why_ended(setup, state))
             return False
+        if state.get("phase") == "stalled":
+            break
         time.sleep(POLL_SECONDS)
-    console.print(f"Not up after {UP_SECONDS:g} s; stopping.")
-    running.stop(setup.site)
+    console.print(
+        "The stack is not up yet. The healthy components keep running, and the start continues "
+        "when the others become healthy.\n"
+        "Use `make status`, `make restart part=NAME` and `make up` to continue, or `make down`."
+    )
     return False
 
 

@@ -69,7 +69,7 @@ class Stack:
             self._enter(end)
 
     async def _until_stopped(self, stop: asyncio.Event) -> bool:
-        """Return ``False`` if a part did not come up."""
+        """Return ``False`` if provisioning failed."""
         bringing_up = asyncio.create_task(self._up())
         stopping = asyncio.create_task(stop.wait())
         await asyncio.wait({bringing_up, stopping}, return_when=asyncio.FIRST_COMPLETED)
@@ -88,7 +88,7 @@ class Stack:
         return True
 
     async def _up(self) -> None:
-        await self.supervisor.start(list(self.supervisor.parts))
+        await self._start(list(self.supervisor.parts))
         self._enter("provisioning")
         for outcome in await provision(self.setup, self._note):
             self._note(_words(outcome))
@@ -101,7 +101,16 @@ class Stack:
             # So they stop first, too: their last requests still find the servers.
             self.supervisor.add(replace(part, after=(*servers, *part.after)))
             names.append(part.name)
-        await self.supervisor.start(names)
+        await self._start(names)
+
+    async def _start(self, names: list[str]) -> None:
+        """Start components. If one is stuck, report it and keep the others running."""
+        try:
+            await self.supervisor.start(names)
+        except PartFailedError as error:
+            self._note(f"failed: {error}")
+            self._enter("stalled")
+            await self.supervisor.wait_until_healthy(names)
 
     def _enter(self, phase: str) -> None:
         self.phase = phase

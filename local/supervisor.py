@@ -21,6 +21,9 @@ MAX_BACKOFF = 20.0
 STEADY_SECONDS = 60.0
 POLL_SECONDS = 0.15
 MAX_RESTARTS = 4
+# A component that has used this share of a CPU during its start timeout is still starting.
+PROGRESS_CPU_SHARE = 0.02
+MAX_START_EXTENSIONS = 5
 INHERITED_VARIABLES = ("COVERAGE_PROCESS_START", "COVERAGE_PROCESS_CONFIG", "JAVA_OPTS_APPEND")
 PR_SET_PDEATHSIG = 1
 
@@ -74,7 +77,7 @@ class Supervisor:
         """Start parts that are not started yet and return once all are healthy.
 
         Raises:
-            PartFailedError: one is not healthy within its start timeout.
+            PartFailedError: one keeps crashing, or made no progress during its start timeout.
         """
         for name in names:
             if name in self._keepers:
@@ -87,13 +90,26 @@ class Supervisor:
             for wait in waits:
                 wait.cancel()
 
+    async def wait_until_healthy(self, names: Sequence[str]) -> None:
+        """Wait without a timeout until components that were already started are healthy."""
+        for name in names:
+            await self._healthy[name].wait()
+
     async def _wait_healthy(self, name: str) -> None:
         part = self.parts[name]
         for needed in part.after:
             await self._healthy[needed].wait()
         status = self.states[name]
         deadline = time.monotonic() + part.start_timeout
+        cpu_before = _cpu_seconds(status.pid)
+        extensions = 0
         while not self._healthy[name].is_set():
+            if time.monotonic() > deadline and extensions < MAX_START_EXTENSIONS:
+                cpu_now = _cpu_seconds(status.pid)
+                if cpu_now - cpu_before > PROGRESS_CPU_SHARE * part.start_timeout:
+                    deadline += part.start_timeout
+                    cpu_before = cpu_now
+                    extensions += 1
             if time.monotonic() > deadline or status.restarts >= MAX_RESTARTS:
                 raise PartFailedError(
                     f"{name} does not become healthy ({status.note})\n{self.tail(name)}"
@@ -222,6 +238,17 @@ def orphans(mark: str) -> list[int]:
         if needle in words:
             found.append(int(entry.name))
     return found
+
+
+def _cpu_seconds(process_group: int) -> float:
+    """Return the CPU time of the processes in a group. See proc_pid_stat(5) for the fields."""
+    ticks = 0
+    for path in Path("/proc").glob("[0-9]*/stat") if process_group else ():
+        with contextlib.suppress(OSError):
+            fields = path.read_bytes().rpartition(b")")[2].split()
+            if int(fields[2]) == process_group:
+                ticks += sum(map(int, fields[11:15]))
+    return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def _layers(parts: Mapping[str, ManagedProcess], order: Sequence[str] | None) -> list[list[str]]:

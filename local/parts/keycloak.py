@@ -10,6 +10,7 @@ from local.parts.stack_paths import StackPaths
 
 # Those of the chart, so that Keycloak's pages look alike in both worlds.
 THEMES = Path(__file__).parents[2] / "charts" / "eventonight" / "files" / "themes"
+PASSWORD_BLACKLISTS = THEMES.with_name("password-blacklists")
 
 
 def keycloak(site: StackPaths) -> ManagedProcess:
@@ -58,4 +59,5 @@ def _keycloak_options(site: StackPaths, database: Database) -> dict[str, str]:
         "cache": "local",  # otherwise it looks for others, and listens for them beyond loopback
         "log-level": "warn",
         "spi-theme--folder--dir": str(THEMES),
+        "spi-password-policy--password-blacklist--blacklists-path": str(PASSWORD_BLACKLISTS),
     }

@@ -40,6 +40,7 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
         "on": "Go on",
         "after": "What may happen later",
         "refund": "It is paid back",
+        "refund-fails": "The last refund fails",
         "dispute": "The buyer disputes it",
         "won": "The dispute is won",
         "lost": "The dispute is lost",
@@ -63,6 +64,7 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
         "on": "Continua",
         "after": "Che cosa può succedere dopo",
         "refund": "Viene rimborsato",
+        "refund-fails": "L'ultimo rimborso non riesce",
         "dispute": "L'acquirente lo contesta",
         "won": "La contestazione è vinta",
         "lost": "La contestazione è persa",
@@ -86,6 +88,7 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
         "on": "Weiter",
         "after": "Was später geschehen kann",
         "refund": "Es wird zurückgezahlt",
+        "refund-fails": "Die letzte Erstattung schlägt fehl",
         "dispute": "Der Käufer ficht sie an",
         "won": "Der Streit wird gewonnen",
         "lost": "Der Streit wird verloren",
@@ -109,6 +112,7 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
         "on": "Continuar",
         "after": "Lo que puede ocurrir después",
         "refund": "Se devuelve",
+        "refund-fails": "El último reembolso falla",
         "dispute": "El comprador lo disputa",
         "won": "La disputa se gana",
         "lost": "La disputa se pierde",
@@ -132,6 +136,7 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
         "on": "Continuer",
         "after": "Ce qui peut arriver plus tard",
         "refund": "Il est remboursé",
+        "refund-fails": "Le dernier remboursement échoue",
         "dispute": "L'acheteur le conteste",
         "won": "Le litige est gagné",
         "lost": "Le litige est perdu",
@@ -176,7 +181,7 @@ def _choices(session: Object, words: Mapping[str, str], total: str, *, declined:
     if session["payment_status"] != "paid":
         state = f"<p role=status><strong>{words['waiting']}</strong></p>"
         return state + on + _form(_buttons(words, "arrive", "fail"))
-    later = _form(_buttons(words, "refund", "dispute", "won", "lost"))
+    later = _form(_buttons(words, "refund", "refund-fails", "dispute", "won", "lost"))
     state = f"<p role=status><strong>{words['complete']}</strong></p>"
     return f"{state}{on}<h2>{words['after']}</h2>{later}"
 

@@ -225,6 +225,8 @@ def happen(sessions: Sessions, session_id: str, choice: str) -> str:
     payment = sessions.get(session_id)["payment_intent"]
     if payment and choice == "refund":
         sessions.refund(payment)
+    elif payment and choice == "refund-fails":
+        sessions.fail_refund(payment)
     elif payment and choice in {"dispute", "won", "lost"}:
         sessions.dispute(payment, "needs_response" if choice == "dispute" else choice)
     return here

@@ -161,9 +161,20 @@ class Sessions:
         if not 0 < (amount or left) <= left:
             raise RefusedError(f"amount: expected at most what is left, {left}")
         refunded = payment["amount_refunded"] + (amount or left)
-        payment = self._store.put({**payment, "amount_refunded": refunded})
+        refund = _refund(payment_id, amount or left) | {"currency": payment["currency"]}
+        self._store.put({**payment, "amount_refunded": refunded, "last_refund": refund})
         self._store.tell("charge.refunded", self.charge(payment_id))
-        return {**_refund(payment_id, amount or left), "currency": payment["currency"]}
+        return refund
+
+    def fail_refund(self, payment_id: str) -> None:
+        """Let the latest refund of a payment fail, as it does when the buyer's card is closed."""
+        payment = self._payment(payment_id)
+        if not (refund := payment.get("last_refund")):
+            raise RefusedError("This payment has no refund that could fail")
+        refunded = payment["amount_refunded"] - refund["amount"]
+        self._store.put({**payment, "amount_refunded": refunded, "last_refund": None})
+        failure = {"status": "failed", "failure_reason": "expired_or_canceled_card"}
+        self._store.tell("refund.failed", {**refund, **failure, "metadata": payment["metadata"]})
 
     def payment_intent(self, payment_id: str) -> Object:
         """Return a payment, with whether its money has come, will not, or may yet."""

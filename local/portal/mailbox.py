@@ -26,6 +26,7 @@ class Mail(msgspec.Struct, frozen=True):
     subject: str
     text: str
     html: str
+    attachments: tuple[str, ...] = ()
 
 
 class Mailbox:
@@ -86,6 +87,7 @@ def _read(path: Path) -> Mail:
         subject=str(message.get("Subject", "")),
         text=_body(message, "plain"),
         html=_body(message, "html"),
+        attachments=tuple(part.get_filename("") for part in message.iter_attachments()),
     )
 
 

@@ -82,11 +82,12 @@ def mail_list(mails: list[Mail]) -> str:
 def mail_page(mail: Mail) -> str:
     """Return one mail as text, its links to be clicked; its HTML is never run."""
     text = _LINK.sub(lambda found: f"<a href='{found[0]}'>{found[0]}</a>", escape(mail.text))
+    attachments = "".join(f"<p>Attachment: {escape(name)}</p>" for name in mail.attachments)
     return page(
         mail.subject,
         f"<header><p><a href='/'>All mail</a></p><h1>{escape(mail.subject)}</h1>"
         f"<p>From {escape(mail.sender)} to {escape(mail.to)}, {mail.received}</p></header>"
-        f"<pre>{text}</pre>",
+        f"<pre>{text}</pre>{attachments}",
     )
 
 
