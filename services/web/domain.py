@@ -29,6 +29,7 @@ END: Final = "</body>"
 PAGES: Final = frozenset(
     {
         *("", "explore", "events/new", "events/:id", "events/:id/edit", "events/:id/tickets"),
+        *("orders", "orders/:id", "invitations"),
         *("events/:id/sales", "tickets", "verify/:id", "users/:id", "insights", "chat", "chat/:id"),
         *("notifications", "settings", "welcome", "sign-in", "sign-up", "forgotten-password"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
@@ -46,7 +47,7 @@ POSTER_SIZES: Final = {
 # nothing. A browser test sees that it does not ask again.
 FIRST_SEARCHES: Final = {
     "": ("limit=12&when=tonight", "limit=12&other=upcoming"),
-    "explore": ("limit=20&facets=tags%2Ccities%2Cprice",),
+    "explore": ("limit=20&facets=tags%2Ccities%2Cprice&currency=EUR",),
 }
 
 

@@ -7,9 +7,6 @@ const mark = Date.now().toString(36);
 const TITLE = `Notte ${mark}`;
 
 /** Returns the day in a week, as a date field takes it. */
-function nextWeek(): string {
-  return new Date(Date.now() + 7 * 86_400_000).toISOString().slice(0, 10);
-}
 
 // CI selects these tests by their tag.
 const SMOKE = { tag: "@smoke" };
@@ -50,8 +47,11 @@ test("an organization publishes its first event", SMOKE, async () => {
   await organization.getByRole("button", { name: "Use this part" }).click();
   // The dialog stays until the picture is encoded, and what is behind it takes no text.
   await expect(organization.getByRole("dialog")).toBeHidden();
-  await organization.getByLabel("Date", { exact: true }).fill(nextWeek());
-  await organization.getByLabel("Begins at").fill("22:00");
+  // Check-in opens 12 hours before the start.
+  const soon = new Date(Date.now() + 6 * 3_600_000);
+  const [day = "", time = ""] = soon.toLocaleString("sv", { timeZone: "Europe/Rome" }).split(" ");
+  await organization.getByLabel("Date", { exact: true }).fill(day);
+  await organization.getByLabel("Begins at").fill(time.slice(0, 5));
   await organization.getByLabel("Name of the place").fill("Teatro Verdi");
   await organization.getByLabel("City").fill("Cesena");
   await organization.getByRole("button", { name: "Add a ticket" }).click();
@@ -111,7 +111,10 @@ test("a member declines once, comes back, pays, and has a code", SMOKE, async ()
   await settled(another);
   await organization.goto(`${eventPath}/sales`);
   await settled(organization);
-  const guest = organization.locator("main").getByText(`member-${mark}`).first();
+  const guest = organization
+    .getByRole("region", { name: /^Guest/ })
+    .getByText(`member-${mark}`)
+    .first();
   await expect(guest).toBeHidden();
   await member.getByRole("button", { name: /^Pay \d/ }).click();
   await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
@@ -130,7 +133,7 @@ test("a member asks, and the organization answers, both live", SMOKE, async () =
   await member.getByLabel(/^Write to/).fill("Is there a cloakroom?");
   await member.keyboard.press("Enter");
   await organization.getByRole("link", { name: "Chat" }).first().click();
-  await organization.getByRole("link", { name: `member-${mark}` }).click();
+  await organization.getByRole("link", { name: `@member-${mark}` }).click();
   await organization.getByLabel(/^Write to/).fill("There is, for two euros.");
   await organization.keyboard.press("Enter");
   await expect(member.getByText("There is, for two euros.")).toBeVisible();
@@ -172,6 +175,10 @@ test("the door lets a ticket in once, on a bad line too", SMOKE, async () => {
   const another = await organization.context().newPage();
   await another.goto(code.pathname + code.search);
   await expect(another.getByRole("heading", { name: "Already in" })).toBeVisible();
+  await organization.getByRole("button", { name: "Undo check-in" }).click();
+  await expect(organization.getByText("The ticket can be used again.").first()).toBeVisible();
+  await another.reload();
+  await expect(another.getByRole("heading", { name: "Come in" })).toBeVisible();
 });
 
 test("a preference whose answer was lost is shown as it is stored", SMOKE, async () => {
@@ -214,5 +221,5 @@ test("a cancellation whose answer was lost still leads to the refund", SMOKE, as
   await expect(organization.getByText(/may be cancelled already/).first()).toBeVisible();
   await expect(organization.getByRole("button", { name: "Keep it" })).toBeHidden();
   await organization.reload();
-  await expect(organization.getByText("The guests wait for their money.")).toBeVisible();
+  await expect(organization.getByText("This event was cancelled.")).toBeVisible();
 });

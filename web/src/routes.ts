@@ -55,6 +55,24 @@ export const pages: RouteRecordRaw[] = [
   },
   { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
   {
+    path: "orders",
+    name: "orders",
+    component: () => import("@/ticketing/orders/OrdersPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "orders/:id",
+    name: "order",
+    component: () => import("@/ticketing/orders/OrderPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "invitations",
+    name: "invitations",
+    component: () => import("@/events/invitations/InvitationsPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "insights",
     name: "insights",
     component: () => import("@/interactions/insights/InsightsPage.vue"),

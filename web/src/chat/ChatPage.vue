@@ -26,7 +26,7 @@ const partner = computed<Party | undefined>(() => {
   if (id.value) return conversation.data.value && partnerOf(conversation.data.value);
   const user = stranger.data.value;
   return known.data.value !== undefined && user
-    ? { id: strangerId.value, ...user.profile }
+    ? { id: strangerId.value, username: user.account.username, ...user.profile }
     : undefined;
 });
 /** The next message is about nothing again, unless it says so. */

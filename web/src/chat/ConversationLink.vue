@@ -35,6 +35,9 @@ const to = computed(() =>
     <UserAvatar :url="partner.avatar" />
     <span class="what">
       <strong class="excerpt">{{ partner.name || t("chat.somebodyGone") }}</strong>
+      <span v-if="partner.username" class="quiet small excerpt"
+        ><bdi>{{ `@${partner.username}` }}</bdi></span
+      >
       <span class="quiet small excerpt">{{ words }}</span>
     </span>
     <span class="when small">

@@ -39,7 +39,9 @@ const { data: profile } = useUser(() => (partner.name && !conversationId ? partn
 
 const closed = computed(() => {
   if (!partner.name) return t("chat.gone");
-  if (isBlocking.value) return t("chat.blocked", { name: partner.name });
+  // An organization can still reply to a buyer it has blocked, so let the service decide.
+  const mayReply = isOrganization.value && !sending.isClosed.value;
+  if (isBlocking.value && !mayReply) return t("chat.blocked", { name: partner.name });
   if (profile.value?.role === "member" && !isOrganization.value) return t("chat.membersOnly");
   if (sending.isClosed.value) return t("chat.closed", { name: partner.name });
   return "";

@@ -34,8 +34,11 @@ onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
         <template v-else>{{ t("chat.somebodyGone") }}</template>
       </h2>
       <p v-if="partner.name" class="small quiet">
-        <template v-if="isOnline"><span class="lamp" />{{ t("chat.online") }}</template>
-        <template v-else-if="isOnline === false">{{ t("chat.offline") }}</template>
+        <template v-if="partner.username"
+          ><bdi>{{ `@${partner.username}` }}</bdi> ·
+        </template>
+        <span v-if="isOnline"><span class="lamp" />{{ t("chat.online") }}</span>
+        <span v-else-if="isOnline === false">{{ t("chat.offline") }}</span>
       </p>
     </div>
   </header>

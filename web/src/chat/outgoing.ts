@@ -116,6 +116,9 @@ async function dispatch(one: Outgoing): Promise<void> {
     note(one.key, {
       problem: status === 403 ? "closed" : REFUSALS.includes(status) ? "refused" : "lost",
     });
+    const code = error instanceof Failure ? error.code : "";
+    if (code === "unanswered") tell(t("chat.waitForReply"), "bad");
+    if (["message-rate", "conversation-rate"].includes(code)) tell(t("chat.slowDown"), "bad");
   });
 }
 

@@ -13,6 +13,12 @@ export function useOnline(id: string) {
   // Apart from what is fresh again with each push.
   const key = ["presence", id];
   usePresenceSubscription(id);
+  usePushes(({ event }) => {
+    // Presence is hidden until the first message of a conversation.
+    if (event === "message" && !cache.getQueryData(key)) {
+      cache.invalidateQueries({ key }).catch(() => undefined);
+    }
+  });
   useSignals(({ event, data }) => {
     // They may have come or gone while this page had no socket.
     if (event === "registered") cache.invalidateQueries({ key }).catch(() => undefined);

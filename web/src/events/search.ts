@@ -15,6 +15,9 @@ export interface Chosen {
   without: LocationQuery;
 }
 
+/** The currency of the price filter. The service converts ticket prices to it. */
+export const FILTER_CURRENCY = "EUR";
+
 /** Names of cities may have commas. */
 const BETWEEN = ";";
 
@@ -23,7 +26,7 @@ export function useFilters() {
   const query = computed(() => route.query);
 
   const filters = computed<Filters>(() => {
-    const found: Filters = { facets: "tags,cities,price" };
+    const found: Filters = { facets: "tags,cities,price", currency: FILTER_CURRENCY };
     for (const name of TEXTS) found[name] = text(query.value[name]) || undefined;
     for (const name of LISTS) found[name] = values(query.value[name]).map(quoted);
     return found;

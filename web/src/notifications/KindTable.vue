@@ -12,7 +12,19 @@ const WAYS = ["app", "mail", "push"] as const;
 type Way = (typeof WAYS)[number];
 const LISTS = { app: "muted", mail: "mailed", push: "pushed" } as const;
 /** What only happens to those who make events. */
-const OF_MAKERS: Kind[] = ["like", "review", "tickets-sold", "tickets-refunded"];
+const OF_MAKERS: Kind[] = [
+  "like",
+  "review",
+  "tickets-sold",
+  "tickets-refunded",
+  "collaboration-invited",
+];
+const ALWAYS_EMAILED: string[] = [
+  "order-confirmed",
+  "order-refunded",
+  "payment-failed",
+  "refund-failed",
+];
 const KINDS: Kind[] = [
   "reminder",
   "event-changed",
@@ -20,6 +32,7 @@ const KINDS: Kind[] = [
   "order-confirmed",
   "order-refunded",
   "payment-failed",
+  "refund-failed",
   "payment-disputed",
   "new_event",
   "friend-goes",
@@ -35,6 +48,7 @@ const kinds = computed(() => [
 ]);
 
 function comes(kind: Kind | "message", way: Way): boolean {
+  if (way === "mail" && ALWAYS_EMAILED.includes(kind)) return true;
   if (kind === "message") return way === "app" || preferences.pushed.includes(kind);
   if (preferences.muted.includes(kind)) return false;
   return way === "app" || preferences[LISTS[way]].includes(kind);
@@ -42,6 +56,7 @@ function comes(kind: Kind | "message", way: Way): boolean {
 
 /** Tells whether a way is open: messages are in no mail, and what is muted comes by none. */
 function isFixed(kind: Kind | "message", way: Way): boolean {
+  if (way === "mail" && ALWAYS_EMAILED.includes(kind)) return true;
   if (kind === "message") return way !== "push";
   return way !== "app" && preferences.muted.includes(kind);
 }
@@ -81,6 +96,7 @@ function toggle(kind: Kind | "message", way: Way): void {
       </tr>
     </tbody>
   </table>
+  <p class="quiet small">{{ t("notifications.alwaysEmailed") }}</p>
 </template>
 
 <style scoped>

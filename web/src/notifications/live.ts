@@ -22,6 +22,7 @@ export function changesTickets({ data }: Push): boolean {
     "event-cancelled",
     "order-confirmed",
     "order-refunded",
+    "refund-failed",
     "payment-failed",
     "payment-disputed",
   ];

@@ -12,7 +12,7 @@ export interface Wording {
   to: { name: string; params?: Record<string, string>; hash?: string };
 }
 
-type Place = "event" | "reviews" | "person" | "tickets" | "sales";
+type Place = "event" | "reviews" | "person" | "tickets" | "sales" | "order" | "invitations";
 
 const PLACES: Record<Kind, Place> = {
   like: "event",
@@ -31,6 +31,8 @@ const PLACES: Record<Kind, Place> = {
   "payment-disputed": "event",
   "tickets-sold": "sales",
   "tickets-refunded": "sales",
+  "refund-failed": "order",
+  "collaboration-invited": "invitations",
 };
 /** How those who did something are named in what a notification is about. */
 const ROLES = ["user", "follower", "creator", "organization"] as const;
@@ -61,6 +63,8 @@ export function wording({ type, metadata }: Pick<Notification, "type" | "metadat
     person: { name: "user", params: { id: personId } },
     sales: { name: "sales", params: { id: eventId } },
     tickets: { name: "tickets" },
+    order: { name: "order", params: { id: text("orderId") } },
+    invitations: { name: "invitations" },
   };
   return {
     key: outcome ? `notifications.dispute-${outcome}` : `notifications.${type}`,

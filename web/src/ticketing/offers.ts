@@ -59,7 +59,13 @@ export function whyClosed(type: TicketType, now = clock.value()): string {
     return t("ticketing.notYet", { moment: moment(type.saleStart) });
   }
   if (type.saleEnd && now >= instant(type.saleEnd).getTime()) return t("ticketing.saleOver");
-  return type.availableQuantity ? "" : t("ticketing.soldOut");
+  if (type.availableQuantity) return "";
+  const paid = type.soldQuantity - type.heldQuantity;
+  return t(
+    paid < (type.requestedQuantity ?? type.totalQuantity)
+      ? "ticketing.inCarts"
+      : "ticketing.soldOut",
+  );
 }
 
 /** Returns how many tickets of a type one order may have. */

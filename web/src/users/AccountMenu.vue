@@ -50,6 +50,9 @@ onSignOut(() => {
       <RouterLink v-if="isOrganization" :to="{ name: 'insights' }">{{
         t("nav.insights")
       }}</RouterLink>
+      <RouterLink v-if="isOrganization" :to="{ name: 'invitations' }">{{
+        t("invitations.title")
+      }}</RouterLink>
       <RouterLink v-if="isPlatform" :to="{ name: 'tonight' }">{{ t("tonight.title") }}</RouterLink>
       <RouterLink :to="{ name: 'settings' }">{{ t("nav.settings") }}</RouterLink>
       <button type="button" class="button" @click="leave">{{ t("signOut") }}</button>

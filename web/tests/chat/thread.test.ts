@@ -11,7 +11,7 @@ function message(number: number, change: Partial<Message> = {}, sender = ME): Me
   return {
     id: `message-${number}`,
     conversationId: "conversation",
-    sender: { id: sender, name: sender, avatar: "" },
+    sender: { id: sender, name: sender, username: "", avatar: "" },
     content: `words ${number}`,
     createdAt: "2026-10-23T20:00:00.000Z",
     isRead: true,

@@ -119,7 +119,7 @@ describe("a date", () => {
     const whole = { ...when, day: "2030-06-01", begin: "22:00", end: "21:00" };
     expect(whenProblem(whole)).toBeUndefined();
     expect(whenProblem({ ...whole, endDay: "2030-06-01" })).toBe("end");
-    expect(instants({ ...whole, end: "" }).endDate).toBeNull();
+    expect(instants({ ...whole, end: "" }).endDate).toBe("2030-06-02T04:00:00");
   });
 
   it("belongs to the night before in the small hours", () => {

@@ -7,6 +7,7 @@ import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
+import LeaveEvent from "@/events/invitations/LeaveEvent.vue";
 
 const { event } = defineProps<{ event: Event }>();
 
@@ -22,7 +23,7 @@ async function share(): Promise<void> {
 </script>
 
 <template>
-  <p class="row small">
+  <div class="row small">
     <template v-if="event.status !== 'DRAFT'">
       <LikeButton :event-id="event.eventId" :title="event.title ?? ''" />
       <button type="button" class="button" @click="share">
@@ -53,5 +54,6 @@ async function share(): Promise<void> {
     >
       <AppIcon name="chat" />{{ t("event.ask") }}
     </RouterLink>
-  </p>
+    <LeaveEvent v-if="mayEdit && !isMine" :event-id="event.eventId" />
+  </div>
 </template>

@@ -15,6 +15,7 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import BuyPanel from "@/ticketing/buying/BuyPanel.vue";
+import { instant } from "@/kit/time";
 
 const route = useRoute();
 const id = computed(() => String(route.params.id));
@@ -40,6 +41,7 @@ const event = useEvent(() => id.value);
             <p v-else-if="data.status === 'COMPLETED'" class="notice">
               {{ t(data.ongoing ? "event.ongoingLong" : "event.overLong") }}
             </p>
+            <p v-else-if="data.ongoing" class="notice">{{ t("event.ongoing") }}</p>
             <PageTitle :title="data.title || t('event.untitled')" />
             <EventFacts :event="data" />
             <EventActions :event="data" />
@@ -62,7 +64,10 @@ const event = useEvent(() => id.value);
               <DeferredContent>
                 <FriendsGoing v-if="data.status !== 'DRAFT'" :event-id="id" />
                 <EventReviews
-                  v-if="data.status === 'COMPLETED'"
+                  v-if="
+                    data.status === 'COMPLETED' ||
+                    (data.status === 'CANCELLED' && data.date && instant(data.date) < new Date())
+                  "
                   :event="data"
                 /> </DeferredContent></DeferredContent
           ></DeferredContent>

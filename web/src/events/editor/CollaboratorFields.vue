@@ -10,6 +10,7 @@ import UserAvatar from "@/users/UserAvatar.vue";
 import UserName from "@/users/UserName.vue";
 import { userId } from "@/users/session";
 
+const { accepted = [] } = defineProps<{ accepted?: string[] }>();
 const chosen = defineModel<string[]>({ required: true });
 
 const name = ref("");
@@ -38,6 +39,9 @@ function remove(id: string): void {
     <ul v-if="chosen.length" class="stack small chosen">
       <li v-for="id in chosen" :key="id" class="row small">
         <UserName :id="id" />
+        <span v-if="!accepted.includes(id)" class="quiet small">{{
+          t("invitations.pending")
+        }}</span>
         <button
           type="button"
           class="button plain"

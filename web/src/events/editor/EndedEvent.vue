@@ -3,8 +3,6 @@
 import EditorActions from "@/events/editor/actions/EditorActions.vue";
 import type { Start } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
-import RefundDue from "@/ticketing/sales/RefundDue.vue";
-import { userId } from "@/users/session";
 
 const { start } = defineProps<{ start: Start }>();
 </script>
@@ -14,10 +12,6 @@ const { start } = defineProps<{ start: Start }>();
     <p class="notice">
       {{ t(start.event.status === "CANCELLED" ? "event.cancelledLong" : "editor.over") }}
     </p>
-    <RefundDue
-      v-if="start.event.status === 'CANCELLED' && start.event.creatorId === userId"
-      :event-id="start.event.eventId ?? ''"
-    />
     <EditorActions
       :id="start.event.eventId ?? ''"
       :start="start"

@@ -19,6 +19,9 @@ import WhereFields from "@/events/editor/where/WhereFields.vue";
 import { t } from "@/kit/language";
 import { tell } from "@/kit/messages";
 import { userId } from "@/users/session";
+import { rescheduled } from "@/events/editor/tickets/tickets";
+import { needsVerification } from "@/users/verification";
+import VerifyEmail from "@/users/VerifyEmail.vue";
 
 const { start } = defineProps<{ start: Start }>();
 const emit = defineEmits<{ made: [id: string] }>();
@@ -40,12 +43,17 @@ function choose(chosen: Blob): void {
   picture.value = chosen;
 }
 
+function moveSales(oldStart: string, newStart: string): void {
+  form.tickets = form.tickets.map((ticket) => rescheduled(ticket, oldStart, newStart));
+}
+
 async function publish(): Promise<void> {
   const wasDraft = isDraft.value;
   isPublishing.value = true;
   const isSaved = await save("PUBLISHED");
   isPublishing.value = false;
   if (!isSaved) {
+    if (failure.value?.code === "event-has-orders") return tell(t("editor.hasOrders"), "bad");
     const isInUse = failure.value?.status === 409;
     return tell(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
@@ -71,7 +79,12 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
       <PosterField id="event-poster" :url="poster" @choose="choose" />
       <p v-if="!isOwner" class="notice">{{ t("editor.notOwner") }}</p>
       <template v-else>
-        <WhenFields id="event-date" v-model="form.when" />
+        <WhenFields
+          id="event-date"
+          v-model="form.when"
+          :has-started="start.event.ongoing === true"
+          @move="moveSales"
+        />
         <WhereFields id="event-place" v-model="form.place" v-model:time-zone="form.when.timeZone" />
         <TicketList
           id="event-tickets"
@@ -81,10 +94,15 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         />
       </template>
       <TagFields v-model="form.tags" />
-      <CollaboratorFields v-if="isOwner" v-model="form.collaborators" />
+      <CollaboratorFields
+        v-if="isOwner"
+        v-model="form.collaborators"
+        :accepted="start.event.collaboratorIds"
+      />
     </form>
     <aside class="stack">
       <EventPreview :id="id" :form="form" :poster="poster" :is-draft="isDraft" />
+      <VerifyEmail v-if="needsVerification(failure)" @retry="isDraft ? save('DRAFT') : publish()" />
       <PublishPanel
         v-if="isOwner || !isDraft"
         :id="id"

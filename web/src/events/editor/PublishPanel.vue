@@ -6,6 +6,7 @@ import { zoneLabel } from "@/events/editor/when/when";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useSold } from "@/ticketing/queries";
+import ScheduleChanges from "@/events/editor/tickets/ScheduleChanges.vue";
 
 const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
   id: string;
@@ -18,7 +19,9 @@ const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
 }>();
 const emit = defineEmits<{ publish: [] }>();
 
-const lacking = computed(() => missing(form, hasPoster, new Date().toISOString()));
+const lacking = computed(() =>
+  missing(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
+);
 const listed = computed(() =>
   NEEDED.filter((name) => name !== "tickets" || form.tickets.length > 0),
 );
@@ -59,6 +62,7 @@ function publish(): void {
     <p v-if="isDraft" class="quiet small">{{ t("editor.publishHint") }}</p>
     <template v-else-if="isChanged">
       <p v-if="told.isMoved" class="notice small">{{ t("editor.movedHint", { sold: sold() }) }}</p>
+      <ScheduleChanges v-if="told.isMoved" :form="form" :saved="saved" />
       <p v-for="one in told.withdrawn" :key="one.id" class="notice bad small">
         {{ t("editor.withdrawnHint", { name: one.name, sold: sold(one.id) }) }}
       </p>

@@ -8,6 +8,11 @@ import { t, type Key } from "@/kit/language";
 const chosen = defineModel<string[]>({ required: true });
 const tags = useTags();
 
+/** "Private Event" does not hide an event, so it is shown only where it can be removed. */
+function isOffered(tag: string): boolean {
+  return tag !== "Private Event" || chosen.value.includes(tag);
+}
+
 function toggle(tag: string): void {
   chosen.value = chosen.value.includes(tag)
     ? chosen.value.filter((one) => one !== tag)
@@ -29,7 +34,7 @@ function toggle(tag: string): void {
         <p class="quiet small" aria-hidden="true">{{ t(`editor.tags.${category}` as Key) }}</p>
         <p class="row small">
           <button
-            v-for="tag in names"
+            v-for="tag in names.filter(isOffered)"
             :key="tag"
             type="button"
             class="chip"

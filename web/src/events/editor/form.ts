@@ -36,7 +36,7 @@ export function formOf(event: Partial<Event>, types: TicketType[], ownZone: stri
     when,
     place: placeOf(event.location),
     tags: event.tags ?? [],
-    collaborators: event.collaboratorIds ?? [],
+    collaborators: [...(event.collaboratorIds ?? []), ...(event.invitedIds ?? [])],
     currency: types[0]?.currency ?? "EUR",
     tickets: types.map((type) => ticketOf(type, when)),
   };
@@ -215,8 +215,10 @@ export const NEEDED = ["poster", "title", "date", "place", "tickets"] as const;
 export type Needed = (typeof NEEDED)[number];
 
 /** Returns what an event lacks that is to be published; `now` is in UTC. */
-export function missing(form: Form, hasPoster: boolean, now: string): Needed[] {
-  const { date } = instants(form.when);
+export function missing(form: Form, hasPoster: boolean, now: string, published?: When): Needed[] {
+  const { date: start, endDate } = instants(form.when);
+  // A published event that keeps its start can be edited until it ends.
+  const date = published && instants(published).date === start ? endDate : start;
   const isThere = {
     poster: hasPoster,
     title: form.title.trim().length >= MIN_TITLE,

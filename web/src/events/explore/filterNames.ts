@@ -4,6 +4,7 @@ import { tagName } from "@/events/tags";
 import { t, tOr } from "@/kit/language";
 import { money } from "@/kit/money";
 import { instant, moment } from "@/kit/time";
+import { FILTER_CURRENCY } from "@/events/search";
 
 /** Returns what a filter says: `Tonight`, `€10 – €20`. */
 export function filterName(name: FilterName, value: string): string {
@@ -29,10 +30,10 @@ export function filterName(name: FilterName, value: string): string {
   }
 }
 
-/** Returns a range of prices in words; services count them without a currency. */
+/** Returns a range of prices in words. */
 export function priceName(range: string): string {
   const [least = "0", most = "Infinity"] = range.split(",");
   if (Number(most) === 0) return t("event.free");
-  const [low, high] = [least, most].map((one) => money(Number(one), "EUR").replace(/[^\d.,]/g, ""));
+  const [low, high] = [least, most].map((one) => money(Number(one), FILTER_CURRENCY));
   return most === "Infinity" ? t("price.from", { least: low ?? "" }) : `${low} – ${high}`;
 }

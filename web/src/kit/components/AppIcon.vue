@@ -1,6 +1,7 @@
 <script lang="ts">
 /** Lines of each icon on 24 by 24. */
 const PATHS = {
+  alert: "M12 3l10 18H2zM12 10v5M12 18v.01",
   back: "M15 5l-7 7 7 7",
   bell: "M6 16V10a6 6 0 0 1 12 0v6l2 2H4zM10 21h4",
   calendar: "M4 6h16v14H4zM4 10h16M8 3v4M16 3v4",
@@ -16,6 +17,7 @@ const PATHS = {
   person: "M12 12a4 4 0 1 0 0-8 4 4 0 0 0 0 8zM4 21c1-5 4-7 8-7s7 2 8 7",
   pin: "M12 21c-5-6-7-9-7-12a7 7 0 0 1 14 0c0 3-2 6-7 12zM12 11.500a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5z",
   plus: "M12 5v14M5 12h14",
+  question: "M8 8a4 4 0 1 1 6 3.5c-1.3.8-2 1.5-2 3.5M12 19v.01",
   search: "M11 18a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM16 16l5 5",
   settings: "M4 7h10M18 7h2M4 17h2M10 17h10M16 4.500v5M8 14.500v5",
   share: "M12 15V4M8 7l4-4 4 4M5 12v8h14v-8",

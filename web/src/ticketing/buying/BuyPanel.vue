@@ -9,6 +9,7 @@ import { held } from "@/ticketing/buying/purchase";
 import { useOffers, whyClosed } from "@/ticketing/offers";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { userId } from "@/users/session";
+import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 
 const { event } = defineProps<{ event: Event }>();
 
@@ -36,6 +37,7 @@ const hasHold = computed(() => held(event.eventId).length > 0);
           {{ t("ticketing.goOn") }}
         </RouterLink>
       </p>
+      <OtherHolds v-if="!open.length" :event-id="event.eventId" :types="data" />
     </LoadedData>
   </section>
 </template>

@@ -12,6 +12,8 @@ import { buy, choose, held, ownName, recall, type Item } from "@/ticketing/buyin
 import type { TicketType } from "@/ticketing/queries";
 import { refusal } from "@/ticketing/buying/refusals";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
+import { needsVerification } from "@/users/verification";
+import VerifyEmail from "@/users/VerifyEmail.vue";
 
 const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
 const emit = defineEmits<{ changed: [] }>();
@@ -33,7 +35,11 @@ const total = computed(() => {
 });
 
 const { mutate, error, isLoading } = useMutation({
-  mutation: () => buy(eventId, items.value, () => (isWaiting.value = true)),
+  mutation: () =>
+    buy(eventId, items.value, () => (isWaiting.value = true), {
+      expectedTotal: total.value,
+      expectedCurrency: types[0]?.currency,
+    }),
   onSuccess: ({ url }) => location.assign(url),
   onError: (failure) => {
     if (failure instanceof Failure && [404, 409].includes(failure.status)) emit("changed");
@@ -112,6 +118,7 @@ async function pay(): Promise<void> {
     </p>
     <p v-if="total" class="quiet small">{{ t("ticketing.refunds") }}</p>
     <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
+    <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
     <p v-else-if="error" class="notice bad" role="alert">{{ refusal(error) }}</p>
     <button class="button main" :aria-disabled="isLoading">
       {{ items.length && !total ? t("ticketing.take") : t("ticketing.pay") }}

@@ -11,6 +11,7 @@ import { day, hours } from "@/kit/time";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import { useOffers } from "@/ticketing/offers";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
+import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 
 const id = String(useRoute().params.id);
 const event = useEvent(() => id);
@@ -39,6 +40,7 @@ const back = computed(() => ({ name: "event", params: { id } }));
         <template v-else>
           <UnpaidOrder :event-id="id" />
           <LoadedData v-slot="{ data }" :query="types">
+            <OtherHolds :event-id="id" :types="data" />
             <CheckoutForm
               v-if="data.length"
               :event-id="id"

@@ -10,6 +10,10 @@ import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
+type ShownPrice = Pick<
+  components["schemas"]["PurchaseInput"],
+  "expectedTotal" | "expectedCurrency"
+>;
 
 interface Choice {
   items: Item[];
@@ -66,7 +70,12 @@ export function forget(eventId: string): void {
  * @param onWait called while so many buy that this has to wait.
  * @throws {Failure} when they cannot be had.
  */
-export async function buy(eventId: string, items: Item[], onWait: () => void): Promise<Hold> {
+export async function buy(
+  eventId: string,
+  items: Item[],
+  onWait: () => void,
+  shown?: ShownPrice,
+): Promise<Hold> {
   const { key, unanswered } = choose(eventId, items);
   if (unanswered && unanswered.key !== key) {
     await send(eventId, unanswered).catch((error: unknown) => {
@@ -77,13 +86,13 @@ export async function buy(eventId: string, items: Item[], onWait: () => void): P
   let purchase = choose(eventId, items);
   for (let tries = 1; ; tries += 1) {
     try {
-      return await send(eventId, purchase);
+      return await send(eventId, purchase, shown);
     } catch (error) {
       if (!(error instanceof Failure) || tries === MAX_TRIES) throw error;
       if (error.code === "conflict") {
         // The order of this key has ended meanwhile.
         purchase = begin(eventId, items);
-      } else if (error.wait) {
+      } else if (error.wait && !isRefusal(error)) {
         onWait();
         await new Promise((resolve) => setTimeout(resolve, error.wait * 1_000));
       } else throw error;
@@ -104,7 +113,7 @@ export async function giveUp(eventId: string): Promise<void> {
   if (order.status.value !== "CANCELLED") throw new Failure(409, "paid", "", "paid-meanwhile");
 }
 
-async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
+async function send(eventId: string, { items, key }: Choice, shown?: ShownPrice): Promise<Hold> {
   const note = (part: Partial<Purchase>) =>
     keep(eventId, { items, key, ...recall(eventId), unanswered: undefined, ...part });
   const isRepeated = recall(eventId)?.unanswered?.key === key;
@@ -113,6 +122,7 @@ async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
     params: { header: { "Idempotency-Key": key } },
     body: {
       userId: userId.value,
+      ...shown,
       items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || ownName() })),
       // Without a language: the same order in another one is still the same.
       successUrl: `${location.origin}/tickets?paid=${eventId}`,
@@ -132,7 +142,7 @@ async function send(eventId: string, { items, key }: Choice): Promise<Hold> {
 
 /** Tells whether the service said no, so that nothing is held. */
 function isRefusal(error: unknown): boolean {
-  return error instanceof Failure && !error.isTransient;
+  return error instanceof Failure && (!error.isTransient || error.code === "cool-down");
 }
 
 /** The name that is on tickets without another one. */

@@ -4,8 +4,10 @@ import { t, type Key } from "@/kit/language";
 
 const BY_CODE: Record<string, Key> = {
   "sold-out": "ticketing.gone",
+  "in-carts": "ticketing.inCarts",
+  "own-hold": "ticketing.ownHold",
+  "price-changed": "ticketing.priceChanged",
   "paid-meanwhile": "ticketing.paidMeanwhile",
-  "buyer-limit": "ticketing.overLimit",
   "too-many-unpaid": "ticketing.unpaid",
   "sale-not-begun": "ticketing.changed",
   "sale-over": "ticketing.changed",
@@ -21,5 +23,13 @@ const BY_STATUS: Record<number, Key> = {
 
 export function refusal(error: Error): string {
   if (!(error instanceof Failure)) return t("problem.other");
+  if (error.code === "cool-down")
+    return t("ticketing.coolDown", { minutes: Math.ceil(error.wait / 60) });
+  if (error.code === "buyer-limit") {
+    const limit = /at most (\d+) for each buyer/.exec(error.message)?.[1];
+    return (
+      t("ticketing.overLimit") + (limit ? ` ${t("ticketing.limit", { count: Number(limit) })}` : "")
+    );
+  }
   return t(BY_CODE[error.code] ?? BY_STATUS[error.status] ?? "problem.other");
 }

@@ -41,7 +41,7 @@ function stop(): void {
 
 async function look(): Promise<void> {
   if (!picture.value?.videoWidth || document.hidden) return;
-  const [found] = await codes.detect(picture.value).catch(() => []);
+  const [found] = await (await codes).detect(picture.value).catch(() => []);
   if (!found) return;
   const isNew = found.rawValue !== last.text || Date.now() - last.seenAt > AWAY_MS;
   last = { text: found.rawValue, seenAt: Date.now() };

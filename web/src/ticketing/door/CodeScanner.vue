@@ -6,16 +6,15 @@ import { t } from "@/kit/language";
 import { isForPage } from "@/site/shortcuts";
 import { read } from "@/ticketing/door/admission";
 import CameraPicture from "@/ticketing/door/CameraPicture.vue";
-import { canDetect } from "@/ticketing/door/camera";
 
 const emit = defineEmits<{ read: [text: string] }>();
 
 const field = useTemplateRef("field");
-const hasCamera = ref(false);
+// Browsers offer the camera only on HTTPS and localhost.
+const hasCamera = "mediaDevices" in navigator;
 const isOn = ref(false);
 const text = ref("");
 const error = ref("");
-void canDetect().then((can) => (hasCamera.value = can));
 
 function take(): void {
   error.value = read(text.value) ? "" : t("ticketing.noCode");

@@ -15,7 +15,7 @@ const {
   isChecking,
 } = defineProps<{ admission?: Admission; error: Error | null; isChecking: boolean }>();
 
-const ICONS: Record<string, Icon> = { admitted: "check", again: "check", refused: "cross" };
+const ICONS: Record<string, Icon> = { admitted: "check", again: "alert", refused: "cross" };
 const VIBRATIONS: Record<string, number[]> = {
   admitted: [80],
   again: [80, 80, 80],
@@ -31,7 +31,7 @@ const kind = computed(() => {
   if (admission) return verdict(admission);
   return rejection.value ? "refused" : "unknown";
 });
-const icon = computed(() => ICONS[kind.value]);
+const icon = computed(() => ICONS[kind.value] ?? (error ? "question" : undefined));
 const title = computed(() => {
   if (isChecking) return t("ticketing.checking");
   if (!admission && !error) return t("ticketing.ready");

@@ -8,7 +8,7 @@ import { useEvent } from "@/events/queries";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { day } from "@/kit/time";
-import { read, useAdmission, verdict, type Code } from "@/ticketing/door/admission";
+import { read, useAdmission, useUndoCheckIn, verdict, type Code } from "@/ticketing/door/admission";
 import CodeScanner from "@/ticketing/door/CodeScanner.vue";
 import { keepDoor, usualDoor } from "@/ticketing/door/doorEvent";
 import DoorVerdict from "@/ticketing/door/DoorVerdict.vue";
@@ -21,6 +21,7 @@ const eventId = ref(route.query.event ? String(route.query.event) : undefined);
 const { data: night } = useEvent(() => eventId.value ?? "");
 const code = ref<Code | null>(read(route.fullPath));
 const { mutateAsync, data, error, isLoading, reset } = useAdmission();
+const undoing = useUndoCheckIn();
 const mayRetry = computed(
   () => error.value && !(error.value instanceof Failure && error.value.status === 403),
 );
@@ -60,6 +61,14 @@ function outcome({ ticketId }: Code): string {
   return `${data.value?.attendeeName ?? ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
 }
 
+function undo({ ticketId }: Code): void {
+  undoing.mutateAsync(ticketId).then(
+    // The next guest's verdict may already be on the screen.
+    () => (code.value?.ticketId === ticketId ? admit(null) : undefined),
+    () => undefined,
+  );
+}
+
 function changeDoor(): void {
   eventId.value = data.value?.event.id;
   void admit(code.value);
@@ -87,5 +96,10 @@ onMounted(() => code.value && admit(code.value));
       </button>
     </p>
     <CodeScanner @read="admit(read($event))" />
+    <p v-if="data?.admitted && code">
+      <button type="button" class="button" @click="undo(code)">
+        {{ t("ticketing.undoCheckIn") }}
+      </button>
+    </p>
   </div>
 </template>

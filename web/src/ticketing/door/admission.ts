@@ -4,6 +4,7 @@ import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
 import { instant } from "@/kit/time";
+import { useTicketingChange } from "@/ticketing/orders/orders";
 
 export type Admission = components["schemas"]["AdmissionView"];
 
@@ -45,6 +46,16 @@ export function useAdmission() {
       return found;
     },
   });
+}
+
+export function useUndoCheckIn() {
+  return useTicketingChange("ticketing.checkInUndone", (ticketId) =>
+    body(
+      ticketing.DELETE("/tickets/{ticket_id}/admission", {
+        params: { path: { ticket_id: ticketId } },
+      }),
+    ),
+  );
 }
 
 export function verdict({ admitted, refusal, usedAt }: Admission, now = Date.now()): Verdict {

@@ -1,4 +1,5 @@
-/** Reading codes from a camera's picture, which not every browser can. */
+/** Decodes QR codes from the camera, natively where possible and with a bundled decoder elsewhere. */
+
 interface Detector {
   detect(picture: HTMLVideoElement): Promise<{ rawValue: string }[]>;
 }
@@ -9,14 +10,27 @@ interface Detectors {
 }
 
 const FORMAT = "qr_code";
-const detectors = (window as { BarcodeDetector?: Detectors }).BarcodeDetector;
 
-export async function canDetect(): Promise<boolean> {
-  if (!detectors || !("mediaDevices" in navigator)) return false;
-  return (await detectors.getSupportedFormats()).includes(FORMAT);
+export async function detector(): Promise<Detector> {
+  const Native = (window as { BarcodeDetector?: Detectors }).BarcodeDetector;
+  const formats = await Native?.getSupportedFormats().catch((): string[] => []);
+  return Native && formats?.includes(FORMAT)
+    ? new Native({ formats: [FORMAT] })
+    : bundledDetector();
 }
 
-export function detector(): Detector {
-  if (!detectors) throw new Error("this browser reads no codes");
-  return new detectors({ formats: [FORMAT] });
+/** Its `detect` rejects if the frame contains no code. */
+function bundledDetector(): Detector {
+  const canvas = document.createElement("canvas");
+  const context = canvas.getContext("2d", { willReadFrequently: true });
+  return {
+    async detect(video) {
+      const { default: decodeQR } = await import("qr/decode.js");
+      if (!context) return [];
+      canvas.width = video.videoWidth;
+      canvas.height = video.videoHeight;
+      context.drawImage(video, 0, 0);
+      return [{ rawValue: decodeQR(context.getImageData(0, 0, canvas.width, canvas.height)) }];
+    },
+  };
 }

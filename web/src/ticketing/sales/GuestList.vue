@@ -15,6 +15,7 @@ import { typeName } from "@/ticketing/offers";
 import GuestRefund from "@/ticketing/sales/GuestRefund.vue";
 import { useGuests, type Guest } from "@/ticketing/sales/sales";
 import { state } from "@/ticketing/states";
+import { useUndoCheckIn } from "@/ticketing/door/admission";
 
 /** `isSeller`: who made the event, and so pays back. */
 const { eventId, isSeller } = defineProps<{ eventId: string; isSeller: boolean }>();
@@ -27,13 +28,16 @@ const refunded = ref<Guest>();
 useKeptFocus(useTemplateRef("section"));
 const loaded = computed(() => itemsOf(guests.data.value, ({ ticketId }) => ticketId));
 const total = computed(() => guests.data.value?.pages[0]?.totalItems ?? 0);
-// A list that is loaded whole is searched here, which needs no network at the door.
-const name = useDebounced(computed(() => (guests.hasNextPage.value ? words.value : "")));
+const { mutate: undoCheckIn } = useUndoCheckIn();
+const name = useDebounced(words);
 const named = useGuests(eventId, () => name.value);
 const found = computed(() => {
-  const wanted = searchKey(words.value);
   if (name.value && named.data.value) return named.data.value.pages.flatMap((page) => page.items);
-  return loaded.value.filter((one) => searchKey(one.attendeeName).includes(wanted));
+  // Until the server responds, and at a door without a network, search the loaded guests.
+  const parts = searchKey(words.value).split(/\s+/);
+  return loaded.value.filter((guest) =>
+    parts.every((part) => searchKey(guest.attendeeName).includes(part)),
+  );
 });
 
 function download(): Promise<void> {
@@ -75,7 +79,15 @@ function download(): Promise<void> {
               </span>
             </span>
             <button
-              v-if="isSeller && guest.price.amount && REFUNDABLE.has(guest.status.value)"
+              v-if="guest.status.value === 'USED'"
+              type="button"
+              class="button plain"
+              @click="undoCheckIn(guest.ticketId)"
+            >
+              {{ t("ticketing.undoCheckIn") }}<span class="unseen"> {{ guest.attendeeName }}</span>
+            </button>
+            <button
+              v-if="isSeller && REFUNDABLE.has(guest.status.value)"
               type="button"
               class="button plain"
               @click="refunded = guest"

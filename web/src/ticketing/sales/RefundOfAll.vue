@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** Pays back everybody whose night was cancelled or broken off, once that is confirmed. */
+/** Refunds all tickets of a completed event, after a confirmation. */
 import { ref } from "vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { useRefundOfAll } from "@/ticketing/sales/sales";
 
-const { eventId, isDue } = defineProps<{ eventId: string; isDue?: boolean }>();
+const { eventId } = defineProps<{ eventId: string }>();
 
 const isOpen = ref(false);
 const { mutate, status } = useRefundOfAll(eventId);
@@ -17,11 +17,10 @@ function refund(): void {
 </script>
 
 <template>
-  <div :class="['stack', 'small', { notice: isDue }]">
+  <div class="stack small">
     <p v-if="status === 'success'">{{ t("ticketing.refundBegun") }}</p>
-    <p v-else-if="isDue">{{ t("ticketing.refundDue") }}</p>
-    <p v-if="status !== 'success'">
-      <button type="button" :class="['button', { danger: isDue }]" @click="isOpen = true">
+    <p v-else>
+      <button type="button" class="button" @click="isOpen = true">
         {{ t("ticketing.refundAll") }}
       </button>
     </p>

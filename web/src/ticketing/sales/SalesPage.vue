@@ -6,7 +6,8 @@ import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import GuestList from "@/ticketing/sales/GuestList.vue";
-import RefundDue from "@/ticketing/sales/RefundDue.vue";
+import BuyerLimit from "@/ticketing/sales/BuyerLimit.vue";
+import EventOrders from "@/ticketing/sales/EventOrders.vue";
 import RefundOfAll from "@/ticketing/sales/RefundOfAll.vue";
 import { useSales, useSalesUpdates } from "@/ticketing/sales/sales";
 import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
@@ -38,12 +39,20 @@ useSalesUpdates(id);
         </p>
       </header>
       <LoadedData v-if="!night.collaboratorIds.includes(userId)" v-slot="{ data }" :query="sales">
-        <RefundDue v-if="night.status === 'CANCELLED'" :event-id="id" />
+        <p v-if="night.status === 'CANCELLED'" class="notice">
+          {{ t("ticketing.refundedOnCancel") }}
+        </p>
         <SalesByType :sales="data" />
         <SalesByDay v-if="data.days.length" :days="data.days" />
+        <BuyerLimit
+          v-if="['DRAFT', 'PUBLISHED'].includes(night.status)"
+          :event-id="id"
+          :limit="data.buyerLimit"
+        />
         <RefundOfAll v-if="night.status === 'COMPLETED' && data.revenue.amount" :event-id="id" />
       </LoadedData>
       <GuestList :event-id="id" :is-seller="night.creatorId === userId" />
+      <EventOrders v-if="night.creatorId === userId" :event-id="id" />
     </LoadedData>
   </div>
 </template>

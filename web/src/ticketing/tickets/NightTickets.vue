@@ -12,6 +12,7 @@ import { typeName } from "@/ticketing/offers";
 import { useTickets, type Ticket } from "@/ticketing/queries";
 import { isPaid, state } from "@/ticketing/states";
 import TicketDialog from "@/ticketing/tickets/TicketDialog.vue";
+import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
 
 const { eventId } = defineProps<{ eventId: string }>();
 
@@ -53,6 +54,10 @@ const opened = ref<Ticket>();
               <AppIcon name="ticket" />{{ t("ticketing.show") }}
               <span class="unseen">{{ ticket.attendeeName }}</span>
             </button>
+            <ReturnTicket
+              v-if="ticket.code && !ticket.price.amount && event.data.value?.status === 'PUBLISHED'"
+              :ticket="ticket"
+            />
           </li>
         </ul>
         <NightActions

@@ -61,6 +61,9 @@ const { data: slow } = useSlowOrders();
       <PastNights status="CANCELLED" :title="t('ticketing.cancelled')" />
       <ReturnedNights />
       <PastNights status="COMPLETED" :title="t('ticketing.past')" />
+      <p>
+        <RouterLink :to="{ name: 'orders' }" class="button">{{ t("orders.title") }}</RouterLink>
+      </p>
     </template>
   </div>
 </template>

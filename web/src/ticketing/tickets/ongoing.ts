@@ -1,4 +1,4 @@
-/** Nights that have begun and are not over: services count them among the past ones. */
+/** Ongoing events without an end date, which the services already list as completed. */
 import { useQuery } from "@pinia/colada";
 import { computed, type ComputedRef } from "vue";
 import { Failure } from "@/api/failure";

@@ -6,7 +6,7 @@ import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 import { useSetting } from "@/api/settings";
 
-const HIDDEN = ["hidesLikes", "hidesAttendance"] as const;
+const SETTINGS = ["hidesLikes", "hidesAttendance", "showsFutureAttendance"] as const;
 const params = { path: { user_id: userId.value } };
 const { query, update } = useSetting(
   () => ["users", userId.value, "privacy"],
@@ -14,16 +14,21 @@ const { query, update } = useSetting(
   (privacy) => body(interactions.PUT("/users/{user_id}/privacy", { params, body: privacy })),
 );
 
-function hide(name: (typeof HIDDEN)[number], isHidden: boolean): void {
-  update((privacy) => ({ ...privacy, [name]: isHidden }));
+function change(name: (typeof SETTINGS)[number], isOn: boolean): void {
+  update((privacy) => ({ ...privacy, [name]: isOn }));
 }
 </script>
 
 <template>
   <div class="stack">
     <LoadedData v-slot="{ data }" :query="query">
-      <label v-for="name in HIDDEN" :key="name" class="row small">
-        <input type="checkbox" :checked="data[name]" @change="hide(name, !data[name])" />
+      <label v-for="name in SETTINGS" :key="name" class="row small">
+        <input
+          type="checkbox"
+          :checked="data[name]"
+          :disabled="name === 'showsFutureAttendance' && data.hidesAttendance"
+          @change="change(name, !data[name])"
+        />
         {{ t(`users.${name}`) }}
       </label>
     </LoadedData>

@@ -1,23 +1,11 @@
 <script setup lang="ts">
 /** Second factors and devices, which Keycloak has, and the mail that confirms one's address. */
-import { useMutation } from "@pinia/colada";
-import { body, users } from "@/api/client";
-import { Failure } from "@/api/failure";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
 import { accountPage } from "@/users/accountPage";
-import { toldOf } from "@/users/sending";
-import { session, userId } from "@/users/session";
+import { session } from "@/users/session";
+import { useVerificationEmail } from "@/users/verification";
 
-const { mutate, isLoading } = useMutation({
-  mutation: () => {
-    const params = { path: { user_id: userId.value } };
-    return body(users.POST("/{user_id}/verification", { params }));
-  },
-  onSuccess: () => tell(t("users.mailSent")),
-  onError: (error) =>
-    tell((error instanceof Failure && toldOf(error)[""]) || t("problem.other"), "bad"),
-});
+const { mutate, isLoading } = useVerificationEmail();
 </script>
 
 <template>

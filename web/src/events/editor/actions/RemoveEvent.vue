@@ -20,9 +20,8 @@ watch(isAsking, (asking) => asking && void refetch());
 async function remove(): Promise<void> {
   if (isLoading.value) return;
   try {
-    const isPaid = await mutateAsync({ id, isPaidBack: !isDraft });
-    if (!isPaid) tell(t("editor.notPaidBack"), "bad");
-    else tell(t(isDraft ? "editor.deleted" : "editor.cancelled"));
+    await mutateAsync({ id, isPublished: !isDraft });
+    tell(t(isDraft ? "editor.deleted" : "editor.cancelled"));
     isAsking.value = false;
     emit("removed");
   } catch (error) {

@@ -61,7 +61,7 @@ export function ticketOf(type: TicketType, { timeZone }: When): TicketFields {
     description: type.description,
     // Services of an earlier version do not tell it: then it is asked for, and never saved as 0.
     price: type.lastPrice ?? null,
-    quantity: type.totalQuantity,
+    quantity: type.requestedQuantity ?? type.totalQuantity,
     buyerLimit: type.buyerLimit ?? null,
     saleStart: wall(type.saleStart),
     saleEnd: wall(type.saleEnd),
@@ -96,6 +96,22 @@ export function ticketBody(
   };
 }
 
+/** Returns a ticket type whose schedule has moved with the event, given both local start times. */
+export function rescheduled(
+  ticket: TicketFields,
+  oldStart: string,
+  newStart: string,
+): TicketFields {
+  const shift = Date.parse(`${newStart}Z`) - Date.parse(`${oldStart}Z`);
+  const move = (time: string) =>
+    new Date(Date.parse(`${time}Z`) + shift).toJSON()?.slice(0, 16) ?? time;
+  return {
+    ...ticket,
+    saleEnd: move(ticket.saleEnd),
+    phases: ticket.phases.map((phase) => ({ ...phase, until: move(phase.until) })),
+  };
+}
+
 const MAX_PRICE = 999_999.99;
 
 export type TicketProblem = "name" | "twice" | "price" | "quantity" | "sale" | "phases";
@@ -109,7 +125,7 @@ export function ticketProblem(
   if (!name) return "name";
   if (others.some((other) => other.key !== ticket.key && folded(other) === name)) return "twice";
   if (!isPrice(ticket.price)) return "price";
-  if (!ticket.quantity || ticket.quantity < ticket.sold + ticket.held) return "quantity";
+  if (!ticket.quantity || ticket.quantity < 1) return "quantity";
   if (ticket.saleStart && ticket.saleEnd && ticket.saleStart >= ticket.saleEnd) return "sale";
   const ends = ticket.phases.map(({ until }) => until);
   const isInOrder = ends.every((end, index) => end && (!index || end > (ends[index - 1] ?? "")));

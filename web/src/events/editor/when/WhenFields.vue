@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** When an event is, by the clock at its place. */
-import { computed } from "vue";
+import { computed, watch } from "vue";
 import HourChoice from "@/events/editor/when/HourChoice.vue";
 import { beginOf, endOf, whenProblem, zoneLabel, type When } from "@/events/editor/when/when";
 import FormField from "@/kit/components/FormField.vue";
@@ -8,6 +8,9 @@ import { t } from "@/kit/language";
 import { day } from "@/kit/time";
 
 const when = defineModel<When>({ required: true });
+const { hasStarted } = defineProps<{ hasStarted?: boolean }>();
+/** `move` reports that the user changed the start, with the old and new local times. */
+const emit = defineEmits<{ move: [oldStart: string, newStart: string] }>();
 
 const zones = computed(() => [
   ...new Set([...Intl.supportedValuesOf("timeZone"), "UTC", when.value.timeZone]),
@@ -15,11 +18,26 @@ const zones = computed(() => [
 const problem = computed(() => whenProblem(when.value));
 const begin = computed(() => (problem.value ? null : beginOf(when.value)));
 const end = computed(() => (problem.value ? null : endOf(when.value)));
-const endHint = computed(() =>
-  end.value && end.value.day !== when.value.day
+const endHint = computed(() => {
+  if (end.value && !when.value.end) return t("editor.defaultEnd", { time: end.value.time });
+  return end.value && end.value.day !== when.value.day
     ? t("editor.endsOn", { day: day({ nightOf: end.value.day }, "long") })
-    : t("editor.endHint"),
+    : t("editor.endHint");
+});
+
+const start = computed(() =>
+  beginOf(when.value) && problem.value !== "year" ? `${when.value.day}T${when.value.begin}` : "",
 );
+// The fields are incomplete while the user types, so remember the last complete start.
+let lastStart = "";
+watch(start, (value) => (lastStart = value || lastStart), { immediate: true });
+
+function setStart(field: "day" | "begin", { target }: Event): void {
+  const oldStart = lastStart;
+  when.value[field] = (target as HTMLInputElement).value;
+  lastStart = start.value || lastStart;
+  if (oldStart && oldStart !== lastStart) emit("move", oldStart, lastStart);
+}
 </script>
 
 <template>
@@ -31,14 +49,27 @@ const endHint = computed(() =>
         :label="t('editor.day')"
         :error="problem === 'year' ? t('editor.problem.year') : ''"
       >
-        <input v-bind="bind" v-model="when.day" type="date" max="2999-12-31" />
+        <input
+          v-bind="bind"
+          :value="when.day"
+          type="date"
+          max="2999-12-31"
+          :disabled="hasStarted"
+          @input="setStart('day', $event)"
+        />
       </FormField>
       <FormField
         v-slot="{ bind }"
         :label="t('editor.begin')"
         :hint="problem === 'half' && !when.begin ? t('editor.problem.half') : ''"
       >
-        <input v-bind="bind" v-model="when.begin" type="time" />
+        <input
+          v-bind="bind"
+          :value="when.begin"
+          type="time"
+          :disabled="hasStarted"
+          @input="setStart('begin', $event)"
+        />
       </FormField>
       <FormField
         v-slot="{ bind }"
@@ -63,7 +94,7 @@ const endHint = computed(() =>
       </FormField>
     </details>
     <FormField v-slot="{ bind }" :label="t('editor.timeZone')" :hint="t('editor.timeZoneHint')">
-      <select v-bind="bind" v-model="when.timeZone">
+      <select v-bind="bind" v-model="when.timeZone" :disabled="hasStarted">
         <option v-for="zone in zones" :key="zone" :value="zone">
           {{ zoneLabel(zone) }}
         </option>

@@ -45,12 +45,14 @@ export function beginOf({ day, begin, isSecondBegin }: When): WallTime | null {
   return day && begin ? { day, time: begin, isSecond: isSecondBegin } : null;
 }
 
-/** Returns when it ends, `null` where that is left open. */
+/** Returns when it ends, by default in the morning. Returns `null` while there is no start. */
 export function endOf(when: When): WallTime | null {
   const begin = beginOf(when);
-  if (!begin || !when.end) return null;
-  if (when.endDay) return { day: when.endDay, time: when.end, isSecond: when.isSecondEnd };
-  return nextAfter(begin, when.end, when.isSecondEnd, when.timeZone);
+  if (!begin) return null;
+  const isAfterHours = when.begin > "02:00" && when.begin <= MORNING;
+  const time = when.end || (isAfterHours ? "12:00" : MORNING);
+  if (when.endDay && when.end) return { day: when.endDay, time, isSecond: when.isSecondEnd };
+  return nextAfter(begin, time, when.isSecondEnd, when.timeZone);
 }
 
 /** Returns the instants as services take them. */

@@ -1,0 +1,34 @@
+/** The signed-in organization's invitations to collaborate on events. */
+import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
+import { body, events } from "@/api/client";
+import { t } from "@/kit/language";
+import { tell } from "@/kit/messages";
+import { userId } from "@/users/session";
+
+export function useInvitations() {
+  return useInfiniteQuery({
+    key: () => ["events", "invitations", userId.value],
+    query: ({ pageParam: offset }) =>
+      body(events.GET("/invitations", { params: { query: { offset } } })),
+    initialPageParam: 0,
+    getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
+    staleTime: 0,
+  });
+}
+
+/** A mutation that takes an event ID. */
+export function useCollaboration(outcome: "accepted" | "declined" | "left") {
+  const cache = useQueryCache();
+  return useMutation({
+    mutation: (eventId: string) => {
+      const path = "/{event_id}/collaboration";
+      const options = { params: { path: { event_id: eventId } } };
+      return outcome === "accepted"
+        ? body(events.PUT(path, options))
+        : body(events.DELETE(path, options));
+    },
+    onSuccess: () => tell(t(`invitations.${outcome}`)),
+    onError: () => tell(t("problem.notSaved"), "bad"),
+    onSettled: () => cache.invalidateQueries({ key: ["events"] }).catch(() => undefined),
+  });
+}

@@ -1,0 +1,39 @@
+<script setup lang="ts">
+/** Offers to resume or release the user's unpaid orders from other devices. */
+import { useQuery } from "@pinia/colada";
+import { body, ticketing } from "@/api/client";
+import { t } from "@/kit/language";
+import { recall } from "@/ticketing/buying/purchase";
+import { useReleaseHold } from "@/ticketing/orders/orders";
+import type { TicketType } from "@/ticketing/queries";
+import { userId } from "@/users/session";
+
+const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
+
+const heldCount = () => types.reduce((sum, type) => sum + type.heldQuantity, 0);
+const { data: orders } = useQuery({
+  key: () => ["ticketing", "holds", userId.value, eventId, heldCount()],
+  enabled: () => userId.value !== "" && heldCount() > 0,
+  query: async () => {
+    const query = { eventId, orderStatus: "PENDING" } as const;
+    const params = { path: { user_id: userId.value }, query };
+    const { items } = await body(ticketing.GET("/users/{user_id}/orders", { params }));
+    return items.filter(
+      ({ id, paymentUrl }) => paymentUrl && id !== recall(eventId)?.hold?.orderId,
+    );
+  },
+});
+const { mutate: release } = useReleaseHold();
+</script>
+
+<template>
+  <div v-for="order in orders" :key="order.id" class="notice stack small">
+    <p>{{ t("orders.otherHold", { count: order.ticketIds.length }) }}</p>
+    <p class="row small">
+      <a :href="order.paymentUrl ?? ''" class="button main">{{ t("ticketing.goOn") }}</a>
+      <button type="button" class="button" @click="release(order.id)">
+        {{ t("orders.release") }}
+      </button>
+    </p>
+  </div>
+</template>

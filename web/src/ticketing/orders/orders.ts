@@ -1,0 +1,82 @@
+/** Queries and mutations for orders, used by both buyers and organizers. */
+import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
+import { body, ticketing } from "@/api/client";
+import { Failure } from "@/api/failure";
+import { t, type Key } from "@/kit/language";
+import { tell } from "@/kit/messages";
+import type { Order } from "@/ticketing/queries";
+import { userId } from "@/users/session";
+
+const PAGE_SIZE = 20;
+
+/** The signed-in user's orders, newest first. */
+export function useOwnOrders() {
+  return useInfiniteQuery({
+    key: () => ["ticketing", "own orders", userId.value],
+    query: ({ pageParam: offset }) => {
+      const params = { path: { user_id: userId.value }, query: { limit: PAGE_SIZE, offset } };
+      return body(ticketing.GET("/users/{user_id}/orders", { params }));
+    },
+    initialPageParam: 0,
+    getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
+  });
+}
+
+/** The orders of an event that match a search text, newest first. */
+export function useEventOrders(eventId: string, text: () => string, onlyHolds: () => boolean) {
+  return useInfiniteQuery({
+    key: () => ["ticketing", "event orders", eventId, onlyHolds(), text()],
+    query: ({ pageParam: offset, entry, signal }) => {
+      const query = {
+        limit: PAGE_SIZE,
+        offset,
+        orderStatus: entry.key.at(-2) ? ("PENDING" as const) : undefined,
+        query: String(entry.key.at(-1)) || undefined,
+      };
+      const params = { path: { event_id: eventId }, query };
+      return body(ticketing.GET("/events/{event_id}/orders", { params, signal }));
+    },
+    initialPageParam: 0,
+    getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
+  });
+}
+
+/** A mutation of the object with a given ID. It reports its outcome and reloads ticketing data. */
+export function useTicketingChange(success: Key, mutation: (id: string) => Promise<unknown>) {
+  const cache = useQueryCache();
+  return useMutation({
+    mutation,
+    onSuccess: () => tell(t(success)),
+    onError: (error) => {
+      const isConflict = error instanceof Failure && error.status === 409;
+      tell(t(isConflict ? "orders.changedMeanwhile" : "problem.notSaved"), "bad");
+    },
+    onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
+  });
+}
+
+export function useReleaseHold() {
+  return useTicketingChange("orders.released", async (orderId) => {
+    const params = { path: { order_id: orderId } };
+    const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
+    if (order.status.value !== "CANCELLED") throw new Failure(409, "the order was paid");
+  });
+}
+
+export function useRetryRefund() {
+  return useTicketingChange("orders.refundRetried", (orderId) =>
+    body(
+      ticketing.POST("/orders/{order_id}/refund/retry", {
+        params: { path: { order_id: orderId } },
+      }),
+    ),
+  );
+}
+
+export function orderStatus({ owed, refunded, status }: Order): string {
+  if (owed) return t("orders.status.refundFailed");
+  if (status.value === "PENDING") return t("orders.status.pending");
+  if (status.value === "CANCELLED")
+    return t(refunded ? "orders.status.refunded" : "orders.status.cancelled");
+  return t(refunded ? "orders.status.partlyRefunded" : "orders.status.confirmed");
+}
