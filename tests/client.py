@@ -86,14 +86,14 @@ class Client:
         return str(answer.json()["id"])
 
     async def checkout(
-        self, buyer: Person, type_id: str, *, count: int = 1, key: str = ""
+        self, buyer: Person, type_id: str, *, count: int = 1, key: str = "", **fields: Any
     ) -> httpx.Response:
         """Begin a purchase."""
         item = {"ticketTypeId": type_id, "attendeeName": buyer.username}
         back = f"http://{self.servers.setup.site.host}"
         urls = {"successUrl": f"{back}/event", "cancelUrl": f"{back}/event/purchase"}
         headers = {**buyer.auth, **({"Idempotency-Key": key} if key else {})}
-        body = {"userId": buyer.id, "items": [item] * count, **urls}
+        body = {"userId": buyer.id, "items": [item] * count, **urls, **fields}
         return await self.ticketing("POST", "/checkout-sessions", json=body, headers=headers)
 
     async def choose(self, page: str, choice: str) -> httpx.Response:
@@ -169,6 +169,8 @@ class Client:
 
     async def reachable(self, one: "Person", other: "Person") -> None:
         """Wait until chat knows two people, so that one may write to the other."""
+        if other.role == "member":
+            await self.follow(other, one)
         path, query = f"/users/{one.id}/conversations/search", {"recipientId": other.id}
 
         async def told() -> bool:
@@ -214,6 +216,32 @@ class Client:
         answer = await self.post_event(organizer, poster=poster, **fields)
         assert answer.status_code == 201, answer.text
         return str(answer.json()["eventId"])
+
+    async def accept_invitation(self, invitee: Person, event_id: str) -> None:
+        response = await self.events("PUT", f"/{event_id}/collaboration", headers=invitee.auth)
+        assert response.status_code == 204, response.text
+
+    async def set_buyer_limit(self, organizer: Person, event_id: str, limit: int) -> None:
+        path = f"/events/{event_id}/buyer-limit"
+        response = await self.ticketing(
+            "PUT", path, json={"buyerLimit": limit}, headers=organizer.auth
+        )
+        assert response.status_code == 204, response.text
+
+    async def follow(self, follower: Person, followed: Person) -> None:
+        await self.known(follower, followed)
+        path = f"/users/{follower.id}/following"
+        response = await self.interactions(
+            "POST", path, json={"followedId": followed.id}, headers=follower.auth
+        )
+        assert response.status_code in {201, 409}, response.text
+
+    async def set_block(self, blocker: Person, blocked: Person, *, active: bool = True) -> None:
+        path = f"/users/{blocker.id}/blocks/{blocked.id}"
+        response = await self.interactions(
+            "PUT" if active else "DELETE", path, headers=blocker.auth
+        )
+        assert response.status_code == 200, response.text
 
     async def post_event(
         self, organizer: Person, *, poster: bytes | None = None, key: str = "", **fields: Any

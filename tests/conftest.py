@@ -141,7 +141,7 @@ async def events_api(servers: Servers) -> AsyncIterator[Backend]:
     """
     disabled_jobs = ("completion", "changes of events")
     async with running(
-        servers, ("users", "events", "media"), disabled_jobs=disabled_jobs
+        servers, ("users", "events", "media", "ticketing"), disabled_jobs=disabled_jobs
     ) as client:
         yield client
 

@@ -62,14 +62,23 @@ class Scene:
         return self._events[case]
 
     async def _new_event(self, case: str, title: str) -> str:
-        return await self.client.create_event(
+        collaborator = self.people["collaborator"]
+        event_id = await self.client.create_event(
             self.owner,
             title=title,
             poster=picture(),
             date=self.date,
             status="DRAFT" if case == "draft" else "PUBLISHED",
-            collaboratorIds=[self.people["collaborator"].id],
+            collaboratorIds=[collaborator.id],
         )
+        await self.client.accept_invitation(collaborator, event_id)
+
+        async def is_replicated() -> bool:
+            path = f"/events/{event_id}/attendees"
+            return (await self.client.ticketing("GET", path, headers=collaborator.auth)).is_success
+
+        await eventually(is_replicated, every=0.02)
+        return event_id
 
 
 class Asked(NamedTuple):

@@ -7,6 +7,7 @@ import tempfile
 from pathlib import Path
 
 import httpx
+from msgspec.structs import replace
 
 from eventonight_operator.reconcile import reconcile
 from eventonight_operator.runtime import authorities
@@ -51,7 +52,8 @@ class Servers:
     def __init__(self, parent: Path | None = None) -> None:
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
-        self.setup: StackConfig = configuration.load(ports=ports.free_ports(), state=self.folder)
+        setup = configuration.load(ports=ports.free_ports(), state=self.folder)
+        self.setup = _without_chat_limits(setup)
         site = self.setup.site
         site.bootstrap_secrets()
         self.supervisor = Supervisor(
@@ -132,6 +134,19 @@ class Servers:
         await self.supervisor.stop()
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
+
+
+def _without_chat_limits(setup: StackConfig) -> StackConfig:
+    """Let load tests send from a few accounts. The in-process backend keeps the real limits."""
+    spec = setup.resource.spec
+    limits = replace(
+        spec.abuse_protection,
+        messages_per_10_seconds=1_000_000,
+        conversations_per_hour=1_000_000,
+        unanswered_messages_per_day=1_000_000,
+    )
+    resource = replace(setup.resource, spec=replace(spec, abuse_protection=limits))
+    return StackConfig(resource, setup.site)
 
 
 def _for_tests(part: ManagedProcess) -> ManagedProcess:

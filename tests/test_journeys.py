@@ -4,12 +4,13 @@ Journeys that belong to one service are in that service's folder, with the same 
 """
 
 import asyncio
+import uuid
 from collections import Counter
 from typing import Any, NamedTuple
 
 import pytest
 
-from client import Client, Person, eventually, picture
+from client import Client, Person, eventually, from_elsewhere, picture
 
 pytestmark = pytest.mark.journey
 
@@ -59,6 +60,38 @@ async def test_purchased_ticket_is_printed_and_checked_in_once(product: Client, 
     for is_admitted in (True, False):
         response = await product.gateway("PUT", path, headers=sale.organizer.auth)
         assert response.json() is is_admitted
+
+
+async def test_unverified_buyer_is_emailed_tickets_and_refund(product: Client, sale: Sale) -> None:
+    buyer = await product.register()
+
+    async def emails_with(text: str) -> list[Any]:
+        return [email for email in await product.mails(buyer.email) if text in email["text"]]
+
+    await product.buy(buyer, sale.ticket_type_id)
+    (confirmation,) = await eventually(lambda: emails_with("Your tickets are attached"), seconds=60)
+    assert confirmation["attachments"] == ["tickets.pdf"]
+    await product.events("DELETE", f"/{sale.event_id}", headers=sale.organizer.auth)
+    await eventually(lambda: emails_with("is cancelled"))
+    await eventually(lambda: emails_with("We are refunding $15.00"))
+
+
+@pytest.mark.parametrize(
+    ("password", "status"),
+    [("correct horse battery staple", 201), ("Password123", 400), ("x7!kq", 400)],
+)
+async def test_password_needs_length_and_must_not_be_common(
+    product: Client, password: str, status: int
+) -> None:
+    name = f"u-{uuid.uuid4().hex[:10]}"
+    body = {
+        "username": name,
+        "email": f"{name}@example.com",
+        "password": password,
+        "role": "member",
+    }
+    response = await product.users("POST", "/register", json=body, headers=from_elsewhere())
+    assert response.status_code == status, response.text
 
 
 async def test_concurrent_checkouts_never_exceed_quantity(product: Client, sale: Sale) -> None:

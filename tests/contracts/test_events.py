@@ -48,9 +48,9 @@ def encoded(kind: type[Message]) -> dict[str, Any]:
     return found
 
 
-def test_there_are_nineteen_and_thirteen_of_our_own() -> None:
-    assert len(MESSAGES) == 32
-    assert len({kind.routing_key for kind in MESSAGES}) == 32
+def test_every_message_has_unique_key_and_golden_file() -> None:
+    assert len(MESSAGES) == 34
+    assert len({kind.routing_key for kind in MESSAGES}) == 34
     assert {path.stem for path in GOLDEN.glob("*.json")} == {kind.routing_key for kind in MESSAGES}
 
 

@@ -48,7 +48,12 @@ class Shop:
 
     async def sell(self, price: int, quantity: int) -> str:
         """Return the id of a new type."""
-        terms = {"type": uuid.uuid4().hex, "price": price, "quantity": quantity}
+        terms = {
+            "type": uuid.uuid4().hex,
+            "price": price,
+            "quantity": quantity,
+            "buyerLimit": quantity,
+        }
         path = f"/events/{self.event_id}/ticket-types"
 
         async def made() -> Any:

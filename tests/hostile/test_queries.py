@@ -11,7 +11,8 @@ import pytest
 
 from client import Client, Person
 from hostile.raw_http import second
-from services.events.domain.search.tokenizer import fold, query_tokens
+from services.contracts.folding import fold
+from services.events.domain.search.tokenizer import query_tokens
 
 pytestmark = pytest.mark.hostile
 

@@ -52,6 +52,7 @@ class _BackendServers(Servers):
             "HOST": site.host,
             "TRUSTED_HOPS": "1",
             "DRAIN_SECONDS": "1",
+            "REQUIRE_VERIFIED_EMAIL": "false",
             "PEERS": ",".join(peers),
             "KEYCLOAK_URL": self.url("keycloak"),
             "KEYCLOAK_REALM": "eventonight",
@@ -98,6 +99,16 @@ class Backend(Client):
 
         await eventually(is_delivered, every=0.01)
         return person
+
+    async def drain(self) -> None:
+        """Wait until every message in the services' outboxes has been handled."""
+
+        async def is_drained() -> bool:
+            # A handler can publish to an outbox that was already checked, so check twice.
+            outboxes = [database[outbox.COLLECTION] for database in self.databases.values()] * 2
+            return not any([await rows.find_one({"pending": True}) for rows in outboxes])
+
+        await eventually(is_drained, every=0.02)
 
     def _open_broker(self) -> Broker:
         return cast("Broker", self.broker)

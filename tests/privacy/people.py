@@ -84,6 +84,7 @@ async def _helped(product: Client, person: Person) -> tuple[str, str]:
         return str(answer.json()["eventId"]) if answer.status_code == 201 else ""
 
     event_id = str(await eventually(known))
+    await product.accept_invitation(person, event_id)
 
     order = await product.checkout(person, await product.sell(other, event_id, price=0))
     assert order.status_code == 201, order.text

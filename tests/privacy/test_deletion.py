@@ -60,9 +60,9 @@ async def test_nothing_of_a_person_is_left_in_any_store(product: Client) -> None
     assert set(told) == set(catalogue.CONTEXTS)
     assert told["users"]["removed"] == {"profiles": 1, "sign-in accounts": 1}
     assert told["media"]["removed"] == {"pictures": 1, "variants": 1}
-    removed = {"drafts": 1, "collaborations": 1, "feed preferences": 3, "profile copies": 1}
+    removed = {"drafts": 1, "collaborations": 1, "feed preferences": 4, "profile copies": 1}
     assert told["events"]["removed"] == removed | {"calendar addresses": 1}
-    assert told["interactions"]["removed"]["follows"] == 2
+    assert told["interactions"]["removed"]["follows"] == 3
     assert told["chat"]["removed"]["messages"] == told["chat"]["kept"][0]["count"] == 1
     assert told["notifications"]["removed"]["notifications"] > 0
     assert told["ticketing"]["kept"][0]["count"] == 1

@@ -87,7 +87,8 @@ async def test_a_person_gets_everything_from_every_service(product: Client, know
     assert [one["key"] for one in told["media", "pictures"]] == [f"users/{person.id}/avatar.jpg"]
     assert found.read(f"pictures/users/{person.id}/avatar.jpg") == portrait()
     for event_id in mine:
-        shown = await product.media("GET", f"/events/{event_id}/poster.jpg")
+        event = (await product.events("GET", f"/{event_id}", headers=person.auth)).json()
+        shown = await product.media("GET", httpx.URL(event["poster"]).raw_path.decode())
         assert found.read(f"pictures/events/{event_id}/poster.jpg") == shown.content
 
 

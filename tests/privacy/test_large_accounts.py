@@ -90,7 +90,7 @@ async def of_ticketing(data: Any) -> Mapping[str, int]:
     for one in (*MANY, *SOME):
         event = Event(creator_id=GONE, status="CANCELLED" if one in SOME else "COMPLETED")
         await data.events.put(one, event, 1)
-        await data.orders.insert(replace(order_of(100), id=one, user_id=GONE), at_once=True)
+        await data.orders.insert(replace(order_of(100), id=one, user_id=GONE))
     return {"kept orders": 55}
 
 

@@ -50,12 +50,12 @@ async def test_a_weak_password_is_refused_in_words_that_name_its_field(product: 
         "POST", "/register", json={**body, "password": "short", "role": "member"}
     )
     assert answer.status_code == 400
-    assert answer.text.startswith("password: must ")
+    assert answer.text == "password: minimum length 8."
     person = await product.register()
     passwords = {"currentPassword": PASSWORD, "newPassword": "short", "confirmPassword": "short"}
     path = f"/{person.id}/password"
     answer = await product.users("PUT", path, json=passwords, headers=person.auth)
-    assert (answer.status_code, answer.text[:18]) == (400, "newPassword: must ")
+    assert (answer.status_code, answer.text) == (400, "newPassword: minimum length 8.")
 
 
 async def test_a_name_is_taken_once_whatever_its_case(product: Client) -> None:
