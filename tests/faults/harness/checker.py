@@ -292,9 +292,11 @@ def _pictures(stored: Stored) -> list[str]:
         for one, row in stored.profiles.items()
         if row["profile"]["avatar"]
     }
+    # The bucket also holds the access rules of posters.
+    pictures = {key for key in stored.pictures if not key.startswith("access/")}
     return [
-        *[f"nothing points to the picture {one}" for one in stored.pictures - pointed],
-        *[f"lost: the picture {one}" for one in pointed - stored.pictures],
+        *[f"nothing points to the picture {one}" for one in pictures - pointed],
+        *[f"lost: the picture {one}" for one in pointed - pictures],
     ]
 
 
