@@ -142,7 +142,7 @@ test("a guest is found in a long list without loading all of it", async ({ page 
     return route.fulfill({ json: { ...all, items: [], hasMore: true } });
   });
   await page.goto(`/en/events/${eventId}/sales`);
-  const field = page.locator("main").getByRole("searchbox");
+  const field = page.getByRole("region", { name: "Guests" }).getByRole("searchbox");
   await expect(field).toBeVisible();
   await field.fill(sought.toUpperCase());
   await expect(page.getByRole("listitem").getByText(sought).first()).toBeVisible();
