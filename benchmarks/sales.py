@@ -3,6 +3,7 @@
 import itertools
 import json
 import uuid
+from collections.abc import Iterator
 from functools import partial
 
 from benchmarks.measuring import http_client, interleave, processes, results
@@ -34,6 +35,11 @@ class Sale:
         self._event_id = event_id
         self._names = itertools.count()
         self._buyers: list[Person] = []
+
+    async def sell_at_new_event(self) -> str:
+        """Create another event and return the ID of its free ticket type."""
+        self._event_id = await self._env.client.create_event(self._env.organizer)
+        return await self.sell(0)
 
     async def sell(self, price: int, quantity: int = MANY) -> str:
         """Return the id of a new type."""
@@ -88,9 +94,11 @@ async def _beside_the_driver(env: Environment, database: Mongo, sale: Sale) -> l
     await bare["outbox"].insert_one(await database["outbox"].find_one({"key": order["_id"]}) or {})
     await bare["ticket_types"].insert_one({"_id": type_id, "free": MANY, "sold": 0})
     await bare.close()
+    # The buyer limit reads a buyer's orders for the event. One event per round keeps them few.
+    type_ids = iter([await sale.sell_at_new_event() for _ in range(ROUNDS + 1)])
     async with processes.program("benchmarks.floors.bare_seller", {"MONGO_URL": url}) as program:
         sides = {
-            "product": partial(_purchases, env, sale, type_id),
+            "product": partial(_purchases, env, sale, type_ids),
             "driver": partial(_driver, program),
         }
         # Consumers of the product's orders would take CPU time from the driver's rounds.
@@ -105,8 +113,8 @@ async def _beside_the_driver(env: Environment, database: Mongo, sale: Sale) -> l
     ]
 
 
-async def _purchases(env: Environment, sale: Sale, type_id: str) -> float:
-    asked = sale.purchases(type_id, COUNT)
+async def _purchases(env: Environment, sale: Sale, type_ids: Iterator[str]) -> float:
+    asked = sale.purchases(next(type_ids), COUNT)
     async with http_client.connections(env.port("ticketing"), LINES) as lines:
         return await http_client.as_fast_as_it_goes(lines, asked, 201)
 
