@@ -30,7 +30,7 @@ OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
 NEWS = Counter(
     "eventonight_news_total",
-    "News due to somebody: sent, needless (read or no longer true), postponed, given_up.",
+    "Notification deliveries: sent, needless (already read or outdated), postponed, given_up.",
     ["channel", "outcome"],
 )
 
