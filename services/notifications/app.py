@@ -41,10 +41,10 @@ def build(settings: Settings) -> Service:
     journal, cache = stored["notifications"], open_cache(settings.redis_url, settings.redis_ca_file)
     key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)
     sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache, key)
-    news = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
-    announcements, data = AnnouncementUseCases(**vars(news)), UserData(**vars(news))
+    feed = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
+    announcements, data = AnnouncementUseCases(**vars(feed)), UserData(**vars(feed))
     mails = MailUseCases(
-        **vars(news),
+        **vars(feed),
         app=f"{settings.public_scheme}://{settings.host}/",
         recipients=MongoRecipients(database, "mail"),
         contacts=HttpContacts(settings.users_url, context.tokens, context.client),
@@ -52,22 +52,22 @@ def build(settings: Settings) -> Service:
         unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), key),
     )
     transactional_emails = TransactionalEmails(
-        queue=news.email_queue,
-        events=news.events,
+        queue=feed.email_queue,
+        events=feed.events,
         contacts=mails.contacts,
         tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
         mailer=mails.mailer if settings.smtp_host else None,
         app_url=mails.app,
     )
     push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
-    web_push = WebPushUseCases(**vars(news), recipients=pushed, push_service=push)
+    web_push = WebPushUseCases(**vars(feed), recipients=pushed, push_service=push)
     erasures = context.erasure(data), context.event_erasure(announcements.event_deleted)
-    handled = messaging.UseCases(news, announcements, LikeUseCases(**vars(news)), *erasures)
+    handled = messaging.UseCases(feed, announcements, LikeUseCases(**vars(feed)), *erasures)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handled),
         export=data.export,
-        dependencies={"notifications": news, "mails": mails, "web_push": web_push},
+        dependencies={"notifications": feed, "mails": mails, "web_push": web_push},
         prepare=[key.prepare],
         jobs={
             **announcements.jobs,

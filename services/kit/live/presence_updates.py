@@ -33,15 +33,15 @@ class PresenceUpdates:
         for room in [ROOM] if user_ids is None else [ROOM + one for one in user_ids]:
             await self._server.enter_room(socket, room)
 
-    async def tell(self, news: Announced) -> None:
+    async def tell(self, update: Announced) -> None:
         """Send a change to the sockets that may see it and have subscribed to it."""
-        rooms = {ROOM, ROOM + news.user_id}
+        rooms = {ROOM, ROOM + update.user_id}
         sockets = [
             socket
-            for user_id in news.audience
+            for user_id in update.audience
             for socket in self._sockets_of(user_id)
             if not rooms.isdisjoint(self._server.rooms(socket))
         ]
         if sockets:  # An empty list would broadcast to every socket.
-            payload = {"userId": news.user_id, "timestamp": news.timestamp}
-            await self._server.emit(news.event, payload, to=sockets)
+            payload = {"userId": update.user_id, "timestamp": update.timestamp}
+            await self._server.emit(update.event, payload, to=sockets)
