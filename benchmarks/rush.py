@@ -77,9 +77,7 @@ async def _refuser(running: AsyncExitStack) -> int:
 async def _figures(
     env: Environment, ports: Sequence[int], plain: Sequence[int], kind: Kind
 ) -> list[Figure]:
-    event_id = await env.client.create_event(env.organizer)
-    sale = Sale(env, event_id)
-    look = http_client.request("GET", f"/events/{event_id}/ticket-types", {})
+    sale = Sale(env, await env.client.create_event(env.organizer))
     await (sale.invite(BUYERS) if kind.own_sessions else sale.invite())
     rushes: list[Rush] = []
     floors = []
@@ -88,7 +86,10 @@ async def _figures(
             # Each comes to the next replica, and to the same again when that has forgotten them.
             ports = [*ports[1:], ports[0]]
             await asyncio.sleep(ALIVE_SECONDS / (len(ports) if rushes else 1))
-        purchases = sale.purchases(await sale.sell(kind.price, PLACES), BUYERS, keyed=kind.keyed)
+        # The buyer limit reads a buyer's orders for the event, so rounds must not share one.
+        type_id = await sale.sell_at_new_event(kind.price, PLACES)
+        purchases = sale.purchases(type_id, BUYERS, keyed=kind.keyed)
+        look = http_client.request("GET", f"/events/{sale.event_id}/ticket-types", {})
         async with env.without_consumers(*kind.held):
             floors.append((await _rush(plain, purchases, look)).losers)
             rushes.append(await _rush(ports, purchases, look))

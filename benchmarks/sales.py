@@ -32,20 +32,20 @@ class Sale:
 
     def __init__(self, env: Environment, event_id: str) -> None:
         self._env = env
-        self._event_id = event_id
+        self.event_id = event_id
         self._names = itertools.count()
         self._buyers: list[Person] = []
 
-    async def sell_at_new_event(self) -> str:
-        """Create another event and return the ID of its free ticket type."""
-        self._event_id = await self._env.client.create_event(self._env.organizer)
-        return await self.sell(0)
+    async def sell_at_new_event(self, price: int = 0, quantity: int = MANY) -> str:
+        """Create another event and return the ID of its ticket type."""
+        self.event_id = await self._env.client.create_event(self._env.organizer)
+        return await self.sell(price, quantity)
 
     async def sell(self, price: int, quantity: int = MANY) -> str:
         """Return the id of a new type."""
         name = f"Type {next(self._names)}"
         terms = {"type": name, "price": price, "quantity": quantity, "buyerLimit": MANY}
-        return await self._env.client.sell(self._env.organizer, self._event_id, **terms)
+        return await self._env.client.sell(self._env.organizer, self.event_id, **terms)
 
     async def invite(self, count: int = BUYERS) -> None:
         """Have new buyers from now on: tokens live for minutes, and unpaid tickets are limited."""
