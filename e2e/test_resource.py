@@ -103,7 +103,12 @@ def test_at_rest_nothing_is_written(etn: Installation, seconds: float) -> None:
     before, status = versions(etn.cluster), etn.get()["status"]
     writes, attempts = etn.measure(WRITES), etn.measure(ATTEMPTS, result="unchanged")
     etn.cluster.kubectl(*apply, stdin=manifest)
-    lasting(lambda: versions(etn.cluster) == before, seconds=seconds, every=10)
+
+    def check_unchanged() -> bool:
+        assert versions(etn.cluster) == before
+        return True
+
+    lasting(check_unchanged, seconds=seconds, every=10)
     # The control: it has looked at every one of five systems meanwhile, and more than once.
     assert etn.measure(ATTEMPTS, result="unchanged") >= attempts + 10
     assert etn.get()["status"] == status
