@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from datetime import datetime, timedelta
 from operator import attrgetter
 
@@ -213,6 +214,9 @@ class Orders:
     async def set_payment_url(self, order_id: str, url: str) -> None:
         order = self.rows[order_id]
         self.rows[order_id] = replace(order, checkout=replace(order.checkout, url=url))
+
+    def expecting(self, *_: str) -> AbstractContextManager[None]:
+        return nullcontext()
 
     async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
         return [

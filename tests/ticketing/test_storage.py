@@ -224,6 +224,37 @@ async def test_one_key_sent_twenty_times_at_once_is_one_order(replicas: list[Rep
     assert len({order.id for order in orders}) == 1
 
 
+async def test_buyer_limit_in_a_group_counts_each_buyers_own_orders(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0], price=0, buyer_limit=2)
+    for buyer, count in {"ada": 2, "bob": 1}.items():
+        await replicas[1].buy(ticket_type.id, buyer, count)
+    purchases = [replicas[0].buy(ticket_type.id, buyer) for buyer in ("cleo", "bob", "ada") * 3]
+    outcomes = await asyncio.gather(*purchases, return_exceptions=True)
+    buyers = Counter(order.user_id for order in outcomes if isinstance(order, Order))
+    assert buyers == {"bob": 1, "cleo": 2}
+
+
+async def test_of_buyer_in_a_group_sees_an_order_saved_by_an_earlier_member(
+    replicas: list[Replica],
+) -> None:
+    order = await replicas[0].buy((await sell(replicas[0])).id, "ada")
+    orders = replicas[0].ports["orders"]
+
+    async def read_statuses() -> list[str]:
+        return [stored.status for stored in await orders.of_buyer("ada", EVENT)]
+
+    async def complete() -> None:
+        await orders.save(replace(order, status="COMPLETED"))
+
+    commit = GroupCommit(replicas[0].database)
+    before, _, after = await asyncio.gather(
+        commit(read_statuses), commit(complete), commit(read_statuses)
+    )
+    assert (before, after) == (["PENDING"], ["COMPLETED"])
+
+
 async def test_a_buyers_limit_holds_for_purchases_at_once(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0], buyer_limit=2)
     wanted = [replicas[n % REPLICAS].buy(sold.id, "anna") for n in range(12)]

@@ -325,7 +325,8 @@ class CheckoutUseCases(PaymentUseCases):
             stored = await self.store(None, order, *messages, seen=types.values())
             return order if stored else None
 
-        held = await self.transaction(work)
+        with self.orders.expecting(order.user_id, order.event_id):
+            held = await self.transaction(work)
         if isinstance(held, RefusedError):
             LIMITED_CHECKOUTS.inc()
             raise held

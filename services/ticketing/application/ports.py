@@ -1,6 +1,7 @@
 """What the use cases need from outside."""
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
@@ -182,6 +183,10 @@ class Orders(Protocol):
 
     async def unpaid_of(self, request: str) -> Order | None:
         """Return the unpaid order that such a request made, for many callers at once."""
+        ...
+
+    def expecting(self, user_id: str, event_id: str, /) -> AbstractContextManager[None]:
+        """Announce a call of `of_buyer`, so that a group commit reads all its buyers at once."""
         ...
 
     async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:

@@ -4,7 +4,8 @@
 so puts it off for a while first, so that no other process does the same.
 """
 
-from collections.abc import AsyncIterator, Collection, Sequence
+from collections.abc import AsyncIterator, Collection, Iterator, Sequence
+from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -60,6 +61,7 @@ class MongoOrders:
         self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_TOGETHER)
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_TOGETHER)
         self._last_refunded_event = ""
+        self._waiting_buyers: list[tuple[str, str]] = []
 
     async def get(self, order_id: str) -> Order | None:
         """Return an order, ``None`` where there is none; outside a transaction for many callers."""
@@ -106,6 +108,9 @@ class MongoOrders:
 
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
+        if (group := mongo.shared()) is not None:
+            # The orders that `of_buyer` has read for this group are now out of date.
+            group.pop(_stored_key(order.event_id), None)
         query, session = {"_id": order.id}, mongo.session()
         if order.payable:
             await self._rows.update_one(query, _keeping_claim(order), session=session)
@@ -178,14 +183,38 @@ class MongoOrders:
         """
         if mongo.session() is not None:
             await mongo.increment(self._limit_locks, {event_id: {"count": 1}})
+        group = mongo.shared()
+        if group is None:
+            return (await self._of_buyers({user_id}, event_id))[user_id]
+        stored = group.setdefault(_stored_key(event_id), {})
+        if user_id not in stored:
+            waiting = {user for user, event in self._waiting_buyers if event == event_id}
+            stored.update(await self._of_buyers({user_id, *waiting}, event_id))
+        return [*stored[user_id], *group.get(_buyer_key(user_id, event_id), [])]
+
+    @contextmanager
+    def expecting(self, user_id: str, event_id: str) -> Iterator[None]:
+        """Announce a call of `of_buyer`, so that a group commit reads all its buyers at once.
+
+        The members of a group run one after another while it locks the ticket type. A query for
+        each member would make every buyer on every replica wait.
+        """
+        self._waiting_buyers.append((user_id, event_id))
+        try:
+            yield
+        finally:
+            self._waiting_buyers.remove((user_id, event_id))
+
+    async def _of_buyers(self, user_ids: set[str], event_id: str) -> dict[str, list[Order]]:
         query = {
-            "userId": user_id,
+            "userId": {"$in": list(user_ids)},
             "eventId": event_id,
             "$or": [{"status": {"$ne": "CANCELLED"}}, {"abandonedAt": {"$exists": True}}],
         }
-        rows = self._rows.find(query, session=mongo.session()).hint(BY_BUYER)
-        buffered = (mongo.shared() or {}).get(_buyer_key(user_id, event_id), [])
-        return [*[from_document(row, Order) async for row in rows], *buffered]
+        orders: dict[str, list[Order]] = {user_id: [] for user_id in user_ids}
+        async for row in self._rows.find(query, session=mongo.session()).hint(BY_BUYER):
+            orders[row["userId"]].append(from_document(row, Order))
+        return orders
 
     async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
         """Return a buyer's orders that contain unused free tickets."""
@@ -284,6 +313,10 @@ class MongoOrders:
         await self._rows.update_many(unpaid, now, session=mongo.session())
         nameless = {"$set": {"userId": NOBODY, "tickets.$[].attendeeName": ""}}
         return await mongo.update_within_budget(self._rows, {"userId": user_id}, nameless)
+
+
+def _stored_key(event_id: str) -> str:
+    return f"stored-{COLLECTION}:{event_id}"
 
 
 def _buyer_key(user_id: str, event_id: str) -> str:
