@@ -366,6 +366,8 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
     """Print progress until the stack runs; ``False`` if it does not."""
     console.print("Starting (a first start takes about 2 minutes, mostly Keycloak's tables).")
     seen: set[str] = set()
+    # The previous `up` has reported this stall, and the user has chosen to wait for the recovery.
+    was_stalled = _state(setup).get("phase") == "stalled"
     deadline = time.monotonic() + UP_SECONDS
     while time.monotonic() < deadline:
         # Asked first, so that the last thing that was written is still read.
@@ -380,7 +382,7 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
         if ended:
             console.print(_why_ended(setup, state))
             return False
-        if state.get("phase") == "stalled":
+        if state.get("phase") == "stalled" and not was_stalled:
             break
         time.sleep(POLL_SECONDS)
     console.print(

@@ -283,6 +283,28 @@ def test_an_up_that_died_is_followed_by_the_next(command: Command) -> None:
 
 
 @pytest.mark.long
+def test_stalled_up_leaves_the_rest_running_and_can_be_continued(command: Command) -> None:
+    first = command.start("up", "--no-seed")
+    waited((command.state / "state.json").exists)
+
+    def crash_keycloak() -> bool:
+        keycloak = command.part("keycloak")
+        if keycloak["state"] == "starting":
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(keycloak["pid"], signal.SIGKILL)
+        return bool(keycloak["restarts"] >= supervisor.MAX_RESTARTS)
+
+    waited(crash_keycloak, seconds=240)
+    assert "The healthy components keep running" in first.communicate(timeout=60)[0]
+    assert first.returncode == 1
+    mongod_pid = command.part("mongod")["pid"]
+    code, output = command("up", "--no-seed")
+    assert code == 0, output
+    assert command.part("mongod")["pid"] == mongod_pid
+    assert command("down")[0] == 0
+
+
+@pytest.mark.long
 def test_a_part_that_hangs_is_told_of(running: Command) -> None:
     pid = running.part("mongod")["pid"]
     os.kill(pid, signal.SIGSTOP)
