@@ -101,6 +101,8 @@ class Consumer:
         self._transaction = transaction
         self._service = service
         self._labels = (service, queue)
+        # Alerts use increase(), which misses everything counted before a series' first sample.
+        self._delivery_time = metrics.DELIVERY.labels(service)
         self._tracer = tracing.tracer_of(service)
         self.name = f"consumer {queue}"
 
@@ -258,7 +260,7 @@ class Consumer:
     def _record_delivery(self, delivery: Delivery) -> None:
         with suppress(ValueError):  # other publishers may have clocks that write another form
             age = utc_now() - parse_instant(delivery.occurred_at)
-            metrics.DELIVERY.labels(self._service).observe(max(age.total_seconds(), 0.0))
+            self._delivery_time.observe(max(age.total_seconds(), 0.0))
 
 
 def _deliveries(message: AbstractIncomingMessage) -> int:

@@ -159,6 +159,12 @@ async def test_counting_dead_letters_leaves_nothing_in_memory(broker: Broker, qu
         assert futures() - before < 50
 
 
+async def test_delivery_histogram_is_exported_before_the_first_message(broker: Broker) -> None:
+    Consumer(broker, QUEUE, {UserDeleted: Seen()}, service="idle")
+    name = "eventonight_message_delivery_seconds_count"
+    assert REGISTRY.get_sample_value(name, {"service": "idle"}) == 0
+
+
 async def test_dead_letters_and_the_time_that_messages_took_are_told(broker: Broker) -> None:
     seen = Seen()
     await send(broker, "bad", body=b'{"eventType":"no.such"}')
