@@ -215,7 +215,7 @@ class Orders:
         order = self.rows[order_id]
         self.rows[order_id] = replace(order, checkout=replace(order.checkout, url=url))
 
-    def expecting(self, *_: str) -> AbstractContextManager[None]:
+    def prefetching(self, *_: str) -> AbstractContextManager[None]:
         return nullcontext()
 
     async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:

@@ -325,7 +325,7 @@ class CheckoutUseCases(PaymentUseCases):
             stored = await self.store(None, order, *messages, seen=types.values())
             return order if stored else None
 
-        with self.orders.expecting(order.user_id, order.event_id):
+        with self.orders.prefetching(order.user_id, order.event_id):
             held = await self.transaction(work)
         if isinstance(held, RefusedError):
             LIMITED_CHECKOUTS.inc()

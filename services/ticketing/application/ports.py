@@ -185,8 +185,8 @@ class Orders(Protocol):
         """Return the unpaid order that such a request made, for many callers at once."""
         ...
 
-    def expecting(self, user_id: str, event_id: str, /) -> AbstractContextManager[None]:
-        """Announce a call of `of_buyer`, so that a group commit reads all its buyers at once."""
+    def prefetching(self, user_id: str, event_id: str, /) -> AbstractContextManager[None]:
+        """Include this buyer when `of_buyer` prefetches orders for a group commit."""
         ...
 
     async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:

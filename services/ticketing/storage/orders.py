@@ -193,8 +193,8 @@ class MongoOrders:
         return [*stored[user_id], *group.get(_buyer_key(user_id, event_id), [])]
 
     @contextmanager
-    def expecting(self, user_id: str, event_id: str) -> Iterator[None]:
-        """Announce a call of `of_buyer`, so that a group commit reads all its buyers at once.
+    def prefetching(self, user_id: str, event_id: str) -> Iterator[None]:
+        """Include this buyer when `of_buyer` prefetches orders for a group commit.
 
         The members of a group run one after another while it locks the ticket type. A query for
         each member would make every buyer on every replica wait.
