@@ -200,6 +200,7 @@ test-coverage: test-tools test-vitest ## run the unit, integration and system te
 	@$(BIN)/coverage report
 
 test-full: ## run every test, which takes hours [suites="test-faults test-browser": only those]
+	$(if $(strip $(suites)),,$(error suites is empty: name at least one test target))
 	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(suites) LONG=1
 
 test-ids: venv web ## list the tests that .ci/run selects
