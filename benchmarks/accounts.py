@@ -67,7 +67,8 @@ def _post(path: str, body: object) -> bytes:
 
 
 async def _cost(port: int, pid: int, requests: list[bytes], status: int) -> Cost:
-    waits, before = [], processes.cpu_seconds(pid)
+    waits = []
+    before = processes.cpu_seconds(pid)
     async with http_client.connections(port, 1) as (line,):
         for one in requests:
             started = time.perf_counter()

@@ -16,7 +16,9 @@ from benchmarks.measuring.results import Figure, Ratio
 from local import ports
 
 # A round is several short turns: the machine's speed changes within a second.
-REQUESTS, TURNS, ROUNDS = 1_000, 6, 5
+REQUESTS = 1_000
+TURNS = 6
+ROUNDS = 5
 LINES = 32
 EVENTS = 25
 PAGES = {

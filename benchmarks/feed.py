@@ -29,7 +29,9 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.web.cursors import Cursors
 
-EVENTS, FOLLOWS, LIKES = 100_000, 500, 1_000
+EVENTS = 100_000
+FOLLOWS = 500
+LIKES = 1_000
 PAGE: Final = 20
 SAMPLES: Final = 60
 USER: Final = "a-member"

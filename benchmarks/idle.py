@@ -41,7 +41,8 @@ async def _plain_memory() -> float:
 
 
 async def _use_once(env: Environment) -> None:
-    client, buyer = env.client, await env.client.register()
+    client = env.client
+    buyer = await env.client.register()
     event_id = await client.create_event(env.organizer)
     (await client.events("GET", f"/{event_id}/calendar")).raise_for_status()
     bought = (await client.checkout(buyer, await client.sell(env.organizer, event_id))).json()

@@ -17,8 +17,11 @@ from services.chat.storage import conversations, messages
 from services.kit import database_context
 from services.kit.storage.mongo import Mongo
 
-MESSAGES, FOLLOWERS, BATCH = 60, 100_000, 10_000
-COMMITS, LINES = 320, 16
+MESSAGES = 60
+FOLLOWERS = 100_000
+BATCH = 10_000
+COMMITS = 320
+LINES = 16
 FOLLOW_SECONDS = 0.25
 STORED_SECONDS = 240.0
 
@@ -55,7 +58,9 @@ async def _copied(env: Environment) -> str:
 
 async def _latency(env: Environment, member: Person, path: str, bare: Program) -> list[Figure]:
     """Measure it beside two of the driver's commits: one stores a message, one numbers its push."""
-    typical, late, floor = [], [], []
+    typical = []
+    late = []
+    floor = []
     token = await _token(env)
     async with (
         env.process("notifications", 0) as (port, pid),
@@ -92,7 +97,8 @@ async def _sent(env: Environment, member: Person, path: str, phones: Sequence[Ph
 async def _commits(
     env: Environment, members: Sequence[Person], paths: Sequence[str], bare: Program
 ) -> list[Figure]:
-    kind, body = {"Content-Type": "application/json"}, b'{"content": "Ciao"}'
+    kind = {"Content-Type": "application/json"}
+    body = b'{"content": "Ciao"}'
     asked = [
         http_client.request("POST", path, one.auth | kind, body)
         for one, path in zip(members, paths, strict=True)
@@ -128,7 +134,8 @@ async def _publication(env: Environment, members: Sequence[Person]) -> list[Figu
         rows = [_follow(f"f{n:06}", organizer.id) for n in range(start, start + BATCH)]
         await database["interests"].insert_many(rows)
     pid = env.pid("notifications")
-    started, before = time.monotonic(), memory(pid)
+    started = time.monotonic()
+    before = memory(pid)
     event_id = await env.client.create_event(organizer)
     async with phone(env.servers.url("notifications"), token=followed.access) as theirs:
         waits = [await _followed(env, member, followed, theirs) for member in members]
@@ -151,7 +158,8 @@ async def _followed(env: Environment, member: Person, followed: Person, theirs: 
     """Return after how many milliseconds a follow was heard; the next one waits a moment."""
     count = len(theirs.events("follow")) + 1
     started = time.perf_counter()
-    path, body = f"/users/{member.id}/following", {"followedId": followed.id}
+    path = f"/users/{member.id}/following"
+    body = {"followedId": followed.id}
     answer = await env.client.interactions("POST", path, json=body, headers=member.auth)
     answer.raise_for_status()
     await theirs.has_heard("follow", count)

@@ -23,11 +23,14 @@ from benchmarks.measuring.results import Check, Figure, Ratio
 from benchmarks.sales import OTHER_SERVICES, Sale
 from services.kit.identity.session_check import ALIVE_SECONDS
 
-BUYERS, PLACES = 1_000, 100
-LOOKS_PER_SECOND, LOOKING_SECONDS = 50, 1
+BUYERS = 1_000
+PLACES = 100
+LOOKS_PER_SECOND = 50
+LOOKING_SECONDS = 1
 LATE = 0.95
 ROUNDS = 5
-BOUGHT, SOLD_OUT = 201, 409
+BOUGHT = 201
+SOLD_OUT = 409
 
 
 class Kind(NamedTuple):

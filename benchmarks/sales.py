@@ -15,7 +15,8 @@ from services.kit import database_context
 from services.kit.storage.mongo import Mongo
 from services.ticketing.storage.stores import INDEXES
 
-COUNT, LINES = 400, 32
+COUNT = 400
+LINES = 32
 ROUNDS = 5
 BUYERS = 20
 MANY = 900_000

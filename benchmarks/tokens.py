@@ -79,7 +79,8 @@ async def _check_same_verdict(desk: Desk, known: TokenVerifier, token: str, user
     Raises:
         WrongAnswerError: one of them does not.
     """
-    first, again = await known.verify(token), await known.verify(token)
+    first = await known.verify(token)
+    again = await known.verify(token)
     anew = await desk.verifier().verify(token)
     # The very same object comes back only from what was remembered.
     if again is not first or anew is first:

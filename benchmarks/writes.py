@@ -96,7 +96,8 @@ def _form(night: Event, creator_id: str, auth: dict[str, str]) -> bytes:
 async def _copy(env: Environment, event_id: str) -> str:
     """Store an event and its news once more, in a database of their own with all indexes."""
     url = f"{await env.servers.mongodb()}/bare?authSource=admin&replicaSet=rs0"
-    source, target = Mongo(env.url("events", "MONGO_URL"), service="b"), Mongo(url, service="b")
+    source = Mongo(env.url("events", "MONGO_URL"), service="b")
+    target = Mongo(url, service="b")
     try:
         await target.ensure_indexes({**database_context.INDEXES, **INDEXES})
         row = await source["events"].find_one({"_id": event_id})

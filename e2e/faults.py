@@ -28,7 +28,8 @@ from services.kit.runtime.clock import instant_text, utc_now
 from ticketing.test_apple_wallet import PASS_TYPE, signer
 
 PAUSED = "eventonight.io/paused"
-QUEUE, PARTITIONS = "interactions_queue", 4
+QUEUE = "interactions_queue"
+PARTITIONS = 4
 
 
 async def send_profiles(url: str, *, keys: int, versions: int) -> None:
@@ -42,7 +43,8 @@ async def send_profiles(url: str, *, keys: int, versions: int) -> None:
                 user = UserUpdated(
                     id=key, username=key, name=f"{version}", email="", avatar="", role="member"
                 )
-                name, now = f"{key}:{version}:{time.time_ns()}", instant_text(utc_now())
+                name = f"{key}:{version}:{time.time_ns()}"
+                now = instant_text(utc_now())
                 message = aio_pika.Message(
                     encode(user, occurred_at=now, id=name, key=key, version=version),
                     headers={"key": key},
@@ -63,7 +65,9 @@ class Faults(AsyncExitStack):
 
     def __init__(self, etn: Installation, public: Public) -> None:
         super().__init__()
-        self._etn, self._cluster, self._public = etn, etn.cluster, public
+        self._etn = etn
+        self._cluster = etn.cluster
+        self._public = public
         self._vhost = etn.get()["spec"]["messaging"]["vhost"]
         self.traffic: list[Callable[[], Awaitable[object]]] = []
 
@@ -90,7 +94,8 @@ class Faults(AsyncExitStack):
         for binding in self._cluster.items("rolebindings,clusterrolebindings"):
             if ours not in binding.get("subjects", ()):
                 continue
-            kind, name = binding["roleRef"]["kind"], binding["roleRef"]["name"]
+            kind = binding["roleRef"]["kind"]
+            name = binding["roleRef"]["name"]
             rule = self._cluster.get(kind, name)["rules"][0]
             if rule["resources"] == ["eventonights"]:
                 self.callback(self._allow_operator, kind, name, rule["verbs"])
@@ -191,7 +196,8 @@ class Faults(AsyncExitStack):
     def age_certificate(self) -> None:
         """Have passes signed by a certificate of three days."""
         authority = signer({NameOID.COMMON_NAME: "authority"}, None, 100)
-        own, name = signer(PASS_TYPE, authority, 3), "e2e-wallet"
+        own = signer(PASS_TYPE, authority, 3)
+        name = "e2e-wallet"
         secret: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
         secret["stringData"] = {"tls.crt": own.pem + authority.pem, "tls.key": own.key_pem}
         self._cluster.apply(secret)
@@ -211,7 +217,8 @@ class Faults(AsyncExitStack):
 
     def corrupt_ledger(self) -> None:
         """Add an entry that cannot be summed, and that stays recent."""
-        rows, entry = self._mongodb.ticketing_db.ledger, {"_id": "e2e"}
+        rows = self._mongodb.ticketing_db.ledger
+        entry = {"_id": "e2e"}
         self.callback(rows.delete_one, entry)
         tomorrow = utc_now() + timedelta(days=1)
         rows.insert_one({**entry, "eventId": "e2e", "moved": "no accounts", "at": tomorrow})
@@ -253,7 +260,8 @@ class Faults(AsyncExitStack):
 
     async def keep_mail_due(self) -> None:
         """Have a mail about a follower be tried now, not every quarter of an hour."""
-        club, member = await self._public.register("organization"), await self._public.register()
+        club = await self._public.register("organization")
+        member = await self._public.register()
 
         async def hurry() -> None:
             due = {"mail.at": utc_now(), "mail.told": 0, "preferences.mailed": ["follow"]}
@@ -264,7 +272,8 @@ class Faults(AsyncExitStack):
 
     async def _on_sale(self) -> tuple[str, Callable[[], Awaitable[httpx.Response]]]:
         """Return a new event's id, and what begins a purchase for it."""
-        club, member = await self._public.register("organization"), await self._public.register()
+        club = await self._public.register("organization")
+        member = await self._public.register()
         event_id = await published(self._public, club, "Notte", picture())
         body = await purchase(self._public, club, member, event_id, quantity=1_000)
         buyer = self._caller(member, "ticketing")

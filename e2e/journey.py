@@ -30,7 +30,8 @@ async def published(public: Public, organizer: Object, title: str, poster: bytes
 async def follow(public: Public, member: Object, organizer: Object) -> None:
     """Have a new member follow a new organization."""
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
-    path, body = f"/users/{member['id']}/following", {"followedId": organizer["id"]}
+    path = f"/users/{member['id']}/following"
+    body = {"followedId": organizer["id"]}
 
     async def followed() -> bool:
         answer = await public("POST", path, service="interactions", json=body, headers=auth)

@@ -47,7 +47,9 @@ class OnCall:
     """Reads Prometheus and the caught mail through the API server, as the gateway may be away."""
 
     def __init__(self, etn: Installation, public: Public, measurements: Measurements) -> None:
-        self._etn, self._cluster, self._public = etn, etn.cluster, public
+        self._etn = etn
+        self._cluster = etn.cluster
+        self._public = public
         self._measurements = measurements
 
     def query(self, expression: str) -> list[Object]:
@@ -67,7 +69,8 @@ class OnCall:
         if rules & LINGERING & self._active():
             self._forget()
         waited(lambda: not rules & self._active(), seconds=180, every=3)
-        earlier, since = set(self._mails()), datetime.now(UTC)
+        earlier = set(self._mails())
+        since = datetime.now(UTC)
         async with Faults(self._etn, self._public) as faults:
             yield faults
             await self._mailed(set(alerts), earlier, faults)

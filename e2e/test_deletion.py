@@ -38,7 +38,8 @@ def test_the_operator_comes_back_under_another_name_beside_the_first(
     second: SecondInstallation,
 ) -> None:
     """A second namespace has an operator already, installed by the fixture with default values."""
-    chart, kept = str(CHART), second.get_definition()
+    chart = str(CHART)
+    kept = second.get_definition()
     assert kept["metadata"]["annotations"]["meta.helm.sh/release-namespace"] != second.mark
     second.cluster.helm("uninstall", second.release, "--wait", seconds=180)
     said = second.cluster.helm("install", "another", chart, *second.values(), "--wait", seconds=180)

@@ -212,7 +212,9 @@ def test_a_queue_that_holds_messages_takes_a_limit_and_is_not_deleted(
     etn: Installation, measurements: Measurements
 ) -> None:
     spec = etn.get()["spec"]["messaging"]
-    place, vhost, name = len(spec["queues"]), spec["vhost"], "e2e-limits"
+    place = len(spec["queues"])
+    vhost = spec["vhost"]
+    name = "e2e-limits"
     wished = {"name": name, "owner": "users", "deliveryLimit": 20}
     bound = {"exchange": "eventonight", "queue": name, "routingKey": "e2e.limits"}
     etn.change("messaging/queues/-", wished, "add")

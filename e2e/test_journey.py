@@ -24,7 +24,8 @@ KINDS = (
 async def test_a_night_is_published_found_and_its_poster_seen(public: Public) -> None:
     organizer = await public.register("organization")
     member = await public.register()
-    title, poster = f"Notte {uuid.uuid4().hex[:8]}", picture(size=(120, 160))
+    title = f"Notte {uuid.uuid4().hex[:8]}"
+    poster = picture(size=(120, 160))
     event_id = await published(public, organizer, title, poster)
 
     async def found() -> list[Object]:
@@ -47,7 +48,8 @@ async def test_a_night_is_published_found_and_its_poster_seen(public: Public) ->
 
 
 async def test_who_follows_is_shown_the_next_night_and_why(public: Public) -> None:
-    organizer, member = await public.register("organization"), await public.register()
+    organizer = await public.register("organization")
+    member = await public.register()
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
     await follow(public, member, organizer)
     event_id = await published(public, organizer, "Notte", picture())
@@ -68,8 +70,10 @@ async def test_who_follows_is_shown_the_next_night_and_why(public: Public) -> No
 
 
 async def test_a_member_asks_and_is_answered(public: Public) -> None:
-    organizer, member = await public.register("organization"), await public.register()
-    path, words = f"/users/{member['id']}/conversations", "Ci sono ancora tavoli?"
+    organizer = await public.register("organization")
+    member = await public.register()
+    path = f"/users/{member['id']}/conversations"
+    words = "Ci sono ancora tavoli?"
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
     body = {"recipientId": organizer["id"], "content": words}
 
@@ -104,7 +108,8 @@ async def test_a_member_asks_and_is_answered(public: Public) -> None:
 
 @pytest.mark.smoke
 async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Public) -> None:
-    organizer, member = await public.register("organization"), await public.register()
+    organizer = await public.register("organization")
+    member = await public.register()
     event_id = await published(public, organizer, "Notte", picture())
     theirs = {"Authorization": f"Bearer {organizer['accessToken']}"}
     mine = {"Authorization": f"Bearer {member['accessToken']}"}

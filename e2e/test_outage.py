@@ -118,7 +118,8 @@ def test_an_operator_killed_amid_changes_ends_up_the_same(
     seed = random.randrange(1_000_000)  # noqa: S311 - a seed, printed below
     measurements.lines.append(f"operators killed with seed {seed}")
     dice = random.Random(seed)  # noqa: S311 - moments, not secrets
-    before, manifest = digest(etn), etn.manifest()
+    before = digest(etn)
+    manifest = etn.manifest()
     each = edits(etn, dice)
     takeovers = []
     for number in range(changes):
@@ -126,7 +127,8 @@ def test_an_operator_killed_amid_changes_ends_up_the_same(
         etn.cluster.kubectl("rollout", "status", f"deployment/{OPERATOR}", "--timeout=120s")
         each[number % len(each)]()
         lasting(lambda: leader(etn), seconds=dice.uniform(0, 4), every=0.5)
-        killed, at = leader(etn), time.monotonic()
+        killed = leader(etn)
+        at = time.monotonic()
         etn.cluster.kill(killed)
         waited(partial(is_followed, etn, killed), seconds=60)
         takeovers.append(time.monotonic() - at)
@@ -147,7 +149,8 @@ def backup(cluster: Cluster, command: str, folder: Path) -> subprocess.Completed
 
 def lose_and_restore(etn: Installation, folder: Path) -> None:
     """Delete the release with every volume and Secret, and do what the script says."""
-    cluster, own = etn.cluster, f"--selector=app.kubernetes.io/instance={etn.name}"
+    cluster = etn.cluster
+    own = f"--selector=app.kubernetes.io/instance={etn.name}"
     etn.change("deletionPolicy", "Retain")
     waited(lambda: not etn.get()["metadata"].get("finalizers"), seconds=60)
     cluster.helm("uninstall", etn.name, "--wait", seconds=300)
@@ -164,7 +167,9 @@ def lose_and_restore(etn: Installation, folder: Path) -> None:
 async def test_a_backup_brings_back_what_each_store_held(
     etn: Installation, public: Public, measurements: Measurements, tmp_path: Path
 ) -> None:
-    cluster, folder, organizer = etn.cluster, tmp_path / "a", await public.register("organization")
+    cluster = etn.cluster
+    folder = tmp_path / "a"
+    organizer = await public.register("organization")
     event_id = await published(public, organizer, "Kept", picture())
     await purchase(public, organizer, organizer, event_id, quantity=5)
     poster = httpx.URL((await public("GET", f"/api/events/{event_id}")).json()["poster"]).path
@@ -174,11 +179,13 @@ async def test_a_backup_brings_back_what_each_store_held(
         answers = [await public("GET", f"/api/{path}") for path in paths]
         return [one.content for one in answers] if all(one.is_success for one in answers) else []
 
-    before, vhost = await eventually(contents), etn.get()["spec"]["messaging"]["vhost"]
+    before = await eventually(contents)
+    vhost = etn.get()["spec"]["messaging"]["vhost"]
     message = persistent_message("chat_queue.dlq", "kept")
     with etn.broker() as broker:
         broker.post(f"exchanges/{vhost}/amq.default/publish", json=message).raise_for_status()
-    started, done = time.monotonic(), backup(cluster, "create", folder)
+    started = time.monotonic()
+    done = backup(cluster, "create", folder)
     assert done.returncode == 0, done.stderr
     etn.holds("Ready", seconds=600)
     measurements.record("from the start of a backup to Ready", time.monotonic() - started, 900)

@@ -100,8 +100,10 @@ def test_at_rest_nothing_is_written(etn: Installation, seconds: float) -> None:
     apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=e2e", "-f", "-")
     etn.cluster.kubectl(*apply, stdin=manifest)
     etn.holds("Ready")
-    before, status = versions(etn.cluster), etn.get()["status"]
-    writes, attempts = etn.measure(WRITES), etn.measure(ATTEMPTS, result="unchanged")
+    before = versions(etn.cluster)
+    status = etn.get()["status"]
+    writes = etn.measure(WRITES)
+    attempts = etn.measure(ATTEMPTS, result="unchanged")
     etn.cluster.kubectl(*apply, stdin=manifest)
 
     def check_unchanged() -> bool:
@@ -266,7 +268,8 @@ def _binds(binding: Object) -> bool:
 def test_an_operators_upgrade_leaves_every_pod_alone(etn: Installation) -> None:
     cluster = etn.cluster
     names = (*SERVICES, "mongodb", "rabbitmq", "keycloak", "gateway")
-    before, operators = cluster.uids(*names), cluster.uids(OPERATOR)
+    before = cluster.uids(*names)
+    operators = cluster.uids(OPERATOR)
     upgrade = ("upgrade", "etn-operator", str(CHART), "--reuse-values", "--wait")
     cluster.helm(*upgrade, "--set=podAnnotations.tried=yes", seconds=180)
     waited(lambda: not cluster.uids(OPERATOR) & operators, seconds=60)

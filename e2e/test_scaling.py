@@ -18,7 +18,8 @@ from e2e.test_journey import CHARTS
 from e2e.test_resource import replicas
 
 SERVICE = "interactions"
-KEYS, VERSIONS = 100, 200
+KEYS = 100
+VERSIONS = 200
 MAX_PODS = 4
 ENDPOINT = "v1beta1.metrics.k8s.io"
 KEPT = "queues/%2F/kept"
@@ -75,7 +76,8 @@ def test_pods_follow_a_wave_of_messages_and_go_again(
     etn.change(f"{place}/resources", amounts, "add")
     etn.holds("Ready")
     assert "external metrics" not in etn.condition("ServicesAvailable")[2]
-    wave, started = Wave(etn), time.monotonic()
+    wave = Wave(etn)
+    started = time.monotonic()
     wave.start()
     waited(lambda: replicas(etn.cluster, SERVICE)[0] == MAX_PODS, seconds=120)
     measurements.record("pods follow 20,000 messages", time.monotonic() - started, 60)
@@ -158,7 +160,8 @@ def _waiting_messages(etn: Installation) -> Iterator[None]:
 @pytest.mark.long
 @pytest.mark.usefixtures("_waiting_messages")
 def test_nodes_come_lose_a_volume_and_go_and_no_message_is_lost(etn: Installation) -> None:
-    broker, first = Broker(etn), etn.cluster.uids("rabbitmq")
+    broker = Broker(etn)
+    first = etn.cluster.uids("rabbitmq")
     if len(first) > 1:
         pytest.fail("this test needs a RabbitMQ cluster of one node")
     broker.set_nodes(3)

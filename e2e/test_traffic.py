@@ -149,10 +149,8 @@ def test_passwords_change_and_no_request_fails(
     etn: Installation, writer: Writer, measurements: Measurements
 ) -> None:
     before = etn.cluster.secret("events-mongodb"), etn.cluster.secret("events-rabbitmq")
-    pods, repairs = (
-        etn.cluster.uids(*CONTEXTS),
-        etn.measure(CORRECTIONS),
-    )
+    pods = etn.cluster.uids(*CONTEXTS)
+    repairs = etn.measure(CORRECTIONS)
     started = time.monotonic()
     code, said = plugin(etn.cluster, "rotate", "all")
     assert code == 0, said

@@ -32,7 +32,8 @@ LOGOUT = {"backchannelLogoutURL"}
 
 def product(spec: Document) -> Document:
     """Return the parts of the resource that are the same in every installation."""
-    messaging, identity = spec["messaging"], spec["identity"]
+    messaging = spec["messaging"]
+    identity = spec["identity"]
     for client, service in itertools.product(identity["clients"], spec["services"]):
         here = f"http://127.0.0.1:{service['port']}/"
         inside = f"http://{service['name']}:{service['port']}/"

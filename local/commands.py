@@ -143,7 +143,8 @@ def restart(given: argparse.Namespace) -> int:
     Raises:
         ValueError: there is no such part, it has no process now, or it does not come back.
     """
-    setup, name = _provisioned(), given.part
+    setup = _provisioned()
+    name = given.part
     rows = _state(setup)["parts"]
     if name not in rows:
         raise ValueError(f"part: expected one of {', '.join(rows)}")

@@ -30,7 +30,8 @@ CONDA_PROGRAMS = ("mongod", "traefik")
 CONDA_LOCK = Path(__file__).with_name("conda-forge.lock")
 DOWNLOAD_SECONDS = 900
 # A fresh machine is often busy with updates of its own, and apt-get would give up at once.
-POLICY, POLICY_MARK = Path("/usr/sbin/policy-rc.d"), "# of EvenToNight, while it installs"
+POLICY = Path("/usr/sbin/policy-rc.d")
+POLICY_MARK = "# of EvenToNight, while it installs"
 _WAIT_FOR_LOCK = "--option=DPkg::Lock::Timeout=600"
 
 

@@ -52,7 +52,9 @@ OFFSET = "ETN_PORT_OFFSET"
 MAX_OFFSET = HIGHEST - max(DEFAULTS.values())
 SUGGESTED_OFFSET = 100
 WEED_GRPC_OFFSET = 10_000
-LOWEST_BLOCK, HIGHEST_BLOCK, BLOCK = 12_000, 22_000, 40
+LOWEST_BLOCK = 12_000
+HIGHEST_BLOCK = 22_000
+BLOCK = 40
 # These keep every port below those of outgoing connections.
 OFFSETS = range(200, 5_000, 10)
 Ports = Mapping[str, int]

@@ -96,7 +96,8 @@ class Stack:
                 raise PartFailedError(f"{outcome.system}: {outcome.reason} {outcome.message}")
         await make_bucket(self.setup)
         self._enter("starting services")
-        servers, names = tuple(self.supervisor.parts), []
+        servers = tuple(self.supervisor.parts)
+        names = []
         for part in services(self.setup):
             # So they stop first, too: their last requests still find the servers.
             self.supervisor.add(replace(part, after=(*servers, *part.after)))
@@ -202,7 +203,8 @@ def portal(setup: StackConfig) -> ManagedProcess:
 
 def payments(setup: StackConfig, shop_port: int) -> ManagedProcess:
     """The simulated payment provider; its webhooks go to the shop's port."""
-    ports, keys = setup.site.ports, setup.site.secret("payments")
+    ports = setup.site.ports
+    keys = setup.site.secret("payments")
     return ManagedProcess(
         name="payments",
         command=(
@@ -241,8 +243,10 @@ def services(setup: StackConfig) -> list[ManagedProcess]:
 
 def gateway_part(setup: StackConfig) -> ManagedProcess:
     """Traefik with the generated configuration."""
-    site, wanted = setup.site, setup.resource.spec
-    path, provider = site.state / "gateway.yaml", wanted.payments.url
+    site = setup.site
+    wanted = setup.resource.spec
+    path = site.state / "gateway.yaml"
+    provider = wanted.payments.url
     document = traefik.dynamic(
         hosts=[site.host, LOOPBACK],
         services={
@@ -296,7 +300,8 @@ async def make_bucket(setup: StackConfig) -> None:
     Raises:
         PartFailedError: the object store refuses.
     """
-    ports, bucket = setup.site.ports, setup.resource.spec.object_store.bucket
+    ports = setup.site.ports
+    bucket = setup.resource.spec.object_store.bucket
     masters = f"{LOOPBACK}:{ports['s3_master']}.{ports['s3_master_grpc']}"
     filer = f"{LOOPBACK}:{ports['s3_filer']}.{ports['s3_filer_grpc']}"
     process = await asyncio.create_subprocess_exec(

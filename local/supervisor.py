@@ -171,7 +171,8 @@ class Supervisor:
             )
         self._processes[part.name] = process
         status = self.states[part.name]
-        status.pid, status.since = process.pid, time.time()
+        status.pid = process.pid
+        status.since = time.time()
         self._note(part, "starting", status.note if status.restarts else "")
         return process
 

@@ -23,7 +23,8 @@ from services.kit.runtime import http_client, logs
 from services.kit.runtime.settings import ServerSettings, SettingsError, load
 from services.kit.service import Service, run
 
-CONTEXTS, SERVICES = catalogue.CONTEXTS, catalogue.SERVICES
+CONTEXTS = catalogue.CONTEXTS
+SERVICES = catalogue.SERVICES
 ALL = "all"
 MAX_DEAD_LETTERS = 1_000
 

@@ -171,7 +171,8 @@ class Client:
         """Wait until chat knows two people, so that one may write to the other."""
         if other.role == "member":
             await self.follow(other, one)
-        path, query = f"/users/{one.id}/conversations/search", {"recipientId": other.id}
+        path = f"/users/{one.id}/conversations/search"
+        query = {"recipientId": other.id}
 
         async def told() -> bool:
             answer = await self.chat("GET", path, params=query, headers=one.auth)
@@ -182,7 +183,8 @@ class Client:
     async def converse(self, one: "Person", other: "Person") -> str:
         """Have somebody write to another for the first time, and return their conversation's id."""
         await self.reachable(one, other)
-        body, path = {"recipientId": other.id, "content": "Ciao"}, f"/users/{one.id}/conversations"
+        body = {"recipientId": other.id, "content": "Ciao"}
+        path = f"/users/{one.id}/conversations"
         answer = await self.chat("POST", path, json=body, headers=one.auth)
         return str(answer.raise_for_status().json()["conversationId"])
 

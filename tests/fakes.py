@@ -189,10 +189,12 @@ def replace_many(
     rows: Table[tuple[T, int]], copies: Sequence[tuple[str, T, int]]
 ) -> Sequence[Change[T]]:
     """Store the newest of copies with their versions, and return what that changed."""
-    before, changes = {key: value for key, (value, _) in rows.items()}, {}
+    before = {key: value for key, (value, _) in rows.items()}
+    changes = {}
     for key, value, version in copies:
         if version >= rows.get(key, (value, version))[1]:
-            rows[key], changes[key] = (value, version), Change(before.get(key), value)
+            rows[key] = (value, version)
+            changes[key] = Change(before.get(key), value)
     return list(changes.values())
 
 
@@ -230,7 +232,8 @@ class Remote:
 
     async def _wrote(self) -> None:
         self._database.wrote()
-        meanwhile, self.meanwhile = self.meanwhile, None
+        meanwhile = self.meanwhile
+        self.meanwhile = None
         if meanwhile is not None:
             await meanwhile()
         if self.answers_too_late:

@@ -32,7 +32,8 @@ async def fuzz(product: Client, service: str, folder: Path) -> None:
     The fuzzer learns ids from answers: it may delete the account that it is signed in with.
     """
     scene = await Scene.of(product)
-    url, caller = product.servers.url(service), scene.owner
+    url = product.servers.url(service)
+    caller = scene.owner
     (folder / "schemathesis.toml").write_text(await _known_ids(scene, service))
     process = await asyncio.create_subprocess_exec(
         str(Path(sys.executable).with_name("st")),
@@ -63,7 +64,8 @@ async def fuzz(product: Client, service: str, folder: Path) -> None:
 
 async def _known_ids(scene: Scene, service: str) -> str:
     """Return the fuzzer's settings: for each route, the ids that its registered request has."""
-    dictionaries, operations = ["[dictionaries]"], []
+    dictionaries = ["[dictionaries]"]
+    operations = []
     for route, (caller, case) in allowed().items():
         context, method, path = route.split(" ")
         if (context, caller) != (service, "owner") or "{" not in path:

@@ -34,7 +34,9 @@ class Deadline:
     """So many seconds from now, more of them if the machine turns out to be slow."""
 
     def __init__(self, seconds: float) -> None:
-        self._started, self._seconds, self._allowed = time.monotonic(), seconds, seconds
+        self._started = time.monotonic()
+        self._seconds = seconds
+        self._allowed = seconds
         self._slowness = Slowness()
 
     def is_over(self) -> bool:

@@ -48,7 +48,8 @@ def of(service: str, built: Litestar) -> Iterator[Route]:
         for handler in route.route_handlers if isinstance(route, HTTPRoute) else ():
             for method in handler.http_methods:
                 if method != "OPTIONS":
-                    path, guarded = route.path_format or "/", bool(handler.resolve_security())
+                    path = route.path_format or "/"
+                    guarded = bool(handler.resolve_security())
                     yield Route(service, str(method), path, guarded, *_json(handler))
 
 

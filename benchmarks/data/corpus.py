@@ -17,8 +17,12 @@ from services.events.domain.event import Event, Location, Status, first_populari
 SPACE: Final = uuid.UUID("6f2f7c6e-5d0e-4a55-9d0c-0d6a3f6f2b11")
 ORGANIZATIONS: Final = 800
 ARTISTS: Final = 12_000
-DAYS_PAST, DAYS_AHEAD = 240, 300
-DRAFTS, CANCELLED, UNPLACED, FREE = 0.03, 0.04, 0.02, 0.4
+DAYS_PAST = 240
+DAYS_AHEAD = 300
+DRAFTS = 0.03
+CANCELLED = 0.04
+UNPLACED = 0.02
+FREE = 0.4
 
 
 def _split(text: str) -> tuple[str, ...]:

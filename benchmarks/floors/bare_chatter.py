@@ -32,7 +32,8 @@ class Chatter(Writer):
 
     async def once(self, session: AsyncClientSession) -> None:
         """Count the conversation's revision up, and write the message with its row."""
-        key, message_id = next(self._conversations), uuid.uuid4().hex
+        key = next(self._conversations)
+        message_id = uuid.uuid4().hex
         await self.database["conversations"].find_one_and_update(
             {"_id": key}, {"$inc": {"revision": 1}}, session=session
         )

@@ -31,7 +31,8 @@ class Liker(Writer):
 
     async def once(self, session: AsyncClientSession) -> None:
         """Look for the like, count it, and write it with its message."""
-        target, user_id = next(self._targets), uuid.uuid4().hex
+        target = next(self._targets)
+        user_id = uuid.uuid4().hex
         like = {"_id": f"{target}:{user_id}", "target": target, "userId": user_id, "hidden": False}
         await self.database["likes"].find_one({"_id": like["_id"]}, session=session)
         await self.database["events"].find_one_and_update(

@@ -30,7 +30,8 @@ class Seller(Writer):
     async def once(self, session: AsyncClientSession) -> None:
         """Take a ticket if there is one, and write the order with its message."""
         type_id = self._order["tickets"][0]["typeId"]
-        free, taken = {"_id": type_id, "free": {"$gte": 1}}, {"$inc": {"free": -1, "sold": 1}}
+        free = {"_id": type_id, "free": {"$gte": 1}}
+        taken = {"$inc": {"free": -1, "sold": 1}}
         await self.database["ticket_types"].update_one(free, taken, session=session)
         order_id = uuid.uuid4().hex
         ticket = {**self._order["tickets"][0], "id": uuid.uuid4().hex}

@@ -24,7 +24,8 @@ from pymongo.write_concern import WriteConcern
 Document = dict[str, Any]
 
 ACCOUNT = uuid.uuid4().hex
-WRITE, READ = WriteConcern("majority"), ReadConcern("snapshot")
+WRITE = WriteConcern("majority")
+READ = ReadConcern("snapshot")
 
 
 class Writer:
@@ -37,7 +38,8 @@ class Writer:
     def __init__(self, url: str) -> None:
         self._client: AsyncMongoClient[Document] = AsyncMongoClient(url, tz_aware=True)
         self.database = database = self._client.get_default_database()
-        self._events, self._outbox = database["events"], database["outbox"]
+        self._events = database["events"]
+        self._outbox = database["outbox"]
         self._gone = database["gone"]
         self._event: Document = {}
         self._news: Document = {}

@@ -28,14 +28,19 @@ from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
-COMMITS, LINES = 600, 16
+COMMITS = 600
+LINES = 16
 LISTENERS = ("events", "notifications")
-MEMBERS, TOGGLES = 200, 50
-LIKES, EVENTS, BATCH = 1_000_000, 1_000, 5_000
+MEMBERS = 200
+TOGGLES = 50
+LIKES = 1_000_000
+EVENTS = 1_000
+BATCH = 5_000
 STORM_SECONDS = 600
 LIKE: Final = {"routingKey": LikeCreated.routing_key}
 PAGE: Final = Window(20, 0)
-SAMPLES, LATE = 60, 0.95
+SAMPLES = 60
+LATE = 0.95
 # A batch may meet a checkpoint, and take longer than a request has.
 FILL_SECONDS = 120.0
 NOW: Final = datetime.now(UTC)
@@ -118,7 +123,8 @@ async def _storm(env: Environment, database: Mongo) -> list[Figure]:
     await env.calm()
     async with env.replica("interactions") as second:
         ports = [env.port("interactions"), second]
-        started, since = time.monotonic(), datetime.now(UTC)
+        started = time.monotonic()
+        since = datetime.now(UTC)
         await asyncio.gather(*map(partial(_toggle, likes), members, itertools.cycle(ports)))
         ended = time.monotonic()
         asked = http_client.request("GET", likes, members[0].auth)
@@ -170,7 +176,8 @@ async def _lists(database: Mongo) -> list[Figure]:
     """Return how long the use cases of lists and statistics take, beside one find of 20."""
     await _fill(database)
     ports = stores(database, Outbox(database), "http://media.example")
-    likes, reviewing = LikeUseCases(**ports), ReviewUseCases(**ports)
+    likes = LikeUseCases(**ports)
+    reviewing = ReviewUseCases(**ports)
     rows = database["likes"]
 
     async def find() -> Any:
@@ -211,7 +218,8 @@ async def _fill(database: Mongo) -> None:
 
 def _likes() -> Iterator[Document]:
     for number in range(LIKES):
-        target, user_id = f"e{number % EVENTS}", f"u{number // EVENTS}"
+        target = f"e{number % EVENTS}"
+        user_id = f"u{number // EVENTS}"
         pair = {"_id": f"{target}:{user_id}", "target": target, "userId": user_id}
         yield {**pair, "hidden": False, "createdAt": NOW - timedelta(seconds=number)}
 

@@ -12,7 +12,9 @@ from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 
-ROWS, CLUB, FILL_SECONDS = 100_000, "club", 300.0
+ROWS = 100_000
+CLUB = "club"
+FILL_SECONDS = 300.0
 REFERENCE_ROWS = 1_000
 ROUNDS = 5
 

@@ -57,7 +57,8 @@ class Environment:
         self, service: str, port: int, **settings: str
     ) -> AsyncIterator[tuple[int, int]]:
         """Run an extra replica with overridden settings. Yield its port and process ID."""
-        part, port = self.servers.supervisor.parts[service], port or free_port()
+        part = self.servers.supervisor.parts[service]
+        port = port or free_port()
         with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
             environment = {**os.environ, **part.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(

@@ -11,7 +11,9 @@ from benchmarks.measuring.processes import cpu_seconds
 from client import eventually
 
 ANSWER_SECONDS = 60.0
-CALM_LINES, CALM_PER_SECOND, CALM_SECONDS = 8, 100.0, 3.0
+CALM_LINES = 8
+CALM_PER_SECOND = 100.0
+CALM_SECONDS = 3.0
 # A timer of an idle process is 1 to 2.5 ms late: more than half of what a calm request may take.
 TIMER_SLACK_SECONDS = 0.003
 

@@ -81,7 +81,8 @@ class Program:
             EOFError: the program ended instead.
             TimeoutError: it does not answer.
         """
-        stdin, stdout = self._process.stdin, self._process.stdout
+        stdin = self._process.stdin
+        stdout = self._process.stdout
         if stdin is None or stdout is None:
             raise EOFError("the program has no pipes")
         stdin.write(line.encode() + b"\n")

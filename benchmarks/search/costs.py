@@ -30,8 +30,10 @@ from services.events.storage.search.index_scan import DERIVED
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Collection, Document, Mongo
 
-FEW, MANY = 20_000, 200_000
-TURN_SECONDS, ROUNDS = 0.6, 5
+FEW = 20_000
+MANY = 200_000
+TURN_SECONDS = 0.6
+ROUNDS = 5
 WORDS = ("techno", "jazz", "notte", "bologna", "karaoke")
 CITIES = ("Bologna", "Milano", "Roma", "Berlin", "Cesena")
 
@@ -164,7 +166,8 @@ async def _nearest(rows: Collection, lat: float, lon: float) -> list[Document]:
 
 async def _cost(asks: Sequence[Ask], pids: Sequence[int]) -> float:
     """Return the microseconds of processor time that one of these takes of some processes."""
-    count, until = 0, time.monotonic() + TURN_SECONDS
+    count = 0
+    until = time.monotonic() + TURN_SECONDS
     before = sum(map(processes.cpu_seconds, pids))
     while time.monotonic() < until:
         for ask in asks:

@@ -23,10 +23,12 @@ from services.kit.live.sockets import ABSENCE_SECONDS, MAX_SOCKETS, SWEEP_SECOND
 from services.kit.runtime.cancellation import cancel_and_wait
 
 SERVICE = "notifications"
-PEOPLE, ROLLED_EACH = 250, 4
+PEOPLE = 250
+ROLLED_EACH = 4
 MESSAGES_PER_SECOND = 10
 # Five arrive each second: as many as where each of 5,000 stays for a quarter of an hour.
-VISITORS, VISIT_SECONDS = 15, 1.5 * ABSENCE_SECONDS
+VISITORS = 15
+VISIT_SECONDS = 1.5 * ABSENCE_SECONDS
 # A sweep looks at every socket: several have to fall into what is measured.
 WRITING_SECONDS = 5 * SWEEP_SECONDS
 CONNECT_SECONDS = 120
@@ -68,7 +70,8 @@ async def measure(env: Environment) -> list[Figure]:
 
 
 async def _reader(env: Environment) -> Reader:
-    person, writer = await env.client.register(), env.organizer
+    person = await env.client.register()
+    writer = env.organizer
     conversation_id = await env.client.converse(person, writer)
     return Reader(person, f"/users/{writer.id}/conversations/{conversation_id}/messages")
 
@@ -119,10 +122,12 @@ async def _visited(visitors: Sequence[Person], port: int) -> AsyncIterator[None]
 async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator[list[Sent]]:
     """Write to the readers in turn for a block's length; then wait for what comes late or twice."""
     sent: list[Sent] = []
-    auth, done = await env.sign_in(), asyncio.Event()
+    auth = await env.sign_in()
+    done = asyncio.Event()
 
     async def write(place: int) -> None:
-        at, path = time.perf_counter(), readers[place].path
+        at = time.perf_counter()
+        path = readers[place].path
         answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
         post_seconds = time.perf_counter() - at
         sent.append(Sent(answer.raise_for_status().json()["id"], place, at, post_seconds))
@@ -174,8 +179,11 @@ def _delivery_ratio(label: str, crowd: Crowd, sent: Sequence[Sent], manners: Man
 async def _on_one_replica(
     env: Environment, readers: Sequence[Reader], visitors: Sequence[Person], manners: Manners
 ) -> list[Figure]:
-    port, pid, count = env.port(SERVICE), env.pid(SERVICE), len(readers) * MAX_SOCKETS
-    what, before = f"{count:,} sockets on one replica, {manners.name}", memory(pid)
+    port = env.port(SERVICE)
+    pid = env.pid(SERVICE)
+    count = len(readers) * MAX_SOCKETS
+    what = f"{count:,} sockets on one replica, {manners.name}"
+    before = memory(pid)
     async with _crowd(readers, [port], MAX_SOCKETS, manners) as crowd:
         async with _writing(env, readers) as sent, _visited(visitors, port):
             await asyncio.sleep(WRITING_SECONDS)

@@ -13,8 +13,12 @@ from websockets.exceptions import WebSocketException
 from benchmarks.measuring.http_client import ANSWER_SECONDS, WrongAnswerError
 
 # Packets of Engine.IO 4 and Socket.IO 5.
-PING, PONG, CONNECT, REFUSED = "2", "3", "40", "44"
-REGISTERED, MESSAGE = '42["registered"', '42["message"'
+PING = "2"
+PONG = "3"
+CONNECT = "40"
+REFUSED = "44"
+REGISTERED = '42["registered"'
+MESSAGE = '42["message"'
 
 
 class Manners(NamedTuple):

@@ -17,8 +17,11 @@ import time
 from collections.abc import Sequence
 
 # From linux/filter.h and asm-generic/socket.h.
-SO_ATTACH_FILTER, SO_DETACH_FILTER = 26, 27
-LOAD_HALF, JUMP_IF_EQUAL, RETURN = 0x28, 0x15, 0x06
+SO_ATTACH_FILTER = 26
+SO_DETACH_FILTER = 27
+LOAD_HALF = 0x28
+JUMP_IF_EQUAL = 0x15
+RETURN = 0x06
 WHOLE = 0xFFFF_FFFF
 # What systemd hands over begins after the standard streams.
 FIRST_INHERITED = 3

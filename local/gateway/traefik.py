@@ -39,7 +39,8 @@ HOME = "home"
 FORMS = "Method(`POST`) && PathRegexp(`/(login-actions/|protocol/openid-connect/token)`)"
 # Traefik forgets a client that was silent for one period, and then allows a whole burst again. So
 # the period decides how many tries an hour a guesser has who pauses: 120.
-FORMS_BURST, FORMS_PERIOD = 20, "10m"
+FORMS_BURST = 20
+FORMS_PERIOD = "10m"
 
 Document = dict[str, Any]
 
@@ -208,7 +209,8 @@ def _with_breaker(
     name: str, rule: str, service: str, before: Sequence[str], after: Sequence[str] = ()
 ) -> Document:
     """Return a router with the service's breaker, and one without it for requests with a body."""
-    guarded, plain = [*before, f"breaker-{service}", "retry", *after], [*before, "retry", *after]
+    guarded = [*before, f"breaker-{service}", "retry", *after]
+    plain = [*before, "retry", *after]
     return {
         name: _router(f"{rule} && !{WITH_BODY}", service, guarded),
         f"{name}-bodies": _router(f"{rule} && {WITH_BODY}", service, plain),

@@ -85,7 +85,8 @@ def parts(site: StackPaths, services: Sequence[str]) -> list[ManagedProcess]:
 
 
 def _prometheus(site: StackPaths, services: Sequence[str]) -> ManagedProcess:
-    port, folder = site.ports["prometheus"], site.state / "prometheus"
+    port = site.ports["prometheus"]
+    folder = site.state / "prometheus"
     path = folder / "prometheus.json"
 
     def prepare() -> None:
@@ -159,7 +160,8 @@ def _mailing(site: StackPaths) -> dict[str, Any]:
 
 
 def _alertmanager(site: StackPaths) -> ManagedProcess:
-    port, folder = site.ports["alertmanager"], site.state / "alertmanager"
+    port = site.ports["alertmanager"]
+    folder = site.state / "alertmanager"
     path = folder / "alertmanager.json"
 
     def prepare() -> None:

@@ -107,7 +107,8 @@ class Level:
 
     def _own(self, window: str) -> str:
         """Return by how many its own failures outnumber those that it passes on."""
-        bad, passed_on = self._increase(window, self.bad), self._increase(window, self.passed_on)
+        bad = self._increase(window, self.bad)
+        passed_on = self._increase(window, self.passed_on)
         return f"({bad} - 2 * {passed_on} or {bad})"
 
 

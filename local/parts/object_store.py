@@ -13,7 +13,8 @@ from local.parts.stack_paths import StackPaths
 def s3(site: StackPaths) -> ManagedProcess:
     """SeaweedFS with one volume server and an S3 door that asks for keys."""
     keys = site.secret("object-store")
-    config, port = site.state / "s3.json", site.ports["s3"]
+    config = site.state / "s3.json"
+    port = site.ports["s3"]
 
     def prepare() -> None:
         site.folder("s3")

@@ -14,7 +14,8 @@ LEEWAY_SECONDS: Final = 30
 # What Stripe tells of a session on which slow money did not come is no different from before.
 FAILED: Final = {"has_failed": True}
 # Of one payment, in the minor unit. Stripe charges less than this in no currency, in most far more.
-MIN_AMOUNT, MAX_AMOUNT = 30, 99_999_999
+MIN_AMOUNT = 30
+MAX_AMOUNT = 99_999_999
 # Ours. Those of real payments look different, and are never called refunded here.
 PAYMENT_ID: Final = re.compile(r"pi_[0-9a-f]{32}")
 
@@ -48,9 +49,11 @@ class Sessions:
 
     def create(self, wanted: Object) -> Object:
         """Return a new session."""
-        now, lines = int(time.time()), wanted["line_items"]
+        now = int(time.time())
+        lines = wanted["line_items"]
         expires = int(wanted.get("expires_at", now + MAX_SECONDS))
-        least, most = MIN_SECONDS - LEEWAY_SECONDS, MAX_SECONDS + LEEWAY_SECONDS
+        least = MIN_SECONDS - LEEWAY_SECONDS
+        most = MAX_SECONDS + LEEWAY_SECONDS
         if not least <= expires - now <= most:
             raise RefusedError("expires_at: expected 30 minutes to 24 hours from now")
         session_id = f"cs_test_{uuid.uuid4().hex}"

@@ -195,9 +195,11 @@ async def _run_and_report(
         async with asyncio.timeout(seconds):
             await run
     except TimeoutError:
-        reason, message = "DependencyTimeout", f"no end within {seconds:g} s"
+        reason = "DependencyTimeout"
+        message = f"no end within {seconds:g} s"
     except SystemFaultError as error:
-        reason, message = error.reason, error.message
+        reason = error.reason
+        message = error.message
         if reason == "AdoptionConflict":
             work.left = []
     else:
@@ -264,7 +266,8 @@ class _Attempt:
             await self._apply([one for one in self.left if one.doable])
         if not self.left:
             units = map(key_of, sorted(made.intersection(self.system.marks(observed))))
-            name, words = self.system.name, ("stays, as it holds what was not made here",)
+            name = self.system.name
+            words = ("stays, as it holds what was not made here",)
             self.left = [Action(name, "notice", *key, words) for key in units if key in observed]
             await self._terms.forget(made)
             await self._apply(self._ownership.release(self.system, observed))
@@ -295,7 +298,8 @@ class _Attempt:
     async def _examine(self) -> tuple[frozenset[str], Rights]:
         """Plan; return what would be adopted, and what may be done with what is there."""
         system = self.system
-        desired, observed = await system.desired(), await system.observe()
+        desired = await system.desired()
+        observed = await system.observe()
         held, adopted = await self._held(observed)
         rights = await self._ownership.rights(system, observed, held, adopted)
         if rights.contested:
@@ -360,7 +364,9 @@ class _Attempt:
 
     async def _held(self, observed: Objects) -> tuple[frozenset[str], frozenset[str]]:
         """Return our entries, and the adopted ones; at a new address, as far as marks agree."""
-        system, held, adopted = self.system, await self._own(), await self._adopted()
+        system = self.system
+        held = await self._own()
+        adopted = await self._adopted()
         if not self._terms.has_moved(system.name):
             return held, adopted
         held, adopted = self._ownership.confirmed(system, observed, held, adopted)
@@ -392,7 +398,8 @@ class _Attempt:
 
     async def _settle(self) -> None:
         """Forget what was ours, is no longer declared and, as nothing is left to do, gone."""
-        claims, adopted = self.system.declared_entries(), await self._adopted()
+        claims = self.system.declared_entries()
+        adopted = await self._adopted()
         await self._terms.forget(await self._own() - claims - adopted)
         await self._write(claims, (adopted | self._kept) & claims)
 

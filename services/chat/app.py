@@ -32,7 +32,8 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = PictureContext("chat", settings, "messages")
-    database, ports = context.database, context.ports
+    database = context.database
+    ports = context.ports
     shared = Ports(
         users=MongoUsers(database, User, settings.public_url("media")),
         blocks=MongoBlocks(database),

@@ -12,7 +12,8 @@ from services.contracts.errors import ConflictError, ForbiddenError, InvalidErro
 from services.contracts.messages import NOBODY
 
 MAX_CONTENT = 10_000
-ORGANIZATION, MEMBER = "organization", "member"
+ORGANIZATION = "organization"
+MEMBER = "member"
 # For how long a message may be changed or taken back after it was sent.
 CHANGEABLE = timedelta(minutes=15)
 _MESSAGE_IDS = uuid.UUID("6f0c1f0e-3c1b-5d52-9a53-0f3ab5d9c8a1")

@@ -16,7 +16,8 @@ from zoneinfo import available_timezones
 from services.contracts.errors import InvalidError
 
 MAX_URL: Final = 2_048
-MAX_HOST, MAX_PORT = 253, 65_535
+MAX_HOST = 253
+MAX_PORT = 65_535
 EARLIEST_BIRTH: Final = datetime(1900, 1, 1, tzinfo=UTC)
 LINES: Final = "\n\r\t"
 # Files of the time zones' database that are no place's zone: what a server is set to, and a blank.
@@ -179,7 +180,9 @@ def _is_host(parts: SplitResult) -> bool:
     """Tell whether what stands between the slashes is a host, perhaps with a port."""
     name, colon, port = parts.netloc.rpartition(":")
     if parts.netloc.endswith("]") or not colon:
-        name, colon, port = parts.netloc, "", ""
+        name = parts.netloc
+        colon = ""
+        port = ""
     if colon and not (_PORT.fullmatch(port) and 0 < int(port) <= MAX_PORT):
         return False
     if name.startswith("[") and name.endswith("]"):

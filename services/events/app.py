@@ -36,10 +36,14 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = PictureContext("events", settings)
-    database, ports = context.database, context.ports
-    events, profiles = MongoEvents(database), MongoReplica(database, PROFILES, Profile)
-    commits, cursor_key = GroupCommit(database), SharedKey(database, "cursors")
-    tastes, calendars = MongoTastes(database), MongoCalendars(database)
+    database = context.database
+    ports = context.ports
+    events = MongoEvents(database)
+    profiles = MongoReplica(database, PROFILES, Profile)
+    commits = GroupCommit(database)
+    cursor_key = SharedKey(database, "cursors")
+    tastes = MongoTastes(database)
+    calendars = MongoCalendars(database)
     user_events = MongoUserEvents(database)
     use_cases = EventUseCases(
         events,
@@ -51,7 +55,8 @@ def build(settings: Settings) -> Service:
         tastes=tastes,
         **ports,
     )
-    hidden, cursors = MongoReplica(database, "privacy", Privacy), Cursors(cursor_key)
+    hidden = MongoReplica(database, "privacy", Privacy)
+    cursors = Cursors(cursor_key)
     feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
     background = BackgroundChanges(events, context.outbox, database.transaction)
     data = UserData(user_events, use_cases, background, feed, calendars)

@@ -11,9 +11,12 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
 
-MAX_TITLE, MAX_COMMENT, MAX_ANSWER = 200, 5_000, 2_000
+MAX_TITLE = 200
+MAX_COMMENT = 5_000
+MAX_ANSWER = 2_000
 RATINGS: Final = ("1", "2", "3", "4", "5")
-DRAFT, COMPLETED = "DRAFT", "COMPLETED"
+DRAFT = "DRAFT"
+COMPLETED = "COMPLETED"
 
 Ratings = Mapping[str, int]
 """How many reviews gave each rating; what nobody gave is absent."""

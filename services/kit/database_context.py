@@ -144,9 +144,11 @@ class DatabaseContext(Context):
         a document belongs to. The rest is as in `Context.service`.
         """
         if sockets is not None:
-            checks, jobs = {**checks, "redis": sockets.check}, {**jobs, **sockets.jobs}
+            checks = {**checks, "redis": sockets.check}
+            jobs = {**jobs, **sockets.jobs}
             close = [*close, sockets.close]
-        identity, indexes = DatabaseIdentity(self.database), {**INDEXES, **indexes}
+        identity = DatabaseIdentity(self.database)
+        indexes = {**INDEXES, **indexes}
         handlers = {**self._recovery_handlers, **recovery_handlers}
         service = super().service(
             api,

@@ -20,7 +20,8 @@ from services.contracts.personal_data import ExportLine
 from services.kit.runtime import write_budget
 from services.kit.storage.ports import Intents, Outbox, Transaction
 
-ERASURE, EVENT_ERASURE = "erasure", "event erasure"
+ERASURE = "erasure"
+EVENT_ERASURE = "event erasure"
 
 
 class Erased(msgspec.Struct, frozen=True):
@@ -31,7 +32,8 @@ class Erased(msgspec.Struct, frozen=True):
 
     def plus(self, other: "Erased") -> "Erased":
         """Return what two passes did together."""
-        removed, kept = Counter(self.removed), Counter[tuple[str, str]]()
+        removed = Counter(self.removed)
+        kept = Counter[tuple[str, str]]()
         removed.update(other.removed)
         for one in (*self.kept, *other.kept):
             kept[one.kind, one.reason] += one.count

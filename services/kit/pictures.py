@@ -267,7 +267,8 @@ class OwnedPicture(Generic[T]):
 
     async def recover(self, owner_id: str, intent_data: Mapping[str, Any]) -> None:
         """Recover a cut-off change: adopt a stored picture, remove one that nothing refers to."""
-        owner, shown = await self.find(owner_id), await self.kept.version(owner_id)
+        owner = await self.find(owner_id)
+        shown = await self.kept.version(owner_id)
         arrived = "before" in intent_data and shown not in {None, intent_data["before"]}
         if owner is not None and arrived:
             await self._adopt(owner_id)

@@ -37,12 +37,16 @@ class Settings(MailSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = DatabaseContext("notifications", settings)
-    database, stored = context.database, stores(context.database)
-    journal, cache = stored["notifications"], open_cache(settings.redis_url, settings.redis_ca_file)
-    key, outside = SharedKey(database, "channels"), http_client.new_client(context.name)
+    database = context.database
+    stored = stores(context.database)
+    journal = stored["notifications"]
+    cache = open_cache(settings.redis_url, settings.redis_ca_file)
+    key = SharedKey(database, "channels")
+    outside = http_client.new_client(context.name)
     sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache, key)
     feed = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
-    announcements, data = AnnouncementUseCases(**vars(feed)), UserData(**vars(feed))
+    announcements = AnnouncementUseCases(**vars(feed))
+    data = UserData(**vars(feed))
     mails = MailUseCases(
         **vars(feed),
         app=f"{settings.public_scheme}://{settings.host}/",
@@ -59,7 +63,8 @@ def build(settings: Settings) -> Service:
         mailer=mails.mailer if settings.smtp_host else None,
         app_url=mails.app,
     )
-    push, pushed = WebPush(key, settings.mail_sender, outside), MongoRecipients(database, "push")
+    push = WebPush(key, settings.mail_sender, outside)
+    pushed = MongoRecipients(database, "push")
     web_push = WebPushUseCases(**vars(feed), recipients=pushed, push_service=push)
     erasures = context.erasure(data), context.event_erasure(announcements.event_deleted)
     handled = messaging.UseCases(feed, announcements, LikeUseCases(**vars(feed)), *erasures)

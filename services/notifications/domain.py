@@ -166,7 +166,8 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def awake(self, moment: datetime) -> datetime:
         """Return a moment, or the end of the quiet hours that it is in."""
-        here, quiet = moment.astimezone(ZoneInfo(self.time_zone)), self.quiet_hours
+        here = moment.astimezone(ZoneInfo(self.time_zone))
+        quiet = self.quiet_hours
         woken = _next(here, quiet.end) if quiet and quiet.covers(here.hour) else here
         return woken.astimezone(UTC)
 

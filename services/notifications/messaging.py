@@ -110,7 +110,8 @@ async def _interested(
 
 @subscriptions.on(BlockCreated, BlockDeleted)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
-    active, ids = isinstance(message, BlockCreated), (message.blocker_id, message.blocked_id)
+    active = isinstance(message, BlockCreated)
+    ids = (message.blocker_id, message.blocked_id)
     await use_cases.notifications.blocks.set_block(*ids, delivery.version, active=active)
     if active:
         # Followers who are being told just now would be missed.
@@ -169,7 +170,8 @@ async def _unanswered(use_cases: UseCases, message: ReviewAnswerDeleted, _: Deli
 
 @subscriptions.on(ReviewDeleted)
 async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delivery) -> None:
-    withdraw, event_id = use_cases.notifications.notifications.withdraw, message.event_id
+    withdraw = use_cases.notifications.notifications.withdraw
+    event_id = message.event_id
     await withdraw("review", message.user_id, event_id, user_id=message.creator_id)
     await withdraw("review-answered", event_id, user_id=message.user_id)
 
@@ -231,7 +233,8 @@ async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) ->
 @subscriptions.on(OrderDisputed)
 async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) -> None:
     both = sorted({message.user_id, message.creator_id or message.user_id})
-    outcome, tell = message.outcome or "", use_cases.notifications.tell
+    outcome = message.outcome or ""
+    tell = use_cases.notifications.tell
     metadata = _order(message) | ({"outcome": outcome} if outcome else {})
     if message.dispute_id:
         metadata["disputeId"] = message.dispute_id

@@ -168,7 +168,8 @@ def reason(alerts: Collection[Alert], graphs: Mapping[str, Values], *, is_judged
     """
     if alerts:
         return worst_first(alerts)[0].meaning
-    stock, sales = graphs.get("stock", ()), graphs.get("sales", ())
+    stock = graphs.get("stock", ())
+    sales = graphs.get("sales", ())
     if not is_judged or not stock or stock[-1] is None:
         return "unseen"
     return "selling" if any(sales[-LATELY:]) else "quiet"

@@ -63,7 +63,11 @@ THEMES: tuple[tuple[str, str, tuple[str, ...]], ...] = (
 
 # Days from today; tonight and the weekend are full, the months after it thin out.
 DAYS_AHEAD = (0, 0, 1, 1, 2, 2, 3, 4, 5, 5, 6, 6, 8, 9, 12, 13, 19, 20, 26, 27, 40, 55, 75, 100)
-DRAFT_EVERY, CANCEL_EVERY, COMPLETE_EVERY, OVER_EVERY, TOGETHER_EVERY = 11, 13, 18, 25, 9
+DRAFT_EVERY = 11
+CANCEL_EVERY = 13
+COMPLETE_EVERY = 18
+OVER_EVERY = 25
+TOGETHER_EVERY = 9
 COUNT = 68
 COMPLETE_SECONDS = 30
 # Of a night that is over at once, so that somebody who was there can be asked for a review.

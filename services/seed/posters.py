@@ -68,7 +68,9 @@ def _gradient(size: tuple[int, int], top: Color, bottom: Color) -> Image.Image:
 
 
 def _moon(picture: Image.Image, dice: random.Random, glow: Color) -> None:
-    x, y, r = dice.randint(250, 650), dice.randint(220, 460), dice.randint(130, 230)
+    x = dice.randint(250, 650)
+    y = dice.randint(220, 460)
+    r = dice.randint(130, 230)
     halo = Image.new("RGBA", picture.size)
     ImageDraw.Draw(halo).ellipse(
         (x - r - 60, y - r - 60, x + r + 60, y + r + 60), fill=(*glow, 120)
@@ -80,10 +82,12 @@ def _moon(picture: Image.Image, dice: random.Random, glow: Color) -> None:
 
 def _rays(picture: Image.Image, dice: random.Random, glow: Color) -> None:
     pen = ImageDraw.Draw(picture, "RGBA")
-    x, y = dice.randint(200, 700), 760
+    x = dice.randint(200, 700)
+    y = 760
     for index in range(18):
         angle = math.pi * (index + dice.random() * 0.4) / 18
-        a, b = angle, angle + 0.07
+        a = angle
+        b = angle + 0.07
         far = 1300
         points = [
             (x, y),
@@ -108,5 +112,7 @@ def _confetti(picture: Image.Image, dice: random.Random, glow: Color) -> None:
     pen = ImageDraw.Draw(picture, "RGBA")
     width, height = picture.size
     for _ in range(90):
-        x, y, r = dice.random() * width, dice.random() * height, 4 + dice.random() * width / 30
+        x = dice.random() * width
+        y = dice.random() * height
+        r = 4 + dice.random() * width / 30
         pen.ellipse((x - r, y - r, x + r, y + r), fill=(*glow, dice.randint(30, 170)))

@@ -27,7 +27,8 @@ PAGES = 50
 # For a service to hear of something: of a night's beginning, at the latest.
 SYNC_SECONDS = COMPLETE_SECONDS + 30.0
 # How many organizations a member follows, and how many events of each they like.
-FOLLOWED, LIKED = 3, 2
+FOLLOWED = 3
+LIKED = 2
 SERVICES = ("users", "events", "media", "interactions", "chat", "ticketing", "notifications")
 
 
@@ -184,7 +185,8 @@ class Seed:
         for name in night.collaborators:
             path = f"events/{event_id}/collaboration"
             await self._call("PUT", path, headers=sessions[name].headers, expected={204, 404})
-        path, headers = f"events/{event_id}", sessions[night.organizer].headers
+        path = f"events/{event_id}"
+        headers = sessions[night.organizer].headers
         types = stored and await self._call(
             "GET", f"ticketing/{path}/ticket-types", headers=headers, expected={200}
         )
@@ -214,7 +216,8 @@ class Seed:
         self, event_id: str, night: DemoEvent, number: int, sessions: dict[str, Session]
     ) -> None:
         """Sell tickets for a night, and have some members buy one."""
-        organizer, type_ids = sessions[night.organizer], []
+        organizer = sessions[night.organizer]
+        type_ids = []
         for sale in sales.sales(night, number):
             made = await self._call(
                 "POST",
@@ -251,7 +254,8 @@ class Seed:
         liked = 0
         for step in range(FOLLOWED):
             followed = organizations[(start + step * step) % len(organizations)]
-            path, body = f"interactions/users/{member.id}/following", {"followedId": followed.id}
+            path = f"interactions/users/{member.id}/following"
+            body = {"followedId": followed.id}
             await self._once_known(path, member, json=body)
             query = {"organizationId": followed.id, "limit": LIKED}
             found = await self._call("GET", "events/search", params=query, expected={200})
@@ -267,7 +271,8 @@ class Seed:
     async def _talk(self, talk: Talk, sessions: dict[str, Session]) -> None:
         """Have two write to each other; by its key, each line is stored once."""
         writers = sessions[talk.member], sessions[talk.organization]
-        path, body = f"chat/users/{writers[0].id}/conversations", {"recipientId": writers[1].id}
+        path = f"chat/users/{writers[0].id}/conversations"
+        body = {"recipientId": writers[1].id}
         for number, line in enumerate(talk.lines):
             writer = writers[number % 2]
             key = {"Idempotency-Key": f"demo {talk.member} {talk.organization} {number}"}
@@ -277,7 +282,8 @@ class Seed:
                 unknown={400},
                 json={**body, "content": line},
             )
-            message, body = answer.json(), {}
+            message = answer.json()
+            body = {}
             other = writers[(number + 1) % 2]
             path = f"chat/users/{other.id}/conversations/{message['conversationId']}/messages"
             if number + 1 < len(talk.lines):  # Whoever answers has read this one.
@@ -292,7 +298,8 @@ class Seed:
         tickets = await self._call("GET", path, headers=member.headers, expected={200})
         if not any(one["status"]["value"] in {"ACTIVE", "USED"} for one in tickets.json()["items"]):
             return False
-        path, body = f"interactions/events/{event_id}/reviews", review._asdict()
+        path = f"interactions/events/{event_id}/reviews"
+        body = review._asdict()
         answer = body.pop("answer")
         own = f"interactions/users/{member.id}/reviews/{event_id}"
         stored = await self._call("GET", own, expected={200, 404})
@@ -300,7 +307,8 @@ class Seed:
             body["userId"] = member.id
             await self._once_known(path, member, unknown={400, 404}, json=body)
         if answer and not stored.json().get("answer"):
-            path, headers = f"{path}/{member.id}/answer", organizer.headers
+            path = f"{path}/{member.id}/answer"
+            headers = organizer.headers
             await self._call("PUT", path, json={"text": answer}, headers=headers, expected={200})
         return True
 

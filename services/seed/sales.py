@@ -9,7 +9,8 @@ FREE = "Free Entry"
 # Of each country; the others have the euro.
 CURRENCIES = {"gb": "GBP"}
 PRICES = (10, 15, 20, 25)
-VIP_EVERY, VIP_FACTOR = 3, 3
+VIP_EVERY = 3
+VIP_FACTOR = 3
 BUYERS = 2
 
 

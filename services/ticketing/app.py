@@ -31,12 +31,16 @@ from services.ticketing.storage.ticket_keys import TicketKeys
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = DatabaseContext("ticketing", settings)
-    database, app = context.database, f"{settings.public_scheme}://{settings.host}"
+    database = context.database
+    app = f"{settings.public_scheme}://{settings.host}"
     ports = {**stores(database), "outbox": context.outbox, "transaction": database.transaction}
-    keys, link_key = TicketKeys(database), SharedKey(database, "cancel-links")
+    keys = TicketKeys(database)
+    link_key = SharedKey(database, "cancel-links")
     links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     in_a_rush, beside = ({**ports, "transaction": RushCommit(database)} for _ in range(2))
-    paid_by, news, back = provider(settings), MongoProviderNews(database), ReturnAddress(app)
+    paid_by = provider(settings)
+    news = MongoProviderNews(database)
+    back = ReturnAddress(app)
     checkouts = CheckoutUseCases(
         **in_a_rush,
         provider=paid_by,
@@ -45,9 +49,12 @@ def build(settings: Settings) -> Service:
         back=back,
         require_verified_email=settings.require_verified_email,
     )
-    events, data, refunds = EventUseCases(**ports), UserData(**ports), RefundUseCases(**beside)
+    events = EventUseCases(**ports)
+    data = UserData(**ports)
+    refunds = RefundUseCases(**beside)
     handled = messaging.UseCases(events, ports["users"], context.erasure(data))
-    new, urls = HttpNewEvents(settings.events_url, context), TicketAddresses(app, keys)
+    new = HttpNewEvents(settings.events_url, context)
+    urls = TicketAddresses(app, keys)
     types = TicketTypeUseCases(
         **beside,
         rates=CentralBankRates(),

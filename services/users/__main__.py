@@ -29,7 +29,8 @@ async def delete(settings: Settings, name: str) -> str | None:
         ``None`` where nobody has it.
     """
     context = DatabaseContext("users", settings)
-    database, users = context.database, MongoUsers(context.database)
+    database = context.database
+    users = MongoUsers(context.database)
     expected = ("users", *addresses(settings.peers))
     try:
         user = await users.by_sign_in(sign_in_name(name))

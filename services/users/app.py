@@ -35,9 +35,13 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     context = PictureContext("users", settings)
-    database, tokens, client = context.database, context.tokens, context.client
-    users, others = MongoUsers(database), addresses(settings.peers)
-    proxies, keycloak = TrustedProxies(settings.trusted_hops), Keycloak.of(context, settings)
+    database = context.database
+    tokens = context.tokens
+    client = context.client
+    users = MongoUsers(database)
+    others = addresses(settings.peers)
+    proxies = TrustedProxies(settings.trusted_hops)
+    keycloak = Keycloak.of(context, settings)
     peers = HttpPeers(others, settings.media_url, tokens, client)
     use_cases = UseCases(
         {"users": users, **context.ports},

@@ -31,7 +31,8 @@ RESETS = "resets"
 MAX_RESETS = 200
 RESET_REQUESTS = "reset_requests"
 # Longer than the calls to Keycloak take; and after so long nobody waits for the mail any more.
-CLAIM_TIMEOUT, REQUEST_LIFETIME = timedelta(seconds=45), timedelta(minutes=15)
+CLAIM_TIMEOUT = timedelta(seconds=45)
+REQUEST_LIFETIME = timedelta(minutes=15)
 
 INDEXES: Indexes = {
     COLLECTION: [
@@ -284,7 +285,8 @@ def _milliseconds(length: timedelta) -> int:
 
 def _document(user: User) -> Document:
     """Return the document of a user, with what they are found by."""
-    account, name = user.account, user.profile.name
+    account = user.account
+    name = user.profile.name
     return {
         **to_document(user),
         "folded": sorted({texts.folded(account.username), texts.folded(name)}),

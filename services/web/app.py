@@ -36,7 +36,8 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
 
 def sale_nights(settings: Settings, client: httpx.AsyncClient) -> SaleNights:
     """Return what tells how tonight's sale goes."""
-    place, namespace = settings.prometheus_url, settings.prometheus_namespace
+    place = settings.prometheus_url
+    namespace = settings.prometheus_namespace
     consoles = dict(one.split("=", 1) for one in settings.consoles.split())
     watcher = HttpPrometheus(place, namespace, client) if place else None
     return SaleNights(watcher=watcher, consoles=consoles)
@@ -45,7 +46,8 @@ def sale_nights(settings: Settings, client: httpx.AsyncClient) -> SaleNights:
 def build(settings: Settings) -> Service:
     """Return the service; nothing is connected to yet."""
     source = MapSource(settings.map_tiles, settings.map_attribution)
-    app, client = BuiltApp(), http_client.new_client("web")
+    app = BuiltApp()
+    client = http_client.new_client("web")
     pages = Pages(
         shell=domain.with_map(app.shell, source),
         summaries=app.summaries,
@@ -57,8 +59,10 @@ def build(settings: Settings) -> Service:
     health = Health("web", {})
     site = build_app(app, pages, health, source.host, [router(sale_nights(settings, client))])
     asks_keycloak = http_client.new_client("web", settings.keycloak_ca_file)
-    keys, issuer = SigningKeys(settings.realm_url, asks_keycloak), settings.token_issuer
+    keys = SigningKeys(settings.realm_url, asks_keycloak)
+    issuer = settings.token_issuer
     site.state.verifier = TokenVerifier(keys, issuer=issuer, audience=settings.token_audience)
-    first, close = {"keys": keys.keep_fresh}, [client.aclose, asks_keycloak.aclose]
+    first = {"keys": keys.keep_fresh}
+    close = [client.aclose, asks_keycloak.aclose]
     jobs = {"probe": partial(keep_probing, url, client)} if (url := settings.probe_url) else {}
     return Service(name="web", app=site, health=health, first_jobs=first, jobs=jobs, close=close)

@@ -117,7 +117,8 @@ class Pages:
 
     async def _head(self, where: Address, site: Head) -> Head | None:
         """Return what is said of a page, ``None`` where what it was about is gone."""
-        ask, path = self._question(where), where.path
+        ask = self._question(where)
+        path = where.path
         if ask is None:
             return site
         if len(path) > MAX_PATH:

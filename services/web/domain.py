@@ -22,7 +22,8 @@ CANCELLED: Final = {
 }
 MAX_SUMMARY: Final = 200
 # What the built page has where ours goes.
-ROOT, TITLE = '<html lang="en" data-theme="system">', f"<title>{SITE}</title>"
+ROOT = '<html lang="en" data-theme="system">'
+TITLE = f"<title>{SITE}</title>"
 END: Final = "</body>"
 
 # The addresses of the app, below that of the language; a test compares them with web/src/routes.ts.
@@ -155,7 +156,8 @@ def with_map(shell: str, source: MapSource) -> str:
     """Return the built page with what the map reads of its source."""
     if not source.tiles:
         return shell
-    tiles, attribution = escape(source.tiles), escape(source.attribution)
+    tiles = escape(source.tiles)
+    attribution = escape(source.attribution)
     found = f'<meta name="map" content="{tiles}" data-attribution="{attribution}">'
     return shell.replace("</head>", f"{found}</head>", 1)
 

@@ -17,7 +17,8 @@ from services.kit.runtime import logs
 from services.web.domain import Head, shortened
 
 T = TypeVar("T")
-PAGE, MAX_COMING = 20, 1_000
+PAGE = 20
+MAX_COMING = 1_000
 # Where the app reaches events.
 EVENTS_PATH = "/api/events"
 STATUS = {

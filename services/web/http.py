@@ -98,9 +98,11 @@ async def read(
     where = domain.address(path, first_language(wanted), has_query=has_query)
     text, is_there = await pages.page(where, http.cookie(request, THEME_COOKIE) or "")
     status = HTTPStatus.OK if is_there else HTTPStatus.NOT_FOUND
-    headers, content = {**PAGE_HEADERS, "Content-Security-Policy": policy}, text.encode()
+    headers = {**PAGE_HEADERS, "Content-Security-Policy": policy}
+    content = text.encode()
     if "gzip" in request.headers.get("accept-encoding", ""):
-        headers["Content-Encoding"], content = "gzip", gzip.compress(content, 1)
+        headers["Content-Encoding"] = "gzip"
+        content = gzip.compress(content, 1)
     return Response(content, status_code=status, media_type=MediaType.HTML, headers=headers)
 
 

@@ -137,7 +137,8 @@ async def prometheus_url(
 
 async def have_a_night(product: Client) -> None:
     """Do what people do: buy, hesitate, come in, give back, guess a password."""
-    club, guest = await product.register("organization"), await product.register()
+    club = await product.register("organization")
+    guest = await product.register()
     type_id = await product.sell(club, await product.create_event(club))
     orders = [await product.buy(guest, type_id) for _ in range(3)]
     await product.checkout(guest, type_id)

@@ -45,7 +45,8 @@ def test_both_locks_agree() -> None:
         )
         return dict(found)
 
-    product, dev = pins("requirements.lock"), pins("requirements-dev.lock")
+    product = pins("requirements.lock")
+    dev = pins("requirements-dev.lock")
     assert {name: dev.get(name) for name in product} == product
 
 

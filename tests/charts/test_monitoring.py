@@ -27,7 +27,8 @@ def test_it_needs_no_definitions_and_has_the_rules_of_the_prometheus_operator() 
     assert not [one for one in objects if one["apiVersion"].startswith("monitoring.")]
     (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
     files = helm.one(objects, "ConfigMap", "prometheus")["data"]
-    own, namespace = yaml.safe_load(files["rules.yaml"]), rules["metadata"]["namespace"]
+    own = yaml.safe_load(files["rules.yaml"])
+    namespace = rules["metadata"]["namespace"]
     here = f'label_replace(vector(1), "namespace", "{namespace}", "", "")'
     for rule in (rule for group in own["groups"] for rule in group["rules"]):
         rule["expr"] = f"({rule['expr']}) and on (namespace) {here}"
@@ -45,7 +46,8 @@ def test_prometheus_understands_its_files(tmp_path: Path, *, rules: bool) -> Non
 
 
 def test_alertmanager_gets_webhook_mail_server_and_any_login(tmp_path: Path) -> None:
-    hook, name = "https://chat.example/hooks/s3cret?a=1&b=2", """night\\"o'wl: #1"""
+    hook = "https://chat.example/hooks/s3cret?a=1&b=2"
+    name = """night\\"o'wl: #1"""
     mail = {"host": "smtp.example", "port": 587, "encryption": "StartTLS"}
     objects = helm.render(**MAILED, alertmanager__webhook=hook, mail=mail, secrets__mail="mine")
     assert "s3cret" not in str([one for one in objects if one["kind"] != "Secret"])

@@ -176,7 +176,8 @@ def selects(selector: dict[str, Any], labels: dict[str, str]) -> bool:
 
 def possible(objects: list[Object]) -> set[tuple[str, str, int]]:
     """Return every connection that is possible with at least one closed end."""
-    policies, everybody = Policies(objects), population(objects)
+    policies = Policies(objects)
+    everybody = population(objects)
     return {
         (source.name, target.name, port)
         for source in everybody
@@ -254,7 +255,8 @@ def test_only_pods_whose_sockets_or_holds_count_are_read_by_the_operator() -> No
         name: {"autoscaling": {"maxReplicas": 3, "metrics": [{"name": metric}]}}
         for name, metric in (("notifications", "sockets"), ("interactions", "queueDepth"))
     }
-    before, found = possible(helm.render("dev")), possible(helm.render("dev", services=services))
+    before = possible(helm.render("dev"))
+    found = possible(helm.render("dev", services=services))
     assert found - before == {("operator", "notifications", 9060)}
 
 
@@ -277,5 +279,6 @@ def test_further_ways_out_are_added() -> None:
 def test_every_service_that_is_told_of_redis_reaches_it(
     values: dict[str, Any], place: tuple[str, int]
 ) -> None:
-    before, found = possible(helm.render("dev")), possible(helm.render("dev", **values))
+    before = possible(helm.render("dev"))
+    found = possible(helm.render("dev", **values))
     assert {a for a, b, p in found - before if (b, p) == place} == set(PRODUCT)

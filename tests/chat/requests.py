@@ -69,7 +69,8 @@ async def _of_two(scene: Scene, asked: Asked) -> Call:
 @request("chat GET /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
 async def _picture(scene: Scene, asked: Asked) -> Call:
     sent = await _change(scene, asked)
-    path, files = f"{sent.path}/picture", {"picture": ("p.jpg", picture())}
+    path = f"{sent.path}/picture"
+    files = {"picture": ("p.jpg", picture())}
     attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)
     assert attached.status_code == 200, attached.text
     return Call(path, {"files": files})

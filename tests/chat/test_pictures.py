@@ -9,7 +9,8 @@ from in_process.backend import Backend
 
 
 async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(backend: Backend) -> None:
-    club, anna = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    anna = await backend.register()
     other = await backend.register()
     await backend.reachable(anna, club)
     body = {"recipientId": club.id, "content": "Il palco?"}

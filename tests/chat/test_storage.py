@@ -58,7 +58,8 @@ def as_caller(user_id: str) -> Identity:
     return Identity("s", user_id, frozenset(), "web", 0.0)
 
 
-CLUB, ANNA = as_caller("club"), as_caller("anna")
+CLUB = as_caller("club")
+ANNA = as_caller("anna")
 
 
 @pytest.fixture
@@ -118,7 +119,9 @@ async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
-    writing, finding, data = message_use_cases(one), ConversationUseCases(**one), UserData(**one)
+    writing = message_use_cases(one)
+    finding = ConversationUseCases(**one)
+    data = UserData(**one)
     await one["blocks"].set_block("club", "x", 1, active=True)
     RECORDER.commands.clear()
     RECORDER.on = True

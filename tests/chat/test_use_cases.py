@@ -69,10 +69,13 @@ class Context:
     """The whole context on fakes, with two organizations and two members."""
 
     def __init__(self) -> None:
-        self.database, self.clock = Database(), Clock()
-        self.outbox, self.intents = Outbox(self.database), Intents(self.database)
+        self.database = Database()
+        self.clock = Clock()
+        self.outbox = Outbox(self.database)
+        self.intents = Intents(self.database)
         self.stored = Messages(self.database)
-        users, blocks = Users(self.database), Blocks(self.database)
+        users = Users(self.database)
+        blocks = Blocks(self.database)
         ports: dict[str, Any] = {
             "users": users,
             "blocks": blocks,
@@ -400,7 +403,8 @@ async def test_a_late_retry_does_not_bring_back_what_was_taken_back(context: Con
 
 
 async def test_who_leaves_takes_their_words_and_nothing_of_others(context: Context) -> None:
-    answered, unanswered = await context.start(ANNA, "club"), await context.start(BRUNO, "club")
+    answered = await context.start(ANNA, "club")
+    unanswered = await context.start(BRUNO, "club")
     await context.send(CLUB, answered, "Benvenuta")
     exported = [line.value async for line in context.data.export("anna") if isinstance(line, Item)]
     assert {"conversationId": answered, "content": "Ciao"}.items() <= exported[1].items()

@@ -9,7 +9,8 @@ from eventonight_operator.__main__ import main
 from eventonight_operator.engine.fencing import FENCE
 
 if __name__ == "__main__":
-    check, writes = FENCE.check, itertools.count(1)
+    check = FENCE.check
+    writes = itertools.count(1)
 
     def crashing(system: str) -> None:
         check(system)

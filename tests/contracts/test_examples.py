@@ -32,7 +32,8 @@ async def test_offered_bodies_are_taken(product: Client) -> None:
     body = offered("users", "post", "/register") | new
     answer = await product.users("POST", "/register", json=body)
     assert answer.status_code == 201, answer.text
-    user_id, token = answer.json()["id"], answer.json()["accessToken"]
+    user_id = answer.json()["id"]
+    token = answer.json()["accessToken"]
     organizer = await product.register("organization")
     event_id = await product.create_event(organizer, status="DRAFT")
     member = {"Authorization": f"Bearer {token}"}

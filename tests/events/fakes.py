@@ -69,7 +69,8 @@ class Events:
     async def search(
         self, criteria: Criteria, asked: Window, now: datetime, position: bytes | None = None
     ) -> Page[Event]:
-        found, start = self._found(criteria, now), int(position or asked.offset)
+        found = self._found(criteria, now)
+        start = int(position or asked.offset)
         page = cut(found[start : start + asked.limit + 1], asked)
         return msgspec.structs.replace(page, position=str(start + asked.limit).encode())
 
@@ -357,7 +358,8 @@ def _fits(event: Event, criteria: Criteria, now: datetime) -> bool:
 
 
 def _is_on(event: Event, stretch: Stretch) -> bool:
-    date, ends_at = event.date, event.ends_at
+    date = event.date
+    ends_at = event.ends_at
     return (
         date is not None and date <= stretch.end and ends_at is not None and ends_at > stretch.start
     )

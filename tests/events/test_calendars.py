@@ -76,7 +76,8 @@ async def test_an_organizations_calendar_has_what_everybody_may_see(events_api: 
 
 
 async def test_whoever_knows_the_newest_address_reads_somebodys_nights(events_api: Backend) -> None:
-    club, anna = await events_api.register("organization"), await events_api.register()
+    club = await events_api.register("organization")
+    anna = await events_api.register()
     liked, held, left = [await events_api.create_event(club) for _ in range(3)]
     await like(events_api, anna, liked)
     await like(events_api, anna, left)
@@ -106,7 +107,8 @@ async def test_whoever_knows_the_newest_address_reads_somebodys_nights(events_ap
 async def test_a_night_that_was_paid_back_stays_only_as_a_cancelled_one(
     events_api: Backend,
 ) -> None:
-    club, anna = await events_api.register("organization"), await events_api.register()
+    club = await events_api.register("organization")
+    anna = await events_api.register()
     cancelled, returned = [await events_api.create_event(club) for _ in range(2)]
     await events_api.events("DELETE", f"/{cancelled}", headers=club.auth)
     for event_id in (cancelled, returned):
@@ -120,7 +122,8 @@ async def test_a_night_that_was_paid_back_stays_only_as_a_cancelled_one(
 
 
 async def test_a_night_that_is_long_over_is_in_no_calendar(events_api: Backend) -> None:
-    club, anna = await events_api.register("organization"), await events_api.register()
+    club = await events_api.register("organization")
+    anna = await events_api.register()
     event_id = await events_api.create_event(club, date=local_date(days=1))
     await like(events_api, anna, event_id)
     answer = await events_api.events("POST", "/calendar", headers=anna.auth)

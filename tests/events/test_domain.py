@@ -61,7 +61,8 @@ def test_a_published_event_is_completed_once_its_date_has_passed() -> None:
         Draft(status=Status.PUBLISHED).applied_to(published, NOW + timedelta(days=40))
 
 
-SOON, YESTERDAY = datetime.fromisoformat("2026-07-02T22:00"), datetime.fromisoformat("2026-05-31")
+SOON = datetime.fromisoformat("2026-07-02T22:00")
+YESTERDAY = datetime.fromisoformat("2026-05-31")
 CANNOT = "status: {} cannot become {}"
 OVER = "status: a completed event is not changed any more"
 
@@ -130,7 +131,8 @@ def test_coordinates_out_of_range_are_dropped_and_codes_upper_cased() -> None:
 
 
 def test_popularity_is_recency_until_there_are_votes() -> None:
-    old, new = event.first_popularity(NOW), event.first_popularity(NOW + timedelta(days=1))
+    old = event.first_popularity(NOW)
+    new = event.first_popularity(NOW + timedelta(days=1))
     assert new > old
     liked = old
     for _ in range(3):

@@ -34,10 +34,12 @@ from services.events.domain.feed import MAX_REASONS, Code, Muted, Taste, ranked
 
 __all__ = ["context"]
 NOW = datetime(2026, 5, 1, 20, tzinfo=UTC)
-PEOPLE, TAGS = ("club", "band", "anna", "bea"), ("Party", "Rock", "Pub", "Dinner")
+PEOPLE = ("club", "band", "anna", "bea")
+TAGS = ("Party", "Rock", "Pub", "Dinner")
 ANNA = as_caller("anna")
 
-people, tags = st.sampled_from(PEOPLE), st.sampled_from(TAGS)
+people = st.sampled_from(PEOPLE)
+tags = st.sampled_from(TAGS)
 nights = st.lists(
     st.builds(
         Event,
@@ -94,7 +96,8 @@ def test_a_feed_has_what_is_to_come_and_not_muted_once_each(
 def test_reasons_are_few_true_and_about_something(events: list[Event], taste: Taste) -> None:
     by_id = {event.id: event for event in events}
     for entry in ranked(events, taste, NOW):
-        event, codes = by_id[entry.event_id], [reason.code for reason in entry.reasons]
+        event = by_id[entry.event_id]
+        codes = [reason.code for reason in entry.reasons]
         assert len(codes) <= MAX_REASONS
         assert codes == sorted(codes, key=list(Code).index)
         for reason in entry.reasons:
@@ -118,7 +121,8 @@ def test_to_follow_somebody_never_puts_their_nights_further_down(
         return [place for place, maker in enumerate(order) if maker == "club"]
 
     wanted = msgspec.structs.replace(taste, followed=taste.followed | {"club"})
-    before, after = places(taste), places(wanted)
+    before = places(taste)
+    after = places(wanted)
     assert all(new <= old for old, new in zip(before, after, strict=True))
 
 

@@ -128,7 +128,8 @@ async def test_an_organization_with_many_nights_leaves_room_for_others(
     database: Mongo, tastes: MongoTastes, muted: tuple[str, ...]
 ) -> None:
     del tastes
-    events, later = MongoEvents(database), naive(NOW) + timedelta(days=20)
+    events = MongoEvents(database)
+    later = naive(NOW) + timedelta(days=20)
     for number in range(MAX_OF_EACH + 1):
         await events.insert(night(f"busy {number}", creator_id="busy"), 0.0)
     for maker in ("followed", "other"):

@@ -32,7 +32,9 @@ SETTING = [
     ("poster.kept", "put", False, True),
     ("outbox", "append", False, True),
 ]
-DEFAULT_WIDTH, OLD_WIDTH, NEW_WIDTH = 900, 60, 50
+DEFAULT_WIDTH = 900
+OLD_WIDTH = 60
+NEW_WIDTH = 50
 
 
 @pytest.fixture
@@ -131,7 +133,8 @@ async def test_changes_of_one_poster_at_once_all_succeed_and_agree(
     event_id = await backend.create_event(organizer)
 
     async def change(width: int) -> int:
-        path, headers = f"/{event_id}/poster", organizer.auth
+        path = f"/{event_id}/poster"
+        headers = organizer.auth
         if width == 0:
             return (await backend.events("DELETE", path, headers=headers)).status_code
         files = {"poster": ("a.png", picture("PNG", (width, width)))}

@@ -155,11 +155,9 @@ async def test_near_equals_brute_force_and_the_unplaced_come_last(stored: MongoE
         assert found == expected
 
 
-CREATED, RAISED, LOWERED = (
-    (TicketType(70.0, "e0001"), 1),
-    (TicketType(90.0), 3),
-    (TicketType(80.0), 2),
-)
+CREATED = (TicketType(70.0, "e0001"), 1)
+RAISED = (TicketType(90.0), 3)
+LOWERED = (TicketType(80.0), 2)
 
 
 @pytest.mark.parametrize("told", list(itertools.permutations((CREATED, RAISED, LOWERED))))

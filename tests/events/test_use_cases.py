@@ -85,7 +85,8 @@ def as_caller(user_id: str) -> Identity:
     return Identity("s", user_id, frozenset({PEOPLE[user_id]}), "web", 0.0)
 
 
-CLUB, BAND = as_caller("club"), as_caller("band")
+CLUB = as_caller("club")
+BAND = as_caller("band")
 MEDIA = Identity("s", None, frozenset({SERVICE}), "media", 0.0)
 
 
@@ -93,10 +94,12 @@ class Context:
     """The use cases of events, and the fakes they stand on."""
 
     def __init__(self) -> None:
-        self.clock, self.database = Clock(), Database()
+        self.clock = Clock()
+        self.database = Database()
         self.events = Events(self.database)
         self.profiles: Replica[Profile] = Replica(self.database)
-        self.outbox, self.intents = Outbox(self.database), Intents(self.database)
+        self.outbox = Outbox(self.database)
+        self.intents = Intents(self.database)
         self.posters = Pictures(self.database)
         storage: Any = {
             "events": self.events,
@@ -260,7 +263,8 @@ async def test_a_removed_poster_does_not_come_back_by_an_upload_that_failed_befo
     context.posters.answers_too_late = True
     with pytest.raises(UnavailableError):
         await context.use_cases.set_poster(CLUB, event_id, PICTURE + b"new")
-    context.posters.answers_too_late, context.posters.away = False, True
+    context.posters.answers_too_late = False
+    context.posters.away = True
     await context.use_cases.set_poster(CLUB, event_id, None)
     context.posters.away = False
     await context.sweep()
@@ -281,7 +285,8 @@ async def test_create_without_media_stores_the_event_and_tells_of_its_poster(
 
 async def test_an_update_that_changes_nothing_is_not_told_of(context: Context) -> None:
     event_id = await context.create()
-    before, told = await context.stored(event_id), context.outbox.types
+    before = await context.stored(event_id)
+    told = context.outbox.types
     await context.use_cases.update(CLUB, event_id, NIGHT)
     assert (await context.stored(event_id), context.outbox.types) == (before, told)
     await context.use_cases.update(CLUB, event_id, replace(NIGHT, title="Another"))
@@ -448,7 +453,8 @@ async def test_delete_cancels_what_is_published_and_removes_it_the_second_time(
 
 async def test_deleting_twice_at_once_only_cancels(context: Context) -> None:
     """Who clicks twice on "cancel" still has the event, and its guests see what became of it."""
-    event_id, both = await context.create(), asyncio.Barrier(2)
+    event_id = await context.create()
+    both = asyncio.Barrier(2)
 
     async def once_both_have_come(work: Callable[[], Awaitable[Any]]) -> Any:
         await both.wait()
@@ -567,7 +573,8 @@ async def test_ticket_messages_make_an_event_cost_and_free_again(context: Contex
 
 
 async def test_likes_and_orders_raise_popularity_and_orders_more(context: Context) -> None:
-    liked, ordered = await context.create(), await context.create()
+    liked = await context.create()
+    ordered = await context.create()
     before = await context.popularity(liked)
     who: Any = {"user_id": "anna", "user_name": "Anna", "user_avatar": ""}
     for event_id in (liked, "x"):
@@ -583,7 +590,8 @@ async def test_likes_and_orders_raise_popularity_and_orders_more(context: Contex
 async def test_a_like_counts_as_its_newest_message_says_in_any_order(
     context: Context, order: tuple[int, ...]
 ) -> None:
-    toggled, once = await context.create(), await context.create()
+    toggled = await context.create()
+    once = await context.create()
     who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
     for version in order:
         liked = LikeCreated(user_id="anna", event_id=toggled, **who)
@@ -648,7 +656,8 @@ async def test_deleted_user_leaves_no_draft_and_events_that_name_nobody(context:
     past = await context.create()
     context.clock.advance(days=9)
     coming = replace(NIGHT, date=DATE + timedelta(days=30))
-    published, draft = await context.create(coming), await context.create(DRAFT)
+    published = await context.create(coming)
+    draft = await context.create(DRAFT)
     helped = await context.create(replace(coming, collaborator_ids=("club",)), BAND)
     count = len(context.outbox.sent)
     await context.handle(UserDeleted(id="club"))

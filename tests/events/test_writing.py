@@ -72,7 +72,8 @@ async def test_a_wrong_event_names_the_field(
 async def test_one_key_sent_many_times_at_once_creates_one_event(
     backend: Backend, status: str
 ) -> None:
-    club, date = await backend.register("organization"), local_date(days=3)
+    club = await backend.register("organization")
+    date = local_date(days=3)
     posts = [backend.post_event(club, key="k", status=status, date=date) for _ in range(6)]
     answers = await asyncio.gather(*posts)
     assert {one.status_code for one in answers} == {201}
@@ -199,7 +200,8 @@ async def test_who_means_to_delete_a_draft_cancels_nothing(
 
 async def test_posters_change_and_go(backend: Backend, organizer: Person) -> None:
     event_id = await backend.create_event(organizer)
-    path, new = f"/{event_id}/poster", picture("PNG", (30, 40))
+    path = f"/{event_id}/poster"
+    new = picture("PNG", (30, 40))
     done = await backend.events(
         "POST", path, files={"poster": ("p.jpg", new)}, headers=organizer.auth
     )

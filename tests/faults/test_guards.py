@@ -86,7 +86,8 @@ async def test_a_relay_that_hangs_is_replaced_and_does_not_publish_again_when_it
     stack: FaultStack, crowd: Crowd, checker: Checker, observer: Observer, organizer: Person
 ) -> None:
     assert await checker.settle() == []
-    before, both = repeats(await observer.read()), stack.replicas["events"]
+    before = repeats(await observer.read())
+    both = stack.replicas["events"]
     holder = await stack.relay_of("events")
     (other,) = set(both) - {holder}
     with stack.frozen(holder):

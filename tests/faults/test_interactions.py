@@ -70,7 +70,8 @@ async def fans(stack: FaultStack, crowd: Crowd) -> Fans:
     club, other = [await crowd.register("organization") for _ in range(2)]
     members = [await crowd.register("member") for _ in range(MEMBERS)]
     # No route makes a night that is over.
-    database, past = stack.database(SERVICE), str(uuid.uuid4())
+    database = stack.database(SERVICE)
+    past = str(uuid.uuid4())
     await database[EVENTS].insert_one({"_id": past, "creatorId": club.id, "status": "COMPLETED"})
     attendance = MongoRelation(database, "attendance", of=EVENTS, counter="participants")
     for member in members:

@@ -92,7 +92,8 @@ async def test_nothing_is_lost_doubled_or_half_when_parts_are_killed(
     organizers = [await crowd.register("organization") for _ in range(ORGANIZERS)]
     parts = list(SHORT_PARTS if SHORT else PARTS + RELAYS)
     seeded.shuffle(parts)
-    load, recovery = Load(crowd, organizers, seeded), Recovery(stack, crowd, canary)
+    load = Load(crowd, organizers, seeded)
+    recovery = Recovery(stack, crowd, canary)
     running = asyncio.create_task(load.run())
     # Each kill has its share of the load: else it would all be over while a few parts come back.
     share = math.ceil(2 * EACH / len(parts))

@@ -62,7 +62,8 @@ async def test_a_broker_that_is_away_for_long_keeps_nobody_from_anything(
     organizer: Person,
 ) -> None:
     await stack.hold("rabbitmq")
-    gone, retries = time.monotonic(), ledger.retries
+    gone = time.monotonic()
+    retries = ledger.retries
     await _some(crowd, organizer)
     assert ledger.retries == retries
     await asyncio.sleep(max(0.0, gone + AWAY_SECONDS - time.monotonic()))
@@ -102,7 +103,8 @@ async def test_a_broker_without_disk_is_not_ready_and_loses_nothing(
 async def test_a_database_without_disk_refuses_with_503_and_keeps_answering_reads(
     stack: FaultStack, crowd: Crowd, checker: Checker, canary: Person, organizer: Person
 ) -> None:
-    wish, started = wish_of("member", new_name()), time.monotonic()
+    wish = wish_of("member", new_name())
+    started = time.monotonic()
     async with stack.failing({"failCommands": WRITES, "errorCode": NO_DISK}):
         for asked in (
             crowd.ask("users", "POST", "/register", json=wish),

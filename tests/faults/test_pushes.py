@@ -169,7 +169,8 @@ async def test_a_cut_subscription_and_a_rolling_restart_lose_and_double_nothing(
 async def test_a_fan_out_that_is_killed_tells_each_follower_once(
     stack: FaultStack, crowd: Crowd, write: str
 ) -> None:
-    organizer, database = await crowd.register("organization"), stack.database(SERVICE)
+    organizer = await crowd.register("organization")
+    database = stack.database(SERVICE)
     followers = sorted(uuid.uuid4().hex for _ in range(FAN_OUT_BATCHES * BATCH + 1))
     follow = {"subjectId": organizer.id, "active": True, "version": 1}
     await database["interests"].insert_many(

@@ -27,12 +27,17 @@ from services.ticketing.__main__ import statement
 from services.ticketing.application.statement import Statement
 from services.ticketing.storage.orders import MongoOrders
 
-SALES, WORKERS, BUYERS = (120 if SHORT else 500), 8, 12
+SALES = 120 if SHORT else 500
+WORKERS = 8
+BUYERS = 12
 PARTS = ("ticketing", "mongod", "payments", "rabbitmq")
 SHORT_PARTS = ("ticketing", "mongod", "payments")
-RUSH, PLACES, RUNS = 1_000, 100, (3 if SHORT else 20)
+RUSH = 1_000
+PLACES = 100
+RUNS = 3 if SHORT else 20
 NOTIFIED_SECONDS = 15
-ABANDONED, MAX_OVERSTAY = 12, timedelta(seconds=60)
+ABANDONED = 12
+MAX_OVERSTAY = timedelta(seconds=60)
 DONE = {201, 409}
 
 pytestmark = pytest.mark.faults
@@ -95,9 +100,12 @@ async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
     stack: FaultStack, crowd: Crowd, shop: Shop, seeded: random.Random
 ) -> None:
     buyers = [await crowd.register("member") for _ in range(BUYERS)]
-    turns, left = itertools.cycle(buyers), iter(range(SALES))
-    type_id, served = await shop.sell(15, SALES + ABANDONED), 0
-    taken_before, database = _taken(stack), stack.database("ticketing")
+    turns = itertools.cycle(buyers)
+    left = iter(range(SALES))
+    type_id = await shop.sell(15, SALES + ABANDONED)
+    served = 0
+    taken_before = _taken(stack)
+    database = stack.database("ticketing")
     provider = f"http://127.0.0.1:{stack.setup.site.ports['payments']}"
 
     async def hold(buyer: Person) -> Any:

@@ -17,7 +17,8 @@ from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from services.kit.storage.mongo import Document
 
-PEOPLE, SECONDS = 4, 5.0 if SHORT else 20.0
+PEOPLE = 4
+SECONDS = 5.0 if SHORT else 20.0
 OLDEST = 1.0
 OF_STREAMS: Document = {"failCommands": ["getMore"], "appName": "users"}
 FAULTS: dict[str, Document] = {

@@ -19,7 +19,9 @@ from faults.harness.stack import FaultStack
 from faults.test_staleness import FAULTS, OLDEST
 from services.kit.runtime.cancellation import cancel_and_wait
 
-OPERATIONS, WORKERS, NIGHTS = (1_500 if SHORT else 10_000), 6, 8
+OPERATIONS = 1_500 if SHORT else 10_000
+WORKERS = 6
+NIGHTS = 8
 WRITES = 0.1
 
 pytestmark = pytest.mark.faults
@@ -39,7 +41,8 @@ class Night:
     async def write(self, crowd: Crowd) -> None:
         """Make its next version, at whichever replica."""
         async with self.writing:
-            version, auth = len(self.acknowledged), self.owner.auth
+            version = len(self.acknowledged)
+            auth = self.owner.auth
             event = {
                 "creatorId": self.owner.id,
                 "status": "DRAFT" if version < self.public_from else "PUBLISHED",
@@ -93,7 +96,8 @@ class Model:
                 await self._read(night, self.chance.choice([self.owner, self.member, None]))
 
     async def _read(self, night: Night, reader: Person | None) -> None:
-        auth, asked = reader.auth if reader else {}, time.monotonic()
+        auth = reader.auth if reader else {}
+        asked = time.monotonic()
         if self.chance.random() < 1 / 2:
             answer = await self.crowd.ask("events", "GET", f"/{night.id}", headers=auth)
             assert answer.status_code in {200, 403, 404}, answer.text
@@ -129,12 +133,14 @@ async def _cut_at_random(stack: FaultStack, chance: random.Random) -> None:
 async def test_nobody_is_told_what_is_old_or_private(
     stack: FaultStack, crowd: Crowd, seeded: random.Random
 ) -> None:
-    owner, member = await crowd.register("organization"), await crowd.register("member")
+    owner = await crowd.register("organization")
+    member = await crowd.register("member")
     each = int(OPERATIONS * WRITES / NIGHTS)
     nights = [Night(owner, seeded.randrange(each // 2) if n % 2 else 0) for n in range(NIGHTS)]
     for night in nights:
         await night.write(crowd)
-    model, turns = Model(crowd, owner, member, nights, seeded), iter(range(OPERATIONS))
+    model = Model(crowd, owner, member, nights, seeded)
+    turns = iter(range(OPERATIONS))
     cutting = asyncio.create_task(_cut_at_random(stack, seeded))
     try:
         await asyncio.gather(*(model.work(turns) for _ in range(WORKERS)))

@@ -35,7 +35,8 @@ async def bounded(product: Client, request: pytest.FixtureRequest) -> AsyncItera
     yield
     assert {name: listening[name].pid for name in catalogue.CONTEXTS} == pids, "a service ended"
     for name, pid in pids.items():
-        peak, after = memory(pid, "VmHWM"), memory(pid, "VmRSS")
+        peak = memory(pid, "VmHWM")
+        after = memory(pid, "VmRSS")
         figures = f"{before[name] >> 10} -> {peak >> 10} -> {after >> 10}"
         _measured.append(f"{request.module.__name__.rpartition('.')[2]:16} {name:8} {figures}")
         assert peak - before[name] < MAX_AT_PEAK, _measured[-1]

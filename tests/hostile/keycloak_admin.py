@@ -56,7 +56,8 @@ class Keycloak:
 
     async def add_client(self, realm: str, **fields: Any) -> dict[str, str]:
         """Add a client with an account of its own, for the right audience; return its login."""
-        name, key = f"t-{uuid.uuid4().hex[:8]}", str(uuid.uuid4())
+        name = f"t-{uuid.uuid4().hex[:8]}"
+        key = str(uuid.uuid4())
         body = {
             "id": key,
             "clientId": name,

@@ -143,7 +143,8 @@ class Life(RuleBasedStateMachine):
 async def test_an_events_life_in_any_order(
     product: Client, organizer: Person, examples: int
 ) -> None:
-    Life.url, Life.organizer = product.servers.url("events"), organizer
+    Life.url = product.servers.url("events")
+    Life.organizer = organizer
     await asyncio.to_thread(
         run_state_machine_as_test,
         Life,

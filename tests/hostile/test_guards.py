@@ -140,7 +140,8 @@ async def a_stall(_: Stage, url: str) -> int:
     return (await endpoint.send(head, b"{", seconds=13)).status
 
 
-TOKENS, KEYS = "kit/identity/verifier.py", "kit/identity/signing_keys.py"
+TOKENS = "kit/identity/verifier.py"
+KEYS = "kit/identity/signing_keys.py"
 BODIES = "kit/web/body_limits.py"
 GUARDS: dict[str, Guard] = {
     "audience": Guard(

@@ -107,7 +107,8 @@ async def test_two_names_that_look_the_same_are_one(
 @pytest.mark.parametrize("end", ["-two", ""])
 async def test_every_character_of_a_password_counts(product: Client, end: str) -> None:
     """Some hashes look at the first 72 bytes only."""
-    name, start = unique(), "Aa1!" + "\u00e8" * 60
+    name = unique()
+    start = "Aa1!" + "\u00e8" * 60
     assert (await register(product, username=name, password=f"{start}-one")).status_code == 201
     login = {"username": name, "password": start + end}
     assert (await product.users("POST", "/login", json=login)).status_code == 401

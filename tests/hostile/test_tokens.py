@@ -224,7 +224,8 @@ async def test_a_flood_of_key_ids_costs_keycloak_no_fetch_of_its_own(
     ):
         ask = asker(product, url)
         ends = time.monotonic() + FLOOD_SECONDS
-        asked, found = 0, set()
+        asked = 0
+        found = set()
         while time.monotonic() < ends:
             tokens = [signed_by_us(member.access, kid=f"k{asked + n}") for n in range(40)]
             found |= set(await asyncio.gather(*map(ask, tokens)))

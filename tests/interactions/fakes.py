@@ -196,7 +196,9 @@ class Insights:
     def __init__(
         self, events: Replica[Event], relations: Mapping[str, Relation], reviews: Reviews
     ) -> None:
-        self._events, self._relations, self._reviews = events, relations, reviews
+        self._events = events
+        self._relations = relations
+        self._reviews = reviews
 
     async def days(self, organization_id: str, first: date, last: date) -> Mapping[date, Day]:
         events, _ = await self.events(organization_id, EVERYTHING)

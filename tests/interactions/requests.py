@@ -76,7 +76,8 @@ async def _remove(scene: Scene, asked: Asked) -> Call:
 @request("interactions DELETE /events/{event_id}/reviews/{user_id}/answer")
 async def _answer(scene: Scene, _: Asked) -> Call:
     """Answer, or take back, what a member wrote of the owner's event."""
-    member, helpers = scene.people["member"], [scene.people["collaborator"]]
+    member = scene.people["member"]
+    helpers = [scene.people["collaborator"]]
     event = await night(scene.client, scene.owner, [member], helpers=helpers)
     body = {**REVIEW, "userId": member.id}
     await _ask(scene, member, "POST", f"/events/{event}/reviews", json=body)

@@ -29,7 +29,8 @@ class Liked(NamedTuple):
 
 @pytest.fixture
 async def liked(backend: Backend) -> Liked:
-    club, fan = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    fan = await backend.register()
     await backend.known(club, fan)
     event_id = await night(backend, club, status="PUBLISHED")
     path = f"/events/{event_id}/likes"
@@ -72,7 +73,8 @@ async def until_kept(backend: Backend, path: str) -> None:
 
 
 async def test_ratings_are_kept_until_somebody_reviews(backend: Backend) -> None:
-    club, guest = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    guest = await backend.register()
     await backend.known(club, guest)
     event_id = await night(backend, club, [guest])
     path = f"/organizations/{club.id}/reviews/statistics"
@@ -105,7 +107,8 @@ async def test_a_like_ends_what_its_replica_keeps_at_once(
 async def test_who_hides_is_gone_from_that_replica_at_once(
     deaf: httpx.AsyncClient, liked: Liked
 ) -> None:
-    fan, hiding = liked.fan, {"hidesLikes": True, "hidesAttendance": False}
+    fan = liked.fan
+    hiding = {"hidesLikes": True, "hidesAttendance": False}
     assert fan.id in (await deaf.get(liked.path)).text
     await deaf.put(f"/users/{fan.id}/privacy", json=hiding, headers=fan.auth)
     assert fan.id not in (await deaf.get(liked.path)).text
@@ -114,7 +117,8 @@ async def test_who_hides_is_gone_from_that_replica_at_once(
 async def test_who_is_signed_in_sees_the_own_like_on_any_replica(
     backend: Backend, deaf: httpx.AsyncClient, liked: Liked
 ) -> None:
-    fan, path = liked.fan, liked.path
+    fan = liked.fan
+    path = liked.path
     await deaf.get(path)
     await backend.interactions("DELETE", f"{path}/{fan.id}", headers=fan.auth)
     assert (await deaf.get(path)).json()["totalItems"] == 1

@@ -27,7 +27,8 @@ night = partial(Event, creator_id="club", collaborator_ids=("band",))
 
 
 def test_an_edit_keeps_the_title_unless_it_has_one_and_never_the_comment() -> None:
-    bare, full = REVIEW.edited(4, None, None, SECOND), REVIEW.edited(4, "Good", "Fine.", SECOND)
+    bare = REVIEW.edited(4, None, None, SECOND)
+    full = REVIEW.edited(4, "Good", "Fine.", SECOND)
     assert (bare.title, bare.comment, full.title, full.comment) == ("Loud", None, "Good", "Fine.")
     assert (bare.rating, bare.created_at, bare.updated_at) == (4, FIRST, SECOND)
 

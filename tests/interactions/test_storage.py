@@ -125,7 +125,8 @@ async def test_who_follows_reviews_and_buys_at_once_shares_few_transactions(
     replicas: list[dict[str, Any]], database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Each with its own, all would write the same documents, and run again until time is up."""
-    commit, commits = database.transaction, 0
+    commit = database.transaction
+    commits = 0
 
     async def counted_(work: Callable[[], Awaitable[object]]) -> object:
         nonlocal commits
@@ -136,8 +137,10 @@ async def test_who_follows_reviews_and_buys_at_once_shares_few_transactions(
         await AttendanceUseCases(**replicas[0]).confirmed("e", user_id, instant_text(utc_now()))
     monkeypatch.setattr(database, "transaction", counted_)
     one = ports(database)
-    follows, reviewing = FollowUseCases(**one), ReviewUseCases(**one)
-    attendance, insights = AttendanceUseCases(**one), InsightUseCases(**one)
+    follows = FollowUseCases(**one)
+    reviewing = ReviewUseCases(**one)
+    attendance = AttendanceUseCases(**one)
+    insights = InsightUseCases(**one)
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     await one["events"].put("next", event, 1)
     (consumer, *_) = messaging.subscriptions.consumers(
@@ -188,7 +191,8 @@ async def test_nobody_is_blocked_and_following_whichever_came_first(
 
 async def test_counts_are_never_below_what_is_there(replicas: list[dict[str, Any]]) -> None:
     """Somebody with followers leaves; the followers' own removals come late, and twice."""
-    follows, data = FollowUseCases(**replicas[0]), UserData(**replicas[1])
+    follows = FollowUseCases(**replicas[0])
+    data = UserData(**replicas[1])
     for user_id in PEOPLE[:5]:
         await follows.follow(as_caller(user_id), user_id, "club")
         await follows.follow(as_caller("band"), "band", user_id)
@@ -205,7 +209,8 @@ async def test_counts_are_never_below_what_is_there(replicas: list[dict[str, Any
 
 
 async def test_ratings_follow_reviews_events_and_people(replicas: list[dict[str, Any]]) -> None:
-    reviewing, data = ReviewUseCases(**replicas[0]), UserData(**replicas[0])
+    reviewing = ReviewUseCases(**replicas[0])
+    data = UserData(**replicas[0])
     attendance = AttendanceUseCases(**replicas[0])
     now = instant_text(utc_now())
     for number, user_id in enumerate(PEOPLE[:5], 1):
@@ -240,7 +245,8 @@ async def counted_days(ports_: dict[str, Any]) -> list[Counter[str]]:
 def deeds(ports_: dict[str, Any], user_id: str) -> list[Callable[[], Awaitable[object]]]:
     """Return what somebody may do about the club and its event, or undo."""
     caller, words = as_caller(user_id), Words(random.randint(1, 5), "Notte", None)  # noqa: S311
-    likes, follows = LikeUseCases(**ports_), FollowUseCases(**ports_)
+    likes = LikeUseCases(**ports_)
+    follows = FollowUseCases(**ports_)
     reviewing = ReviewUseCases(**ports_)
     return [
         lambda: likes.like(caller, "e"),
@@ -269,9 +275,11 @@ async def test_days_equal_the_counters_after_any_sequence(replicas: list[dict[st
             await tried(random.choice(deeds(random.choice(stores), user_id))())  # noqa: S311
 
     await asyncio.gather(*map(live, PEOPLE))
-    data, transaction = UserData(**stores[0]), stores[0]["transaction"]
+    data = UserData(**stores[0])
+    transaction = stores[0]["transaction"]
     await transaction(lambda: data.erase("u0"))
-    event, club = await replicas[0]["events"].get("e"), await replicas[0]["users"].get("club")
+    event = await replicas[0]["events"].get("e")
+    club = await replicas[0]["users"].get("club")
     present = {"likes": event.likes, "participants": 23, "followers": club.followers}
     assert sum(await counted_days(replicas[0]), Counter()) == +Counter({**present, **event.ratings})
     # Whatever is taken off now is what the rows tell of each day.
@@ -284,7 +292,8 @@ async def test_tickets_count_for_a_creator_who_is_told_of_later(
     replicas: list[dict[str, Any]],
 ) -> None:
     one = replicas[0]
-    attendance, insights = AttendanceUseCases(**one), InsightUseCases(**one)
+    attendance = AttendanceUseCases(**one)
+    insights = InsightUseCases(**one)
     for user_id in PEOPLE[:3]:
         await attendance.confirmed("new", user_id, "2026-05-01T23:59:59.999Z")
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
@@ -305,7 +314,8 @@ async def test_a_refund_that_a_later_order_has_overtaken_leaves_the_guest(
     replicas: list[dict[str, Any]], arrivals: tuple[int, ...]
 ) -> None:
     await replicas[0]["events"].put("e", Event(status="PUBLISHED"), 9)
-    attendance, stored = AttendanceUseCases(**replicas[0]), replicas[0]["attendance"]
+    attendance = AttendanceUseCases(**replicas[0])
+    stored = replicas[0]["attendance"]
     for second in arrivals:
         told = attendance.refunded if second == 1 else attendance.confirmed
         await told("e", "u1", f"2026-05-01T20:00:0{second}Z")
@@ -369,13 +379,14 @@ async def test_statistics_read_at_most_three_documents_however_many_reviews(
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
-    likes, follows, attendance = (
-        LikeUseCases(**one),
-        FollowUseCases(**one),
-        AttendanceUseCases(**one),
-    )
-    reviewing, privacy, data = ReviewUseCases(**one), PrivacyUseCases(**one), UserData(**one)
-    anna, club = as_caller("u1"), as_caller("club")
+    likes = LikeUseCases(**one)
+    follows = FollowUseCases(**one)
+    attendance = AttendanceUseCases(**one)
+    reviewing = ReviewUseCases(**one)
+    privacy = PrivacyUseCases(**one)
+    data = UserData(**one)
+    anna = as_caller("u1")
+    club = as_caller("club")
     await attendance.confirmed("e", "u1", instant_text(utc_now()))
     RECORDER.commands.clear()
     RECORDER.on = True

@@ -64,8 +64,10 @@ class Context:
     """The whole context on fakes, with four people and three events of the club's."""
 
     def __init__(self) -> None:
-        self.database, self.clock = Database(), Clock()
-        self.outbox, self.intents = Outbox(self.database), Intents(self.database)
+        self.database = Database()
+        self.clock = Clock()
+        self.outbox = Outbox(self.database)
+        self.intents = Intents(self.database)
         events: Replica[Event] = Replica(self.database)
         users: Replica[User] = Replica(self.database)
         reviews = Reviews(self.database)
@@ -89,9 +91,12 @@ class Context:
             "group_commit": self.database.transaction,
             "clock": self.clock,
         }
-        self.likes, self.follows = LikeUseCases(**ports), FollowUseCases(**ports)
-        self.reviews, self.attendance = ReviewUseCases(**ports), AttendanceUseCases(**ports)
-        self.privacy, self.data = PrivacyUseCases(**ports), UserData(**ports)
+        self.likes = LikeUseCases(**ports)
+        self.follows = FollowUseCases(**ports)
+        self.reviews = ReviewUseCases(**ports)
+        self.attendance = AttendanceUseCases(**ports)
+        self.privacy = PrivacyUseCases(**ports)
+        self.data = UserData(**ports)
         self.insights = InsightUseCases(**ports)
         self.erasure = Erasure(
             "interactions",
@@ -134,7 +139,8 @@ async def context() -> Context:
     for name in PEOPLE:
         await made.told(_registered(name))
     for name, status in (("past", "COMPLETED"), ("next", "PUBLISHED"), ("plan", "DRAFT")):
-        helpers, title = ["band"], f"Notte {name}"
+        helpers = ["band"]
+        title = f"Notte {name}"
         await made.told(
             EventCreated(
                 event_id=name,

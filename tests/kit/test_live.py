@@ -202,7 +202,8 @@ async def test_what_a_cut_subscription_lost_comes_from_the_store(
 
         monkeypatch.setattr(Readers, "catch_up", nothing)
         monkeypatch.setattr(Readers, "_tell_missing", lambda *_: nothing(cast("Readers", None)))
-    journal, admin = Journal(), Redis.from_url(cache)
+    journal = Journal()
+    admin = Redis.from_url(cache)
     async with (
         replicas(journal, cache) as (first, second),
         phone(second.url, token="anna") as one,
@@ -315,7 +316,8 @@ async def test_an_older_client_has_the_rest_though_another_page_of_it_stayed(cac
 async def test_sockets_that_come_and_go_at_once_are_limited_and_go_as_one(
     cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    journal, everybody = Journal(), asyncio.Barrier(MAX_SOCKETS + 5)
+    journal = Journal()
+    everybody = asyncio.Barrier(MAX_SOCKETS + 5)
 
     async def has_left(user_id: str, _: str) -> bool:
         if user_id == "anna":
@@ -403,7 +405,8 @@ async def test_a_deleted_account_is_not_let_in_by_its_old_token(cache: str) -> N
 async def test_a_replica_that_is_replaced_ends_at_once_and_loses_nothing(
     cache: str, auth: dict[str, int]
 ) -> None:
-    journal, people = Journal(), [f"u{number}" for number in range(20)]
+    journal = Journal()
+    people = [f"u{number}" for number in range(20)]
 
     def tell(replica: Replica) -> None:
         for one in people:
@@ -454,7 +457,8 @@ async def test_a_pong_that_is_on_its_way_is_awaited_before_a_client_is_sent_away
 ) -> None:
     monkeypatch.setattr("services.kit.live.bookmarks.ANSWER_SECONDS", 10.0)
     monkeypatch.setattr(live, "SETTLE_SECONDS", 10.0)
-    journal, running = Journal(), AsyncExitStack()
+    journal = Journal()
+    running = AsyncExitStack()
     only = await running.enter_async_context(Replica(journal, None).running())
     session = json.loads((await poll(only))[1][1:])["sid"]
     await poll(only, session, '40{"token": "anna"}')
@@ -478,7 +482,8 @@ async def test_a_replica_that_ends_serves_those_whose_turn_to_go_has_not_come(
 ) -> None:
     monkeypatch.setattr(live, "MIN_PER_DRAIN_STEP", 1)
     monkeypatch.setattr(live, "DRAIN_STEP_SECONDS", 1.0)
-    journal, running = Journal(), AsyncExitStack()
+    journal = Journal()
+    running = AsyncExitStack()
     only = await running.enter_async_context(Replica(journal, open_cache(cache)).running())
     async with phone(only.url, token="anna") as first, phone(only.url, token="bruno") as last:
 
@@ -1051,7 +1056,8 @@ async def test_a_replica_stays_alive_while_it_tells_who_went_with_a_dead_one(
     cache: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(presence, "BEAT_SECONDS", 0.05)
-    journal, telling = Journal(), asyncio.Event()
+    journal = Journal()
+    telling = asyncio.Event()
 
     async def slowly(_: str) -> None:
         telling.set()

@@ -21,7 +21,8 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Mongo
 
-OWNER, OTHER = {"Authorization": "Bearer ada"}, {"Authorization": "Bearer bea"}
+OWNER = {"Authorization": "Bearer ada"}
+OTHER = {"Authorization": "Bearer bea"}
 MORNING = datetime(2026, 12, 20, 6, tzinfo=UTC)
 
 
@@ -69,7 +70,8 @@ class Notes:
 
     async def _note(self, credentials: str, name: str) -> dict[str, str]:
         self.asked += 1
-        text, is_owner = self.texts.get(name), credentials == OWNER["Authorization"]
+        text = self.texts.get(name)
+        is_owner = credentials == OWNER["Authorization"]
         if text is None or (name in self.drafts and not is_owner):
             raise NotFoundException
         await self.held.wait()
@@ -244,7 +246,8 @@ async def test_many_changes_in_a_row_are_all_told_of_in_few_reads(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(change_stream, "LINGER_SECONDS", 1.0)  # longer than a slow machine's write
-    rows, names = database["busy"], [str(number) for number in range(60)]
+    rows = database["busy"]
+    names = [str(number) for number in range(60)]
     batches: list[list[str]] = []
     stream = change_stream.ChangeStream(rows, "", changed=batches.append, interrupted=batches.clear)
     following = asyncio.create_task(stream.run())

@@ -52,7 +52,8 @@ async def test_a_wait_that_we_cancel_is_cancelled() -> None:
 
 async def test_who_loses_a_cancellation_is_asked_again() -> None:
     """As `asyncio.wait_for` does before Python 3.12, when its result arrives at the same time."""
-    begun, lost = asyncio.Event(), asyncio.Event()
+    begun = asyncio.Event()
+    lost = asyncio.Event()
 
     async def job() -> None:
         begun.set()

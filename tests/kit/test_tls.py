@@ -33,7 +33,8 @@ class Trust(msgspec.Struct, frozen=True):
 
 
 def trust(folder: Path, case: str) -> Trust:
-    authority, other = Authority(folder / "ours"), Authority(folder / "theirs")
+    authority = Authority(folder / "ours")
+    other = Authority(folder / "theirs")
     given = {"another authority": str(other.file), "no authority": ""}
     host = "elsewhere.example" if case == "another name" else "127.0.0.1"
     return Trust(authority.certificate(host), given.get(case, str(authority.file)))

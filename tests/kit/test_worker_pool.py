@@ -9,7 +9,8 @@ from services.kit.runtime.cancellation import cancel_and_wait
 
 
 async def test_one_item_that_hangs_holds_up_no_other() -> None:
-    backlog, drained = list(range(100)), asyncio.Event()
+    backlog = list(range(100))
+    drained = asyncio.Event()
     busy: set[int] = set()
     at_once = []
 
@@ -30,7 +31,9 @@ async def test_one_item_that_hangs_holds_up_no_other() -> None:
 
 
 async def test_a_failure_is_raised_after_what_was_begun_is_done() -> None:
-    backlog, failed, done = ["mail"], asyncio.Event(), []
+    backlog = ["mail"]
+    failed = asyncio.Event()
+    done = []
 
     async def work_next() -> bool:
         if not backlog:

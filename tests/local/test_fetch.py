@@ -18,7 +18,9 @@ from local.configuration import ROOT
 def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    begun, waiting, fetched = Event(), Event(), []
+    begun = Event()
+    waiting = Event()
+    fetched = []
 
     def fetch_keycloak() -> None:
         begun.set()

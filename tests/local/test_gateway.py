@@ -119,7 +119,8 @@ class Gateway:
 
     def statuses_until(self, status: int) -> set[int]:
         """Ask without pause from the start until a status comes; return the others that came."""
-        deadline, seen = time.monotonic() + START_SECONDS, set[int]()
+        deadline = time.monotonic() + START_SECONDS
+        seen = set[int]()
         while time.monotonic() < deadline:
             with contextlib.suppress(OSError):
                 found, _ = self.get("/api/users/health")

@@ -56,7 +56,8 @@ async def test_it_ends_when_it_can_send_no_more_webhooks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Store, "due", Mock(side_effect=sqlite3.OperationalError("disk is full")))
-    port, keys = free_ports()["payments"], ("sk_test_1", "whsec_1")
+    port = free_ports()["payments"]
+    keys = ("sk_test_1", "whsec_1")
     serving = server.serve(tmp_path, bind="127.0.0.1", port=port, address="", shop="", keys=keys)
     with pytest.raises(sqlite3.OperationalError):
         await asyncio.wait_for(serving, 30)

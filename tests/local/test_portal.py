@@ -25,7 +25,8 @@ def test_the_page_of_this_machine_shows_the_demo_and_what_to_type(tmp_path: Path
 def test_every_page_answers_head_as_get_and_stays_out_of_caches(tmp_path: Path, path: str) -> None:
     app = server.build(Mailbox(tmp_path), "localhost:8080", ["users"])
     with TestClient(app) as client:
-        got, asked = client.get(path), client.head(path)
+        got = client.get(path)
+        asked = client.head(path)
     assert asked.status_code == got.status_code
     assert asked.content == b""
     for answer in (got, asked):

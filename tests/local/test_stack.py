@@ -154,7 +154,8 @@ def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: C
 
 @pytest.mark.long
 def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> None:
-    keys, port = running.setup.site.secret("mongodb-admin"), running.ports["mongod"]
+    keys = running.setup.site.secret("mongodb-admin")
+    port = running.ports["mongod"]
     login: Any = {"username": keys["username"], "password": keys["password"]}
     restarts = running.part("chat")["restarts"]
     with MongoClient[Any]("127.0.0.1", port, directConnection=True, **login) as client:

@@ -42,7 +42,8 @@ class ObjectStore(Remote):
 
     async def put(self, key: str, content: bytes, media_type: str) -> None:
         await self._called()
-        etag, modified = hashlib.sha256(content).hexdigest(), self._clock().replace(microsecond=0)
+        etag = hashlib.sha256(content).hexdigest()
+        modified = self._clock().replace(microsecond=0)
         metadata = ObjectMetadata(key, media_type, len(content), etag, modified)
         self.objects[key] = metadata, content
         await self._wrote()

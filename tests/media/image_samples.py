@@ -19,7 +19,9 @@ LIAR = zlib.decompress(
     )
 )
 KINDS = ("JPEG", "PNG", "WEBP", "AVIF")
-MARK, GREEN, GROUND = (250, 20, 20), (20, 200, 90), (20, 60, 200)
+MARK = (250, 20, 20)
+GREEN = (20, 200, 90)
+GROUND = (20, 60, 200)
 
 
 def marked(size: tuple[int, int] = (96, 64)) -> Image.Image:

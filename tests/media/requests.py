@@ -8,7 +8,8 @@ from scene import Asked, Call, Scene, request
 
 async def _stored(scene: Scene) -> str:
     """Store a picture of the owner and return its path."""
-    files, service = {"file": ("avatar.jpg", picture())}, scene.auths["service"]
+    files = {"file": ("avatar.jpg", picture())}
+    service = scene.auths["service"]
     place = f"/users/{scene.owner.id}"
     answer = await scene.client.media("POST", place, files=files, headers=service)
     assert answer.status_code == 200, answer.text

@@ -46,7 +46,8 @@ async def test_health(backend: Backend) -> None:
 
 
 async def test_pictures_are_revalidated_cheaply(backend: Backend) -> None:
-    person, service = await backend.register(), await backend.service()
+    person = await backend.register()
+    service = await backend.service()
     files = {"file": ("avatar.jpg", picture(), "text/plain")}
     stored = await backend.media("POST", f"/users/{person.id}", files=files, headers=service)
     assert stored.json() == {"url": f"users/{person.id}/avatar.jpg"}
@@ -75,8 +76,10 @@ async def test_only_services_write(backend: Backend, organizer: Person) -> None:
 
 
 async def test_replacing_and_deleting(backend: Backend) -> None:
-    service, user_id = await backend.service(), uuid.uuid4()
-    path, files = f"/users/{user_id}", {"file": ("avatar.png", picture("PNG"))}
+    service = await backend.service()
+    user_id = uuid.uuid4()
+    path = f"/users/{user_id}"
+    files = {"file": ("avatar.png", picture("PNG"))}
     missing = await backend.media("PUT", path, files=files, headers=service)
     assert missing.status_code == 404
     await backend.media("POST", path, files=files, headers=service)
@@ -108,7 +111,8 @@ def _bomb() -> bytes:
 async def test_what_is_no_picture_is_refused_by_its_content(
     backend: Backend, content: bytes
 ) -> None:
-    files, service = {"file": ("avatar.jpg", content, "image/jpeg")}, await backend.service()
+    files = {"file": ("avatar.jpg", content, "image/jpeg")}
+    service = await backend.service()
     answer = await backend.media("POST", "/users/anna", files=files, headers=service)
     assert answer.status_code == 400, answer.text
     assert "file" in answer.text
@@ -119,7 +123,9 @@ async def test_a_picture_that_is_too_large_is_refused_with_the_limit(
     backend: Backend, organizer: Person, size: int
 ) -> None:
     event_id = await backend.create_event(organizer, status="DRAFT")
-    content, headers, service = b"x" * size, organizer.auth, await backend.service()
+    content = b"x" * size
+    headers = organizer.auth
+    service = await backend.service()
     for field, answer in (
         ("file", backend.media("POST", "/users/anna", **_one("file", content, service))),
         ("file", backend.media("PUT", "/users/anna", **_one("file", content, service))),
@@ -143,7 +149,8 @@ def _one(field: str, content: bytes, headers: dict[str, str]) -> dict[str, Any]:
 
 
 async def test_a_person_has_the_pictures_that_have_a_name_and_no_more(backend: Backend) -> None:
-    service, user_id = await backend.service(), uuid.uuid4()
+    service = await backend.service()
+    user_id = uuid.uuid4()
     path = f"/users/{user_id}"
     for name in [f"{n}.jpg" for n in range(8)] + ["avatar.svg", "Avatar.jpg", "poster.jpg"]:
         files = {"file": (name, picture())}

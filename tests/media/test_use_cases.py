@@ -25,8 +25,10 @@ from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
 from services.media.domain import DEFAULTS, ImageEncoding, Owner
 
-ANNA, NIGHT = Owner("users", "anna"), Owner("events", "night")
-AVATAR, POSTER = "users/anna/avatar.png", "events/night/poster.png"
+ANNA = Owner("users", "anna")
+NIGHT = Owner("events", "night")
+AVATAR = "users/anna/avatar.png"
+POSTER = "events/night/poster.png"
 WEBP = ImageEncoding.WEBP
 
 
@@ -34,8 +36,10 @@ class Context:
     """The use cases of media, and the fakes they stand on."""
 
     def __init__(self) -> None:
-        self.clock, self.database = Clock(), Database()
-        self.store, self.processor = ObjectStore(self.database, self.clock), ImageProcessor()
+        self.clock = Clock()
+        self.database = Database()
+        self.store = ObjectStore(self.database, self.clock)
+        self.processor = ImageProcessor()
         self.reports = ErasureReports(self.database)
         self.pictures = PictureUseCases(self.store, self.processor)
         self.erasure = Erasure(self.store, self.reports, clock=self.clock)

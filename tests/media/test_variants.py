@@ -202,7 +202,8 @@ async def _stored(store: ObjectStore) -> ObjectMetadata:
 
 async def test_what_many_ask_for_at_once_is_made_once(store: ObjectStore) -> None:
     slow = Slow()
-    variants, original = Variants(store, slow), await _stored(store)
+    variants = Variants(store, slow)
+    original = await _stored(store)
     asking = [
         asyncio.create_task(variants.get_or_create(original, 320, ImageEncoding.WEBP))
         for _ in range(20)
@@ -249,7 +250,8 @@ async def test_a_variant_of_a_picture_that_is_replaced_meanwhile_does_not_stay(
 
 async def test_whoever_cannot_be_served_in_time_gets_the_original(store: ObjectStore) -> None:
     slow = Slow()
-    variants, original = Variants(store, slow, wait=0.2), await _stored(store)
+    variants = Variants(store, slow, wait=0.2)
+    original = await _stored(store)
     assert await variants.get_or_create(original, 640, ImageEncoding.AVIF) is None
     slow.go.set()
     found = await eventually(lambda: variants.get_or_create(original, 640, ImageEncoding.AVIF))
@@ -267,7 +269,8 @@ class Aborting(Slow):
 
 async def test_a_picture_that_took_too_long_is_not_tried_by_each_guest(store: ObjectStore) -> None:
     pool = Aborting()
-    variants, original = Variants(store, pool), await _stored(store)
+    variants = Variants(store, pool)
+    original = await _stored(store)
     for width in domain.WIDTHS:
         assert await variants.get_or_create(original, width, ImageEncoding.AVIF) is None
     assert pool.made == 1

@@ -20,7 +20,8 @@ async def _read(scene: Scene, asked: Asked) -> Call:
     if "notification" not in scene.kept:
         member = await scene.client.register()
         await scene.client.known(member, scene.owner)
-        path, body = f"/users/{member.id}/following", {"followedId": scene.owner.id}
+        path = f"/users/{member.id}/following"
+        body = {"followedId": scene.owner.id}
         answer = await scene.client.interactions("POST", path, json=body, headers=member.auth)
         assert answer.is_success, answer.text
 

@@ -110,9 +110,12 @@ class Post:
     """Two replicas that send mails, and the server that takes them."""
 
     def __init__(self, database: Mongo, folder: Path) -> None:
-        self.clock, self.contacts, self.database = Clock(), Contacts(), database
+        self.clock = Clock()
+        self.contacts = Contacts()
+        self.database = database
         self.stored = MongoNotifications(database, clock=self.clock)
-        self.mailbox, self.port = Mailbox(folder), free_port()
+        self.mailbox = Mailbox(folder)
+        self.port = free_port()
         one = MailUseCases(
             **{**stores(database), "notifications": self.stored},  # type: ignore[arg-type]
             live=Sockets(),
@@ -226,7 +229,8 @@ async def test_nothing_is_mailed_of_somebody_who_was_blocked_meanwhile(post: Pos
 @pytest.mark.parametrize("kind", ["like", "follow"])
 async def test_what_is_taken_back_in_time_is_not_mailed(post: Post, kind: ListedKind) -> None:
     await post.stored.prefer("anna", Preferences(mailed=frozenset({kind})))
-    interests, subject = stores(post.database)["interests"], "e" if kind == "like" else "anna"
+    interests = stores(post.database)["interests"]
+    subject = "e" if kind == "like" else "anna"
     metadata = {"userId": "bruno", "eventId": "e", "followerId": "bruno"}
     for user_id, active in (("bruno", False), ("carla", True)):
         told = metadata | {"userId": user_id, "followerId": user_id}
@@ -342,7 +346,8 @@ async def test_nobody_is_written_to_whose_address_is_not_theirs(post: Post) -> N
 
 
 async def test_a_mail_server_that_is_away_gets_the_mail_later_and_not_for_ever(post: Post) -> None:
-    serving, settings = post.port, post.replicas[0].mailer
+    serving = post.port
+    settings = post.replicas[0].mailer
     settings._port = free_port()  # type: ignore[attr-defined]
     await post.tell("reminder", "e")
     for _ in range(3):
@@ -361,7 +366,8 @@ async def test_a_mail_server_that_is_away_gets_the_mail_later_and_not_for_ever(p
 async def test_a_server_outside_gets_mails_by_a_login_that_nobody_reads(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, encryption: str
 ) -> None:
-    authority, words = Authority(tmp_path), wording.Words("Notte", "text", "<p>text</p>")
+    authority = Authority(tmp_path)
+    words = wording.Words("Notte", "text", "<p>text</p>")
     is_at_once = encryption == "TLS"
     async with mail_server(authority.certificate(), from_the_first_byte=is_at_once) as server:
         port, taken = server
@@ -379,7 +385,8 @@ async def test_a_server_outside_gets_mails_by_a_login_that_nobody_reads(
 
 
 def test_headers_are_on_the_wire_as_they_are_meant() -> None:
-    title, stop = "=?utf-8?q?x=0D=0AReply-To:_e@example.com?=", f"https://n.localhost/{'t' * 120}"
+    title = "=?utf-8?q?x=0D=0AReply-To:_e@example.com?="
+    stop = f"https://n.localhost/{'t' * 120}"
     message = mailer(1)._message("anna@example.com", wording.Words(title, "text", "html"), stop)
     lines = message.as_bytes().decode().splitlines()
     assert f"List-Unsubscribe: <{stop}>" in lines
@@ -395,7 +402,8 @@ def test_a_subject_keeps_its_spaces_wherever_it_is_folded() -> None:
 
 
 async def test_a_server_of_ascii_takes_any_domain_and_is_not_asked_again_for_other_names() -> None:
-    words, stop = wording.Words("Notte", "text", "html"), "http://n.localhost/stop"
+    words = wording.Words("Notte", "text", "html")
+    stop = "http://n.localhost/stop"
     async with mail_server() as (port, taken):
         sender = mailer(port, smtp_username=LOGIN[0], smtp_password=LOGIN[1])
         assert await sender.send("anna@straße.example", words, stop=stop)
@@ -416,7 +424,8 @@ async def test_whoever_has_the_address_from_a_mail_ends_them(post: Post) -> None
 
 
 async def test_the_product_mails_that_a_liked_night_is_cancelled(product: Client) -> None:
-    organizer, member = await product.register("organization"), await product.register()
+    organizer = await product.register("organization")
+    member = await product.register()
     await product.known(organizer, member)
     keycloak = Keycloak(product, product.http)
     (found,) = await keycloak.call("GET", f"eventonight/users?exact=true&email={member.email}")
@@ -427,7 +436,8 @@ async def test_the_product_mails_that_a_liked_night_is_cancelled(product: Client
     event_id = await product.create_event(organizer, title=title)
 
     async def liked() -> bool:
-        path, body = f"/events/{event_id}/likes", {"userId": member.id}
+        path = f"/events/{event_id}/likes"
+        body = {"userId": member.id}
         answer = await product.interactions("POST", path, json=body, headers=member.auth)
         return answer.is_success
 

@@ -25,7 +25,8 @@ class Two(NamedTuple):
 
 @pytest.fixture
 async def two(product: Client) -> AsyncIterator[Two]:
-    organizer, member = await product.register("organization"), await product.register()
+    organizer = await product.register("organization")
+    member = await product.register()
     await product.known(organizer, member)
     await product.reachable(member, organizer)
     url = product.servers.url("notifications")
@@ -38,7 +39,8 @@ async def two(product: Client) -> AsyncIterator[Two]:
 
 @pytest.mark.journey
 async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -> None:
-    organizer, member = two.organizer, two.member
+    organizer = two.organizer
+    member = two.member
     path = f"/users/{member.id}/following"
     body = {"followedId": organizer.id}
     answer = await product.interactions("POST", path, json=body, headers=member.auth)
@@ -49,7 +51,8 @@ async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -
     assert two.mine.events("new_event")[0]["metadata"]["eventId"] == event_id
 
     async def liked() -> bool:
-        path, body = f"/events/{event_id}/likes", {"userId": member.id}
+        path = f"/events/{event_id}/likes"
+        body = {"userId": member.id}
         answer = await product.interactions("POST", path, json=body, headers=member.auth)
         return answer.is_success
 
@@ -75,8 +78,10 @@ async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -
 async def test_the_newer_list_is_the_clients_to_read_and_to_choose(
     product: Client, two: Two
 ) -> None:
-    organizer, member = two.organizer, two.member
-    path, ask = "/v2/notifications", {"headers": member.auth}
+    organizer = two.organizer
+    member = two.member
+    path = "/v2/notifications"
+    ask = {"headers": member.auth}
     body = {"followedId": member.id}
     where = f"/users/{organizer.id}/following"
     answer = await product.interactions("POST", where, json=body, headers=organizer.auth)
@@ -123,7 +128,8 @@ async def test_presence_is_visible_only_to_conversation_partners(product: Client
 
 
 async def test_sockets_end_with_the_session_that_they_began_with(product: Client, two: Two) -> None:
-    person, url = two.member, product.servers.url("notifications")
+    person = two.member
+    url = product.servers.url("notifications")
     login = {"username": person.email, "password": PASSWORD}
     other = (await product.users("POST", "/login", json=login)).json()
     async with phone(url, token=other["accessToken"]) as elsewhere:
@@ -145,7 +151,8 @@ async def test_sockets_end_with_the_session_that_they_began_with(product: Client
 async def test_a_password_that_is_reset_by_mail_ends_every_older_session(
     product: Client, two: Two
 ) -> None:
-    person, body = two.member, {"email": two.member.email}
+    person = two.member
+    body = {"email": two.member.email}
     asked = await product.users("POST", "/password/forgotten", json=body, headers=from_elsewhere())
     assert asked.status_code == 202, asked.text
     mongo = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")

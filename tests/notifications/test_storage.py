@@ -214,7 +214,9 @@ async def test_a_like_that_goes_while_it_is_told_is_not_listed_only_with_the_loc
     how: str,
 ) -> None:
     telling, hiding = (LikeUseCases(**ports) for ports in replicas)
-    append, has_looked, is_gone = telling.notifications.append, asyncio.Event(), asyncio.Event()
+    append = telling.notifications.append
+    has_looked = asyncio.Event()
+    is_gone = asyncio.Event()
 
     async def held_back(news: Any) -> Any:
         has_looked.set()
@@ -244,12 +246,11 @@ async def test_a_like_that_goes_while_it_is_told_is_not_listed_only_with_the_loc
 async def test_a_like_that_is_taken_back_while_its_event_is_deleted_leaves_nothing(
     replicas: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    likes, events = LikeUseCases(**replicas[0]), AnnouncementUseCases(**replicas[1])
-    replace_many, has_looked, is_gone = (
-        likes.interests.replace_many,
-        asyncio.Event(),
-        asyncio.Event(),
-    )
+    likes = LikeUseCases(**replicas[0])
+    events = AnnouncementUseCases(**replicas[1])
+    replace_many = likes.interests.replace_many
+    has_looked = asyncio.Event()
+    is_gone = asyncio.Event()
 
     async def held_back(copies: Any) -> Any:
         has_looked.set()
@@ -282,7 +283,8 @@ async def test_an_older_client_that_reads_all_leaves_unread_what_it_cannot_show(
 
 async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
     one = replicas[0]
-    reading, data = NotificationUseCases(**one), UserData(**one)
+    reading = NotificationUseCases(**one)
+    data = UserData(**one)
     await _following(one, 3)
     RECORDER.commands.clear()
     RECORDER.on = True
@@ -332,7 +334,8 @@ async def test_each_bookmark_is_taken_once_and_by_its_own_session(database: Mong
     store = MongoNotifications(database, clock=clock)
     await store.keep_bookmarks({"too old": Bookmark("s", 0)})
     clock.advance(seconds=31)
-    lost, elsewhere = [Bookmark("s", 7), Bookmark("s", 8)], Bookmark("s", 5, "there")
+    lost = [Bookmark("s", 7), Bookmark("s", 8)]
+    elsewhere = Bookmark("s", 5, "there")
     await store.keep_bookmarks({"a": elsewhere, "b": lost[1], "c": lost[0], "left": lost[0]})
     others = {"d": Bookmark("s", 1, "here"), "e": Bookmark("another", 1), "left": None}
     await store.keep_bookmarks(others)
@@ -355,10 +358,8 @@ async def test_what_waits_for_the_daily_mail_goes_soon_when_that_is_turned_off(
     database: Mongo,
 ) -> None:
     clock = Clock()
-    stored, due = (
-        MongoNotifications(database, clock=clock),
-        MongoRecipients(database, "mail", clock=clock),
-    )
+    stored = MongoNotifications(database, clock=clock)
+    due = MongoRecipients(database, "mail", clock=clock)
     await stored.prefer("anna", Preferences(daily=True))
     waiting = {"number": 1, "mail.at": clock() + timedelta(hours=12)}
     await database["readers"].update_one({"_id": "anna"}, {"$set": waiting})
@@ -393,7 +394,8 @@ async def test_a_follower_who_was_just_blocked_is_not_told_where_a_friend_goes(
 
 
 async def test_a_kind_of_a_newer_version_hides_no_other(database: Mongo) -> None:
-    store, now = MongoNotifications(database), datetime.now(UTC)
+    store = MongoNotifications(database)
+    now = datetime.now(UTC)
     await database["readers"].insert_one({"_id": "zoe", "preferences": {"muted": ["like", "new"]}})
     assert (await store.preferences("zoe")).muted == {"like"}
     news = [notification("follow", "zoe", {}, [one], now) for one in "ab"]

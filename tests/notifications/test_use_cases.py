@@ -67,14 +67,17 @@ def as_caller(user_id: str) -> Identity:
     return Identity("s", user_id, frozenset(), "web", 0.0)
 
 
-CLUB, ANNA = as_caller("club"), as_caller("anna")
+CLUB = as_caller("club")
+ANNA = as_caller("anna")
 
 
 class Context:
     """The whole context on fakes."""
 
     def __init__(self) -> None:
-        self.database, self.clock, self.sockets = Database(), Clock(), Sockets()
+        self.database = Database()
+        self.clock = Clock()
+        self.sockets = Sockets()
         self.outbox = Outbox(self.database)
         interests = Interests(self.database)
         self.notifications = NotificationUseCases(
@@ -92,7 +95,8 @@ class Context:
             clock=self.clock,
         )
         stores = vars(self.notifications)
-        self.announcements, self.data = AnnouncementUseCases(**stores), UserData(**stores)
+        self.announcements = AnnouncementUseCases(**stores)
+        self.data = UserData(**stores)
         erasure = Erasure(
             "notifications",
             self.data,
@@ -698,7 +702,8 @@ async def test_a_grouped_list_goes_on_beyond_what_is_grouped_at_once(
 
 
 async def test_an_end_that_is_taken_away_is_a_change(context: Context) -> None:
-    date, end = "2026-05-08T20:00:00", "2026-05-09T02:00:00"
+    date = "2026-05-08T20:00:00"
+    end = "2026-05-09T02:00:00"
     for message in (replace(updated(date), end_date=end), like(), updated(date)):
         await context.told(message)
     await context.announce()

@@ -106,8 +106,11 @@ class Pushing:
     """A replica that pushes."""
 
     def __init__(self, database: Mongo) -> None:
-        self.clock, self.devices, self.sockets = Clock(), Devices(), Sockets()
-        self.database, stored = database, stores(database)
+        self.clock = Clock()
+        self.devices = Devices()
+        self.sockets = Sockets()
+        self.database = database
+        stored = stores(database)
         self.stored = MongoNotifications(database, clock=self.clock)
         client = httpx.AsyncClient(transport=httpx.MockTransport(self.devices))
         service = WebPush(lambda: "key", "a@example.com", client)

@@ -119,14 +119,16 @@ async def test_no_step_follows_a_look_during_which_a_later_generation_was_read()
             now.is_superseded = True
             return {}
 
-    runs, store = SystemRuns(lambda: 0.0, AsyncMock()), StatusStore(AsyncMock(), "test", {})
+    runs = SystemRuns(lambda: 0.0, AsyncMock())
+    store = StatusStore(AsyncMock(), "test", {})
     outcome, _ = await runs._run_once(cast("Any", Overtaken()), now, store, reporting=False)
     assert (outcome.done, outcome.left) == ((), (Stubborn.step,))
 
 
 async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each_time() -> None:
     system: Any = Stubborn()
-    tell, store = AsyncMock(), SimpleNamespace(status=Status())
+    tell = AsyncMock()
+    store = SimpleNamespace(status=Status())
     now: Any = SimpleNamespace(generation=1, interval=30.0)
     runs = SystemRuns(lambda: 0.0, tell)
     work = Run(1, settled=True, reporting=False, task=AsyncMock())

@@ -139,7 +139,8 @@ def difference(one: str, other: str) -> list[str]:
 def smaller(document: dict[str, Any]) -> dict[str, Any]:
     """Return a resource with three of the services: every kind of write, and half as many."""
     spec = copy.deepcopy(document["spec"])
-    messaging, identity = spec["messaging"], spec["identity"]
+    messaging = spec["messaging"]
+    identity = spec["identity"]
     spec["services"] = [one for one in spec["services"] if one["name"] in KEPT]
     messaging["queues"] = [one for one in messaging["queues"] if one["owner"] in KEPT]
     queues = {one["name"] for one in messaging["queues"]}

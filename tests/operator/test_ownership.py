@@ -151,7 +151,8 @@ async def test_nothing_of_a_living_neighbour_is_touched(
 
 
 async def test_what_was_made_is_marked_so_and_goes_with_its_owner() -> None:
-    world, who = World(), owner()
+    world = World()
+    who = owner()
     outcome, store = await tried(world, who)
     assert outcome.ready, outcome
     assert world.objects["owner", "box/a"] == msgspec.structs.replace(LEFT, uid="2").document()
@@ -162,7 +163,8 @@ async def test_what_was_made_is_marked_so_and_goes_with_its_owner() -> None:
 
 
 async def test_what_was_adopted_is_marked_so_and_released() -> None:
-    world, who = boxed(), owner()
+    world = boxed()
+    who = owner()
     outcome, store = await tried(world, who)
     assert outcome.ready, outcome
     assert set(outcome.adopted) == set(CLAIMS)
@@ -176,7 +178,8 @@ async def test_what_was_adopted_is_marked_so_and_released() -> None:
 
 
 async def test_what_is_made_in_something_adopted_goes_alone() -> None:
-    world, who = boxed(), owner()
+    world = boxed()
+    who = owner()
     del world.objects["thing", "t"]
     _, store = await tried(world, who)
     await removal(cast("System", world), Terms(store, who), 5)
@@ -184,7 +187,8 @@ async def test_what_is_made_in_something_adopted_goes_alone() -> None:
 
 
 async def test_what_another_has_taken_meanwhile_is_not_deleted() -> None:
-    world, who = World(), owner()
+    world = World()
+    who = owner()
     _, store = await tried(world, who)
     world.objects["owner", "box/a"] = FIRST.document()
     before = dict(world.objects)
@@ -194,7 +198,8 @@ async def test_what_another_has_taken_meanwhile_is_not_deleted() -> None:
 
 
 async def test_marks_that_are_gone_are_put_back_and_are_no_drift() -> None:
-    world, who = World(), owner()
+    world = World()
+    who = owner()
     _, store = await tried(world, who)
     del world.objects["owner", "box/a"]
     outcome, _ = await tried(world, owner(Neighbours(neighbour(created="2030"))), store)
@@ -217,7 +222,8 @@ async def test_what_was_found_in_something_made_outlives_a_reinstallation(
     *,
     declared_before: bool,
 ) -> None:
-    world, before = World(), Ownership("ns/second", "old", neighbourhood=Neighbours())
+    world = World()
+    before = Ownership("ns/second", "old", neighbourhood=Neighbours())
     _, store = await tried(world, before)
     world.objects["thing", "theirs"] = world.declared["thing", "theirs"] = {}
     if declared_before:
@@ -230,7 +236,8 @@ async def test_what_was_found_in_something_made_outlives_a_reinstallation(
 
 
 async def test_a_name_that_was_ours_once_is_not_when_others_make_it_anew() -> None:
-    world, before = World(), Ownership("ns/second", "old", neighbourhood=Neighbours())
+    world = World()
+    before = Ownership("ns/second", "old", neighbourhood=Neighbours())
     _, store = await tried(world, before)
     del world.declared["thing", "t"]
     await tried(world, before, store)
@@ -256,7 +263,8 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
                 raise SystemFaultError("Progressing", "not found")
             await super().apply(action)
 
-    world, who = Refusing(), owner()
+    world = Refusing()
+    who = owner()
     _, store = await tried(world, who)
     del world.declared["thing", "t"]
     world.declared |= {("thing", name): {} for name in ("bad", "needs-bad", "good")}
@@ -272,7 +280,8 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
 
 
 async def test_leftovers_of_what_we_had_adopted_stay_adopted() -> None:
-    world, who = boxed(Mark("ns/second", "old", "c", made=False)), owner()
+    world = boxed(Mark("ns/second", "old", "c", made=False))
+    who = owner()
     _, store = await tried(world, who)
     await removal(cast("System", world), Terms(store, who), 5)
     assert set(world.objects) == {("box", "a"), ("thing", "t")}
@@ -295,7 +304,8 @@ async def test_who_cannot_be_looked_up_is_taken_to_live_until_somebody_knows_bet
     mark: Mark, neighbours: Neighbours | None, words: str
 ) -> None:
     mark = msgspec.structs.replace(mark, made=True, inside=LEFT.inside)
-    world, key = boxed(mark, size=7), mark.uid or mark.name
+    world = boxed(mark, size=7)
+    key = mark.uid or mark.name
     who = owner(neighbours) if neighbours else Ownership("ns/second")
     before = dict(world.objects)
     outcome, store = await tried(world, who, policy="Always")
@@ -375,7 +385,8 @@ async def test_of_two_that_declare_the_same_the_older_makes_it() -> None:
 
 async def test_of_two_inventories_from_before_there_were_marks_the_older_counts() -> None:
     world = boxed()
-    older, younger = neighbour(held=CLAIMS), neighbour(uid="3", created="2030", held=CLAIMS)
+    older = neighbour(held=CLAIMS)
+    younger = neighbour(uid="3", created="2030", held=CLAIMS)
     for one, ready in ((younger, True), (older, False)):
         store = InMemoryInventory()
         await store.replace("x", frozenset(CLAIMS), frozenset())
@@ -386,7 +397,8 @@ async def test_of_two_inventories_from_before_there_were_marks_the_older_counts(
 
 @pytest.mark.parametrize("policy", ["IfMatching", "Always"])
 async def test_nothing_is_adopted_while_another_part_is_in_conflict(policy: AdoptionPolicy) -> None:
-    world, other = boxed(), World({("box", "b"): {}, ("owner", "box/a"): FIRST.document()}, "y")
+    world = boxed()
+    other = World({("box", "b"): {}, ("owner", "box/a"): FIRST.document()}, "y")
     who = owner(Neighbours(msgspec.structs.replace(neighbour(), declared={"y/box/a": SERVER})))
     outcome, store = await tried(world, who, policy=policy, others=[other])
     assert outcome.reason == "AdoptionConflict"
@@ -399,7 +411,8 @@ async def test_nothing_is_adopted_while_another_part_is_in_conflict(policy: Adop
 
 @pytest.mark.parametrize("case", ["owned", "differs", "never", "elsewhere"])
 async def test_looking_lists_no_step_that_would_be_refused_and_names_the_refusal(case: str) -> None:
-    world, other = boxed(size=7 if case == "differs" else 1), World(name="y")
+    world = boxed(size=7 if case == "differs" else 1)
+    other = World(name="y")
     who = owner(Neighbours(neighbour(held=CLAIMS)) if case == "owned" else None)
     if case == "elsewhere":
         other.objects["owner", "box/a"] = Mark("far/one", "9", "d").document()
@@ -414,7 +427,8 @@ async def test_looking_lists_no_step_that_would_be_refused_and_names_the_refusal
 
 
 async def test_what_is_all_marked_asks_for_nobody() -> None:
-    world, neighbours = World(), Neighbours()
+    world = World()
+    neighbours = Neighbours()
     who = owner(neighbours)
     _, store = await tried(world, who)
     asked = neighbours.asked

@@ -32,7 +32,8 @@ class Known:
 
 async def somebody(product: Client) -> Known:
     person = await product.register("organization")
-    name, bio = f"Nome {uuid.uuid4().hex[:8]}", f"bio {uuid.uuid4().hex}"
+    name = f"Nome {uuid.uuid4().hex[:8]}"
+    bio = f"bio {uuid.uuid4().hex}"
     body = {
         "accountDTO": {"darkMode": True, "language": "it", "interests": ["Rock"]},
         "profileDTO": {"name": name, "bio": bio, "contacts": [f"https://{uuid.uuid4().hex}.it"]},
@@ -58,7 +59,8 @@ async def somebody(product: Client) -> Known:
 
 async def _written(product: Client, person: Person) -> str:
     """Return what somebody writes to a member, who answers."""
-    member, words = await product.register(), f"parole {uuid.uuid4().hex}"
+    member = await product.register()
+    words = f"parole {uuid.uuid4().hex}"
     await product.reachable(person, member)
     body = {"recipientId": member.id, "content": words}
     path = f"/users/{person.id}/conversations"
@@ -75,7 +77,8 @@ async def _helped(product: Client, person: Person) -> tuple[str, str]:
     other = await product.register("organization")
     await product.known(person, other)
     for one, followed in ((person, other), (other, person)):
-        body, path = {"followedId": followed.id}, f"/users/{one.id}/following"
+        body = {"followedId": followed.id}
+        path = f"/users/{one.id}/following"
         answer = await product.interactions("POST", path, json=body, headers=one.auth)
         assert answer.status_code == 201, answer.text
 

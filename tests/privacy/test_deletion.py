@@ -222,7 +222,8 @@ async def test_without_the_mark_a_late_token_would_write(product: Client) -> Non
     store = object_store(product.servers)
     await store.delete(f"tombstones/users/{pseudonym(person.id)}")
     files = {"file": ("avatar.jpg", picture())}
-    path, headers = f"/users/{person.id}", await product.service()
+    path = f"/users/{person.id}"
+    headers = await product.service()
     assert (await product.media("POST", path, files=files, headers=headers)).status_code == 200
     await database.close()
 
@@ -311,7 +312,8 @@ class Broken:
 
 
 async def test_a_report_counts_right_however_often_it_is_begun_again(product: Client) -> None:
-    store, user_id = object_store(product.servers), str(uuid.uuid4())
+    store = object_store(product.servers)
+    user_id = str(uuid.uuid4())
     for name in ("a.jpg", "b.jpg"):
         await store.put(f"users/{user_id}/{name}", picture(), "image/jpeg")
         await store.put(f"variants/users/{user_id}/{name}/x/320.webp", b"x", "image/webp")
@@ -331,7 +333,8 @@ async def test_old_farewells_are_forgotten(product: Client) -> None:
 
     from services.kit.runtime.clock import utc_now
 
-    store, user_id = object_store(product.servers), str(uuid.uuid4())
+    store = object_store(product.servers)
+    user_id = str(uuid.uuid4())
     await Erasure(store, Broken(0)).user_deleted(user_id)
 
     async def listed() -> bool:

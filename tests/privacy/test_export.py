@@ -166,7 +166,8 @@ async def test_the_gateway_routes_nothing_internal(
 
 async def test_a_picture_is_fetched_itself_by_services_only(product: Client, known: Known) -> None:
     base = product.servers.url("media") + "/internal/pictures"
-    path, token = f"{base}/users/{known.person.id}/avatar.jpg", await product.service()
+    path = f"{base}/users/{known.person.id}/avatar.jpg"
+    token = await product.service()
     assert (await product.http.get(path, headers=token)).content == portrait()
     assert (await product.http.get(path, headers=known.person.auth)).status_code == 403
     assert (await product.http.get(path)).status_code == 401
@@ -196,7 +197,8 @@ async def _too_late(out: asyncio.StreamWriter) -> None:
     await answered(*WHOLE)(out)
 
 
-SECTION, ITEM = Section("likes", "What you like."), Item({"eventId": "e"})
+SECTION = Section("likes", "What you like.")
+ITEM = Item({"eventId": "e"})
 WHOLE = (personal_data.encode(SECTION), personal_data.encode(ITEM), personal_data.encode(End(2)))
 FAULTS: dict[str, Answer] = {
     "no end": answered(*WHOLE[:2]),
@@ -353,7 +355,9 @@ async def test_archives_that_nobody_reads_fill_no_disk_and_give_way(
         yield bytes(2_000_000)
 
     poster = personal_data.File("events/e/poster.jpg", "")
-    unread, second, later = ZipArchive(), ZipArchive(), ZipArchive()
+    unread = ZipArchive()
+    second = ZipArchive()
+    later = ZipArchive()
     await unread.picture(poster, content())
     unread.finish("u")
     with pytest.raises(UnavailableError, match="being downloaded"):

@@ -30,8 +30,10 @@ from ticketing.test_orders import order_of
 
 pytestmark = pytest.mark.system
 
-GONE, ROWS_PER_PASS = "who-leaves", 40
-MANY, SOME = [f"m{n}" for n in range(50)], [f"s{n}" for n in range(5)]
+GONE = "who-leaves"
+ROWS_PER_PASS = 40
+MANY = [f"m{n}" for n in range(50)]
+SOME = [f"s{n}" for n in range(5)]
 
 # Stores things of the user by a context's ports; returns the counts that the report has to have.
 Fill = Callable[[Any], Awaitable[Mapping[str, int]]]
@@ -135,11 +137,14 @@ async def erasure(
 async def test_it_is_erased_whole_though_every_third_pass_fails(
     erasure: Erasure, database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    expected, erase, passes = await FILLS[erasure.service](erasure.data), erasure.data.erase, 0
+    expected = await FILLS[erasure.service](erasure.data)
+    erase = erasure.data.erase
+    passes = 0
 
     async def failing(_: object, user_id: str) -> Erased:
         nonlocal passes
-        erased, passes = await erase(user_id), passes + 1
+        erased = await erase(user_id)
+        passes = passes + 1
         if passes % 3 == 2:
             raise RuntimeError("before the commit")
         return erased
@@ -208,7 +213,8 @@ async def test_the_guests_of_a_rescheduled_event_follow_it_in_passes(
     erasure: Erasure, wired: dict[str, Any], database: Mongo
 ) -> None:
     data: Any = erasure.data
-    moved, rescheduling = night("moved"), wired["rescheduling"]
+    moved = night("moved")
+    rescheduling = wired["rescheduling"]
     await data.feed.events.insert(moved, 0)
     for one in MANY:
         await data.feed.tastes.put(Tie(TieKind.ATTENDANCE, one, moved.id, NOW), 1)

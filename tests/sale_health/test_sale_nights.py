@@ -16,7 +16,8 @@ from services.sale_health.domain import SaleNight
 from services.sale_health.gateways import HttpPrometheus
 
 NAMESPACE = "night"
-SUMMARY, PAGE = "it is broken", "https://git.example/docs/alerts/people.md#x"
+SUMMARY = "it is broken"
+PAGE = "https://git.example/docs/alerts/people.md#x"
 Respond = Callable[[httpx.Request], httpx.Response]
 
 

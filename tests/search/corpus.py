@@ -87,7 +87,8 @@ def coming(nights: Sequence[Night], now: datetime) -> dict[Spot, list[Event]]:
     """Return the published events that are to come, by where they are."""
     found: defaultdict[Spot, list[Event]] = defaultdict(list)
     for night in nights:
-        event, place = night.event, night.event.location
+        event = night.event
+        place = night.event.location
         if event.status_at(now) is not Status.PUBLISHED or place is None:
             continue
         if place.lat is not None and place.lon is not None:

@@ -62,13 +62,15 @@ async def by_cursor(
     events: MongoEvents, criteria: Criteria, limits: Sequence[int], most: int
 ) -> list[str]:
     found: list[str] = []
-    position, number = b"", 0
+    position = b""
+    number = 0
     while len(found) < most:
         limit = min(limits[number % len(limits)], most - len(found))
         page = await events.search(criteria, Window(limit, 0), NOW, position)
         assert page.has_more == bool(page.position)
         found += [event.id for event in page.items]
-        position, number = page.position, number + 1
+        position = page.position
+        number = number + 1
         if not page.has_more:
             break
         assert len(page.items) == limit
@@ -108,7 +110,9 @@ class Night:
     """A small night life that goes on while somebody pages through it."""
 
     def __init__(self, events: MongoEvents, dice: random.Random) -> None:
-        self.events, self.dice, self.number = events, dice, 0
+        self.events = events
+        self.dice = dice
+        self.number = 0
         self.there: dict[str, Event] = {}
         self.untouched: set[str] = set()
         self.removed: set[str] = set()
@@ -209,11 +213,13 @@ async def test_time_passing_between_pages_moves_nothing(database: Mongo) -> None
         await events.insert(event, float(number))
     for criteria in (words("rock"), Criteria(statuses=EXPLORED, other="popular")):
         seen: list[str] = []
-        position, moment = b"", NOW
+        position = b""
+        moment = NOW
         for _ in range(4):
             page = await events.search(criteria, Window(3, 0), moment, position)
             seen += [event.id for event in page.items]
-            position, moment = page.position, moment + timedelta(minutes=25)
+            position = page.position
+            moment = moment + timedelta(minutes=25)
         assert len(seen) == len(set(seen)) == 12
 
 
@@ -244,7 +250,8 @@ def test_what_is_no_cursor_is_refused(cursor: str) -> None:
 
 
 def test_a_cursor_of_another_search_or_secret_is_refused() -> None:
-    one, other = Criteria(tags=("Rock",)), Criteria(tags=("Pop",))
+    one = Criteria(tags=("Rock",))
+    other = Criteria(tags=("Pop",))
     assert one.scope() == replace(other, tags=("Rock",)).scope()
     cursor = OURS.seal(one.scope(), b"position")
     assert OURS.open(one.scope(), cursor)

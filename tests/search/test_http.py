@@ -36,7 +36,8 @@ async def test_a_cursor_goes_on_where_a_page_ended(
     events_api: Backend, night: dict[str, str]
 ) -> None:
     whole = await search(events_api, **night, sortBy="date")
-    titles, cursor = [], {"offset": "0"}
+    titles = []
+    cursor = {"offset": "0"}
     for _ in range(3):
         page = await search(events_api, **night, sortBy="date", limit="2", **cursor)
         titles += [event["title"] for event in page["items"]]

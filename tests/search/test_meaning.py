@@ -54,7 +54,8 @@ async def test_a_new_word_is_found_before_the_stream_tells_of_it(
 ) -> None:
     monkeypatch.setattr(ChangeStream, "is_whole", True)
     await database.ensure_indexes(INDEXES)
-    here, elsewhere = MongoEvents(database), MongoEvents(database)
+    here = MongoEvents(database)
+    elsewhere = MongoEvents(database)
     assert (await found(here, None), await found(elsewhere, None)) == (0, 0)
     await publish(here, "Zarzuela")
     assert await found(here, None) == 1
@@ -71,7 +72,8 @@ async def test_words_that_run_together_stay_two_while_one_of_them_comes_and_goes
     database: Mongo,
 ) -> None:
     await database.ensure_indexes(INDEXES)
-    events, asked = MongoEvents(database), Criteria(texts=texts({"query": "lunapark"}))
+    events = MongoEvents(database)
+    asked = Criteria(texts=texts({"query": "lunapark"}))
     apart = {await publish(events, "Luna Park") for _ in range(4)}
     first = await search(events, asked)
     joined = await publish(events, "Lunapark")
@@ -84,7 +86,8 @@ async def test_words_that_run_together_stay_two_while_one_of_them_comes_and_goes
 
 async def test_a_draft_makes_one_city_of_two_for_its_organization_only(database: Mongo) -> None:
     await database.ensure_indexes(INDEXES)
-    events, asked = MongoEvents(database), Criteria(city_lists=city_lists(["Cesena, Rimini"]))
+    events = MongoEvents(database)
+    asked = Criteria(city_lists=city_lists(["Cesena, Rimini"]))
     public = await publish(events, "Notte", location=Location(city="Rimini"))
     place = Location(city="Cesena, Rimini")
     draft = await publish(events, "Alba", location=place, status=Status.DRAFT)

@@ -34,7 +34,8 @@ def somewhere(spots: dict[Spot, list[Event]]) -> Spot:
 async def test_near_is_what_brute_force_finds(stocked: Stocked) -> None:
     events = coming(stocked.nights, NOW)
     for _ in range(QUERIES):
-        here, by_title = somewhere(events), DICE.random() < 0.3
+        here = somewhere(events)
+        by_title = DICE.random() < 0.3
         limit = DICE.choice((1, 5, 20))
         criteria = Criteria(near=here, sort_by="title" if by_title else None)
         page = await stocked.events.search(criteria, Window(limit, 0), NOW)
@@ -82,7 +83,8 @@ async def test_pages_go_on_at_the_other_end_of_the_earth(database: Mongo) -> Non
     events = MongoEvents(database)
     spots = [(44.22, 12.04), *((DICE.uniform(1, 80), DICE.uniform(1, 170)) for _ in range(20))]
     for lat, lon in spots:
-        maker, place = f"at {lat}", Location(name="x", lat=lat, lon=lon)
+        maker = f"at {lat}"
+        place = Location(name="x", lat=lat, lon=lon)
         for number in range(2):
             event = replace(realistic()[0].event, id=f"{maker} {number}", location=place)
             await events.insert(replace(event, creator_id=maker), first_popularity(NOW))
@@ -119,7 +121,8 @@ async def test_many_at_one_distance_and_many_places_in_a_batch(
     events = MongoEvents(database)
     nights = []
     for number in range(80):
-        lat, lon = 44 + DICE.randint(-2, 2) / 4, 12 + DICE.randint(-2, 2) / 4
+        lat = 44 + DICE.randint(-2, 2) / 4
+        lon = 12 + DICE.randint(-2, 2) / 4
         event = replace(
             realistic()[0].event,
             id=f"e{number:02}",

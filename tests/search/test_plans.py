@@ -27,7 +27,10 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.web.paging import Window
 
-P, C, X, D = Status.PUBLISHED, Status.COMPLETED, Status.CANCELLED, Status.DRAFT
+P = Status.PUBLISHED
+C = Status.COMPLETED
+X = Status.CANCELLED
+D = Status.DRAFT
 STATUSES = [frozenset(one) for one in ({P}, {P, C, X}, {C}, {C, X}, {X}, {P, X})]
 EXPLORED = frozenset({P, C, X})
 MAX_KEYS = 3

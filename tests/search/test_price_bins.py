@@ -16,7 +16,8 @@ pytestmark = pytest.mark.shared_database
 
 async def with_one_event(database: Mongo) -> tuple[MongoEvents, str]:
     await database.ensure_indexes(INDEXES)
-    events, night = MongoEvents(database), realistic()[0]
+    events = MongoEvents(database)
+    night = realistic()[0]
     await events.insert(night.event, night.popularity)
     return events, night.event.id
 

@@ -31,7 +31,9 @@ async def test_the_expected_hit_comes_first(stocked: Stocked) -> None:
 
 def mistyped(word: str, dice: random.Random) -> str:
     place = dice.randrange(1, len(word))
-    before, letter, after = word[:place], word[place], word[place + 1 :]
+    before = word[:place]
+    letter = word[place]
+    after = word[place + 1 :]
     return dice.choice(
         (
             before + after,

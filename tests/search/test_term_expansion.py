@@ -20,7 +20,8 @@ from services.kit.storage.mongo import Mongo
 from services.kit.web.cursors import Cursors
 from services.kit.web.paging import Window
 
-OTHERS, WORDS = 60, 8
+OTHERS = 60
+WORDS = 8
 
 
 @pytest.fixture

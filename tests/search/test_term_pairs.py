@@ -20,7 +20,8 @@ from services.kit.storage.mongo import Mongo
 
 pytestmark = pytest.mark.shared_database
 
-PAIRED, UNPAIRED = Statistics(COUNT, 0), Statistics(COUNT, MAX_UNPAIRED)
+PAIRED = Statistics(COUNT, 0)
+UNPAIRED = Statistics(COUNT, MAX_UNPAIRED)
 
 
 def lookup(*words: str) -> Any:
@@ -36,7 +37,8 @@ async def stored(database: Mongo, title: str) -> Event:
 
 async def test_pairs_select_the_same_events_as_the_rarest_word(stocked: Stocked) -> None:
     rows, dice = stocked.database["events"], random.Random(44)  # noqa: S311 - no secret
-    index, by_pairs = TermIndex(stocked.database, rows).reader(fresh=True), 0
+    index = TermIndex(stocked.database, rows).reader(fresh=True)
+    by_pairs = 0
     queries = ["live music", "rock roc", "karoake roma", "notte notti"]
     for night in dice.sample(list(stocked.nights), 60):
         known = [word for _, word in documents.search_terms(night.event)]
@@ -87,7 +89,8 @@ async def test_backfill_stores_missing_and_stale_pairs(database: Mongo, older: A
 
 async def test_backfill_walks_ever_more_rarely_while_nothing_is_stale(database: Mongo) -> None:
     await stored(database, "Tango argentino")
-    now, walks = NOW, []
+    now = NOW
+    walks = []
     backfill = Backfill(database["events"], clock=lambda: now)
     for step in range(120):
         now = NOW + step * INITIAL_BACKOFF

@@ -41,7 +41,8 @@ async def mail_server(
         certificate: with its key; without one nothing is encrypted.
         from_the_first_byte: whether it is used at once, and not when a client asks for it.
     """
-    context, handler = None, _Guarded()
+    context = None
+    handler = _Guarded()
     if certificate is not None:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate)

@@ -72,7 +72,8 @@ async def _cancel(_: Scene, __: Asked) -> Call:
 async def _told(scene: Scene, _: Asked) -> Call:
     keys = scene.client.servers.setup.site.secret("payments")
     event = {"id": "evt_1", "object": "event", "type": "payout.paid", "data": {"object": {}}}
-    body, now = json.dumps(event), int(time.time())
+    body = json.dumps(event)
+    now = int(time.time())
     secret = keys["webhookSecret"].encode()
     signed = hmac.digest(secret, f"{now}.{body}".encode(), hashlib.sha256).hex()
     signature = {"stripe-signature": f"t={now},v1={signed}"}
@@ -125,7 +126,8 @@ async def _of_an_order(scene: Scene, asked: Asked) -> Call:
 @request("ticketing DELETE /tickets/{ticket_id}/admission")
 async def _of_a_ticket(scene: Scene, asked: Asked) -> Call:
     _, order_id = await _bought(scene, asked)
-    path, auth = f"/orders/{order_id}", scene.owner.auth
+    path = f"/orders/{order_id}"
+    auth = scene.owner.auth
     order = (await scene.client.ticketing("GET", path, headers=auth)).json()
     options: dict[str, Any] = {"json": {}} if asked.path.endswith("admission") else {}
     return Call(asked.path.format(ticket_id=order["ticketIds"][0]), options)

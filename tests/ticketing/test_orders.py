@@ -145,7 +145,9 @@ class Sale(RuleBasedStateMachine):
     def __init__(self) -> None:
         super().__init__()
         self.orders: dict[str, Order] = {}
-        self.free, self.held, self.sold = 10, 0, 0
+        self.free = 10
+        self.held = 0
+        self.sold = 0
         self.ledger: Counter[str] = Counter()
 
     def store(self, before: Order | None, changed: Order) -> bool:
@@ -272,7 +274,8 @@ def test_amounts_with_more_digits_than_their_currency_are_refused(
 
 
 def test_phases_end_one_after_the_other() -> None:
-    first, second = NOW + timedelta(days=1), NOW + timedelta(days=2)
+    first = NOW + timedelta(days=1)
+    second = NOW + timedelta(days=2)
     early = ticket_types.Phase(until=first, price=500)
     late = ticket_types.Phase(until=second, price=900)
     sold = ticket_types.TicketType(

@@ -99,7 +99,8 @@ async def provider() -> AsyncIterator[StripePayments]:
 
 
 def paid_order() -> Order:
-    order, now = order_of(1_000, 2_000), datetime.now(UTC)
+    order = order_of(1_000, 2_000)
+    now = datetime.now(UTC)
     checkout = replace(
         order.checkout, title="Notte", language="it", ends_at=now + timedelta(hours=1)
     )
@@ -197,7 +198,8 @@ Simulation = tuple[StripePayments, sessions.Sessions]
 @pytest.fixture
 async def simulation(tmp_path: Path) -> AsyncIterator[Simulation]:
     """The simulated provider, which delivers no webhook here, and its client."""
-    store, port = Store(tmp_path / "payments.db"), free_port()
+    store = Store(tmp_path / "payments.db")
+    port = free_port()
     simulated = sessions.Sessions(store, "http://pay.test")
     app = server.build(server.Provider(store, simulated, "sk_test_123"))
     serving = uvicorn.Server(uvicorn.Config(app, log_config=None, ws="none"))

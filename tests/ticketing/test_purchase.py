@@ -246,7 +246,8 @@ async def test_an_organization_pays_a_ticket_back(
     club, _, type_id = night
     buyer = await backend.register()
     order = await backend.buy(buyer, type_id, 2)
-    path, body = f"/orders/{order['id']}/refund", {"ticketIds": order["ticketIds"][:1]}
+    path = f"/orders/{order['id']}/refund"
+    body = {"ticketIds": order["ticketIds"][:1]}
     done = await backend.ticketing("POST", path, json=body, headers=club.auth)
     assert done.json()["refunded"] == {"amount": 15.0, "currency": "USD"}
     again = await backend.ticketing("POST", path, json=body, headers=club.auth)
@@ -360,7 +361,8 @@ async def test_webhooks_five_times_shuffled_and_a_week_late_give_one_set_of_tick
 
 async def test_news_is_taken_from_the_provider_only(backend: Backend) -> None:
     event = {"id": "evt_x", "object": "event", "type": "payout.paid", "data": {"object": {}}}
-    body, now = json.dumps(event), int(time.time())
+    body = json.dumps(event)
+    now = int(time.time())
     assert await webhook(backend, body) == 200
     assert await webhook(backend, body, key="whsec_other") == 400
     assert await webhook(backend, body, age=3_600) == 400

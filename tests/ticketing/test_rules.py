@@ -13,11 +13,13 @@ from services.ticketing.domain.orders import Payment
 from services.ticketing.domain.ticket_types import MAX_PHASES, Phase, TicketType
 from ticketing.test_orders import NOW, PAID, order_of, told
 
-SECOND, LATER = timedelta(seconds=1), NOW + timedelta(days=1)
+SECOND = timedelta(seconds=1)
+LATER = NOW + timedelta(days=1)
 TYPE = TicketType(
     id="t", event_id="e", name="VIP", price=30, currency="EUR", capacity=1, free=1, created_at=NOW
 )
-FIRST, OTHER = "order_1_0", "order_1_1"
+FIRST = "order_1_0"
+OTHER = "order_1_1"
 
 
 def test_a_used_ticket_is_refunded_only_by_its_id() -> None:

@@ -36,7 +36,8 @@ def test_no_cell_is_a_formula_wherever_a_spreadsheet_begins_one(name: str, writt
 async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
     backend: Backend,
 ) -> None:
-    club, buyer = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    buyer = await backend.register()
     event_id = await backend.create_event(club)
     regular = await backend.sell(club, event_id, quantity=10)
     free = await backend.sell(club, event_id, type="=1+1", price=0, quantity=5)
@@ -79,10 +80,12 @@ async def test_figures_and_guest_list_follow_what_was_bought_used_and_paid_back(
 
 
 async def test_who_was_let_in_and_paid_back_is_a_guest_in_every_figure(backend: Backend) -> None:
-    club, buyer = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    buyer = await backend.register()
     event_id = await backend.create_event(club)
     order = await backend.buy(buyer, await backend.sell(club, event_id), 2)
-    used, night = order["ticketIds"][0], f"/events/{event_id}"
+    used = order["ticketIds"][0]
+    night = f"/events/{event_id}"
     await backend.ticketing("PUT", f"/tickets/{used}/verify", headers=club.auth)
     path = f"/orders/{order['id']}/refund"
     refund = await backend.ticketing("POST", path, json={"ticketIds": [used]}, headers=club.auth)
@@ -95,7 +98,8 @@ async def test_who_was_let_in_and_paid_back_is_a_guest_in_every_figure(backend: 
 
 
 async def test_what_the_provider_paid_back_is_no_revenue(backend: Backend) -> None:
-    club, buyer = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    buyer = await backend.register()
     event_id = await backend.create_event(club)
     type_id = await backend.sell(club, event_id)
     begun = (await backend.checkout(buyer, type_id)).json()
@@ -146,7 +150,8 @@ async def test_a_type_that_was_withdrawn_has_no_places_left(backend: Backend) ->
 
 
 async def test_days_are_counted_in_a_zone_that_is_newer_than_the_database(backend: Backend) -> None:
-    club, buyer = await backend.register("organization"), await backend.register()
+    club = await backend.register("organization")
+    buyer = await backend.register()
     event_id = await backend.create_event(club, timeZone="America/Coyhaique")
     await backend.buy(buyer, await backend.sell(club, event_id))
     sales = await backend.ticketing("GET", f"/events/{event_id}/sales", headers=club.auth)

@@ -62,7 +62,9 @@ class Unhurried(Provider):
     """A provider without a database of its own."""
 
     def __init__(self) -> None:
-        self.pages, self.payments, self.refunds = {}, {}, {}
+        self.pages = {}
+        self.payments = {}
+        self.refunds = {}
 
     async def _called(self) -> None:
         await asyncio.sleep(0)
@@ -166,7 +168,8 @@ async def test_a_rush_without_the_guard_is_noticed(
 async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
     replicas: list[Replica],
 ) -> None:
-    sold, types = await sell(replicas[0]), replicas[0].ports["types"]
+    sold = await sell(replicas[0])
+    types = replicas[0].ports["types"]
 
     async def take() -> None:
         assert await types.take(StockChange(sold.id, held=5, sold=0))
@@ -184,7 +187,8 @@ async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
 async def test_terms_that_change_after_the_buyer_looked_count_for_the_hold(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, buyers: int
 ) -> None:
-    sold, look = await sell(replicas[0], price=0, currency="EUR"), MongoTicketTypes.look
+    sold = await sell(replicas[0], price=0, currency="EUR")
+    look = MongoTicketTypes.look
     dearer = Terms(price=100, quantity=50, currency="JPY")
     await replicas[1].selling.change(as_caller("club"), sold.id, dearer)
     earlier = [{sold.id: sold}] * buyers
@@ -204,7 +208,8 @@ async def test_a_statement_is_in_the_currency_of_the_orders_and_notices_a_second
     one = replicas[0]
     await one.selling.withdraw(as_caller("club"), (await sell(one, currency="EUR")).id)
     sold = await sell(one, currency="JPY", price=100)
-    order, _ = await one.buy(sold.id, "anna"), await one.buy(sold.id, "ben")
+    order = await one.buy(sold.id, "anna")
+    _ = await one.buy(sold.id, "ben")
     statement = await one.statement()
     assert (statement.currency, statement.problems) == ("JPY", [])
     await one.ports["orders"].save(replace(order, currency="EUR"))
@@ -271,8 +276,10 @@ async def test_nobody_holds_more_than_they_may_by_buying_at_once(replicas: list[
 
 
 async def test_events_are_found_by_the_price_that_counts_now(replicas: list[Replica]) -> None:
-    first, clock = replicas[0], Clock()
-    types, whole = MongoTicketTypes(first.database, clock=clock), Window(10, 0)
+    first = replicas[0]
+    clock = Clock()
+    types = MongoTicketTypes(first.database, clock=clock)
+    whole = Window(10, 0)
     first.selling = dataclasses.replace(first.selling, types=types, clock=clock)
     await sell(first, phases=[PhaseTerms(clock() + timedelta(minutes=1), 9.0)])
     now, later = ([PriceRange("USD", cents, cents)] for cents in (900, 1_500))
@@ -306,7 +313,8 @@ async def test_payments_are_settled_once_by_any_replica(replicas: list[Replica])
 
 
 async def test_the_watch_tells_places_and_money_apart(replicas: list[Replica]) -> None:
-    sold, first = await sell(replicas[0]), replicas[0]
+    sold = await sell(replicas[0])
+    first = replicas[0]
     order = await first.buy(sold.id, "anna")
     await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
     watch = SaleWatch(**first.ports)
@@ -324,10 +332,12 @@ async def test_the_watch_tells_places_and_money_apart(replicas: list[Replica]) -
 
 
 async def test_what_does_not_add_up_is_told_until_it_does(replicas: list[Replica]) -> None:
-    sold, first = await sell(replicas[0]), replicas[0]
+    sold = await sell(replicas[0])
+    first = replicas[0]
     order = await first.buy(sold.id, "anna")
     await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
-    watch, types = SaleWatch(**first.ports), first.database["ticket_types"]
+    watch = SaleWatch(**first.ports)
+    types = first.database["ticket_types"]
     await types.update_one({}, {"$inc": {"free": 1}})
     assert await watch.look() == 1
     await first.database["ledger"].update_many({}, {"$set": {"at": order.created_at - 2 * RECENT}})
@@ -339,7 +349,8 @@ async def test_what_does_not_add_up_is_told_until_it_does(replicas: list[Replica
 
 
 async def test_the_watch_counts_places_and_orders_to_be_paid(replicas: list[Replica]) -> None:
-    sold, first = await sell(replicas[0], quantity=10), replicas[0]
+    sold = await sell(replicas[0], quantity=10)
+    first = replicas[0]
     paid = await first.buy(sold.id, "anna", 2)
     await first.checkouts.settle(paid.id, Payment(id="pi", received=paid.total))
     await first.buy(sold.id, "bruno", 3)
@@ -358,7 +369,8 @@ async def test_refunds_at_once_never_exceed_what_was_paid(replicas: list[Replica
     paid = Payment(id="pi", received=order.total)
     await replicas[0].checkouts.settle(order.id, paid)
     refunds = [RefundUseCases(**one.ports) for one in replicas]
-    club, ids = as_caller("club"), [ticket.id for ticket in order.tickets]
+    club = as_caller("club")
+    ids = [ticket.id for ticket in order.tickets]
     asked = [
         refunds[number % REPLICAS].refund(club, order.id, [ids[number % 5]]) for number in range(20)
     ]
@@ -374,7 +386,9 @@ async def test_refunds_at_once_never_exceed_what_was_paid(replicas: list[Replica
 async def test_of_a_buyers_orders_refunded_at_once_the_last_leaves_no_tickets(
     replicas: list[Replica],
 ) -> None:
-    club, one, bought = as_caller("club"), replicas[0], []
+    club = as_caller("club")
+    one = replicas[0]
+    bought = []
     for name in ("A", "B", "C"):
         sold = await one.selling.create(club, EVENT, name, Terms(price=15.0, quantity=5))
         order = await one.buy(sold.id, "anna")
@@ -392,7 +406,8 @@ async def test_who_was_let_in_has_attended_whatever_is_paid_back(
     replicas: list[Replica], used: int
 ) -> None:
     """Else an organization could keep a guest from reviewing, by taking a free ticket back."""
-    first, sold = replicas[0], await sell(replicas[0], price=0.0)
+    first = replicas[0]
+    sold = await sell(replicas[0], price=0.0)
     orders = [await first.buy(sold.id, "anna") for _ in range(2)]
     assert await first.ports["orders"].admit(orders[used].tickets[0].id, utc_now(), None)
     for order in orders:
@@ -425,7 +440,8 @@ async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica
 async def test_reapers_with_clocks_30_s_apart_free_each_unpaid_place_once(
     replicas: list[Replica],
 ) -> None:
-    sold, provider = await sell(replicas[0]), Unhurried()
+    sold = await sell(replicas[0])
+    provider = Unhurried()
     orders = [await replicas[0].buy(sold.id, f"buyer-{number}") for number in range(12)]
     for order in orders[:5]:
         provider.pay(order)  # and its webhook is lost
@@ -463,7 +479,8 @@ async def test_a_payment_that_meets_its_buyers_cancellation_has_its_ticket(
 
 
 async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
-    first, sold = replicas[0], await sell(replicas[0])
+    first = replicas[0]
+    sold = await sell(replicas[0])
     for number in range(2 * DUE_WORKERS):
         order = await first.buy(sold.id, f"buyer-{number}")
         await first.checkouts.settle(order.id, Payment(id=order.id, received=order.total))
@@ -482,7 +499,8 @@ async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
 
 
 async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Replica]) -> None:
-    orders, paid = replicas[0].ports["orders"], Payment(received=100)
+    orders = replicas[0].ports["orders"]
+    paid = Payment(received=100)
     for number, event_id in enumerate("aaaaabc"):
         order = replace(order_of(100), id=str(number), event_id=event_id)
         order = replace(order, tickets=(replace(order.tickets[0], id=order.id),))
@@ -493,8 +511,10 @@ async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Rep
 
 
 async def test_an_order_is_paid_back_by_one_worker_at_a_time(replicas: list[Replica]) -> None:
-    first, sold = replicas[0], await sell(replicas[0])
-    order, orders = await first.buy(sold.id, "anna", 2), first.ports["orders"]
+    first = replicas[0]
+    sold = await sell(replicas[0])
+    order = await first.buy(sold.id, "anna", 2)
+    orders = first.ports["orders"]
     await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
     claims = []
     for ticket in order.tickets:
@@ -506,7 +526,8 @@ async def test_an_order_is_paid_back_by_one_worker_at_a_time(replicas: list[Repl
 
 
 async def test_a_snapshot_sees_no_sale_that_is_made_meanwhile(replicas: list[Replica]) -> None:
-    first, sold = replicas[0], await sell(replicas[0])
+    first = replicas[0]
+    sold = await sell(replicas[0])
 
     async def read() -> list[Order]:
         await first.ports["types"].every(EVENT)
@@ -517,7 +538,8 @@ async def test_a_snapshot_sees_no_sale_that_is_made_meanwhile(replicas: list[Rep
 
 
 async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replica]) -> None:
-    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    sold = await sell(replicas[0])
+    orders = replicas[0].ports["orders"]
     order = await replicas[0].buy(sold.id, "anna")
     await orders.shorten_hold(order.id, utc_now())
     assert await orders.extend_hold(order.id, order.held_until)
@@ -530,7 +552,8 @@ async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replic
 
 
 async def test_news_that_finds_no_order_is_tried_ever_less_often(database: Mongo) -> None:
-    clock, tries = Clock(), 0
+    clock = Clock()
+    tries = 0
     news = MongoProviderNews(database, clock=clock)
     await news.add(News(id="foreign", payment=Payment(id="pi")))
     clock.now += timedelta(days=1)
@@ -555,7 +578,8 @@ async def test_a_busy_database_is_told_from_one_that_is_away(database: Mongo) ->
 async def test_holds_of_an_event_are_ended_unless_money_is_on_its_way(
     replicas: list[Replica],
 ) -> None:
-    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    sold = await sell(replicas[0])
+    orders = replicas[0].ports["orders"]
     unpaid, slow = [await replicas[0].buy(sold.id, name) for name in ("anna", "bruno")]
     await replicas[0].checkouts.settle(slow.id, Payment(is_processing=True))
     await orders.end_holds("another")
@@ -582,7 +606,8 @@ async def test_news_is_kept_once_until_it_has_its_effect(replicas: list[Replica]
 async def test_tickets_and_events_are_found_by_page_and_price(replicas: list[Replica]) -> None:
     sold = await sell(replicas[0], currency="EUR")
     await replicas[0].buy(sold.id, "anna", 3)
-    orders, types = replicas[0].ports["orders"], replicas[0].ports["types"]
+    orders = replicas[0].ports["orders"]
+    types = replicas[0].ports["types"]
     first, total = await orders.tickets("anna", None, Window(2, 0))
     rest, _ = await orders.tickets("anna", EVENT, Window(2, 2))
     assert (len(first), len(rest), total) == (2, 1, 3)
@@ -614,7 +639,8 @@ async def test_keys_are_shared_and_older_ones_stay(replicas: list[Replica]) -> N
 async def test_a_refund_does_not_miss_the_buyers_order_that_is_paid_meanwhile(
     replicas: list[Replica],
 ) -> None:
-    sold, orders = await sell(replicas[0]), replicas[0].ports["orders"]
+    sold = await sell(replicas[0])
+    orders = replicas[0].ports["orders"]
     refunded, other = [await replicas[0].buy(sold.id, "anna", count) for count in (1, 2)]
     payment = replicas[1].checkouts.settle(other.id, Payment(id="pi", received=other.total))
     assert await run_overtaken(
@@ -625,7 +651,8 @@ async def test_a_refund_does_not_miss_the_buyers_order_that_is_paid_meanwhile(
 async def test_a_withdrawn_type_is_closing_until_its_tickets_are_taken_back(
     replicas: list[Replica],
 ) -> None:
-    sold, types = await sell(replicas[0]), replicas[1].ports["types"]
+    sold = await sell(replicas[0])
+    types = replicas[1].ports["types"]
     assert await types.closing_status(sold.id) is None
     await replicas[0].selling.withdraw(as_caller("club"), sold.id)
     assert await types.closing_status(sold.id) == "CANCELLED"

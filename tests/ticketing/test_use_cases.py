@@ -117,11 +117,16 @@ class Context:
     """The whole context on fakes: a club sells 10 tickets for 15 USD."""
 
     def __init__(self, *, provider: bool = True) -> None:
-        self.database, self.clock = Database(), Clock()
-        self.outbox, self.intents = Outbox(self.database), Intents(self.database)
-        self.types, self.orders = TicketTypes(self.database), Orders(self.database)
-        self.ledger, self.news = Ledger(self.database), ProviderNews(self.database)
-        self.provider, self.users = Provider(self.database), Replica[User](self.database)
+        self.database = Database()
+        self.clock = Clock()
+        self.outbox = Outbox(self.database)
+        self.intents = Intents(self.database)
+        self.types = TicketTypes(self.database)
+        self.orders = Orders(self.database)
+        self.ledger = Ledger(self.database)
+        self.news = ProviderNews(self.database)
+        self.provider = Provider(self.database)
+        self.users = Replica[User](self.database)
         self.replica = Events(self.database)
         ports: dict[str, Any] = {
             "events": self.replica,
@@ -144,7 +149,8 @@ class Context:
             new_events=NewEvents(self.new_events),
             provider=paid_by,
         )
-        self.refunds, self.events = RefundUseCases(**ports), EventUseCases(**ports)
+        self.refunds = RefundUseCases(**ports)
+        self.events = EventUseCases(**ports)
         keys = Keys()
         self.tickets = TicketUseCases(**ports, printer=Printer(), keys=keys, addresses=keys)
         self.data = UserData(**ports)
@@ -271,7 +277,8 @@ async def test_a_hold_never_takes_more_than_there_are(context: Context) -> None:
 
 
 async def test_a_hold_of_two_types_takes_both_or_none(context: Context) -> None:
-    many, few = await context.sell(), await context.sell("VIP", quantity=1)
+    many = await context.sell()
+    few = await context.sell("VIP", quantity=1)
     items = [Item(many.id, "A"), Item(few.id, "B"), Item(few.id, "C")]
     # As after a race: the look before the hold has seen two.
     context.types.rows[few.id] = few.resized(2)
@@ -481,7 +488,8 @@ async def test_what_the_provider_would_not_charge_is_no_price(
 
 async def test_a_night_that_began_keeps_its_tickets_when_it_is_deleted(context: Context) -> None:
     sold = await context.sell()
-    first, second = await context.paid(sold.id), await context.paid(sold.id, 1, BRUNO)
+    first = await context.paid(sold.id)
+    second = await context.paid(sold.id, 1, BRUNO)
     begun = (context.clock.now - timedelta(minutes=1)).replace(tzinfo=None).isoformat()
     await context.hear(EventUpdated(event_id=EVENT, status="PUBLISHED", date=begun))
     await context.hear(EventDeleted(event_id=EVENT))
@@ -495,7 +503,8 @@ async def test_a_night_that_began_keeps_its_tickets_when_it_is_deleted(context: 
 
 async def test_a_hold_that_is_over_is_released_unless_it_was_paid(context: Context) -> None:
     sold = await context.sell()
-    left, paid = await context.buy(sold.id), await context.buy(sold.id, 1, BRUNO)
+    left = await context.buy(sold.id)
+    paid = await context.buy(sold.id, 1, BRUNO)
     context.provider.pay(paid)  # and nobody told us
     context.clock.advance(minutes=34)
     await context.look_after_all()
@@ -760,7 +769,8 @@ async def test_a_night_deleted_ahead_of_it_is_paid_back_however_late_that_is_hea
     context: Context,
 ) -> None:
     await context.publish(date="2026-05-09T21:00:00")
-    sold, deleted_at = await context.sell(), context.clock()
+    sold = await context.sell()
+    deleted_at = context.clock()
     await context.paid(sold.id)
     context.clock.advance(days=9)
     await context.database.transaction(lambda: context.events.deleted(EVENT, deleted_at))
@@ -769,7 +779,8 @@ async def test_a_night_deleted_ahead_of_it_is_paid_back_however_late_that_is_hea
 
 async def test_an_unpaid_order_is_given_up_by_its_own_link_only(context: Context) -> None:
     sold = await context.sell()
-    order, other = await context.buy(sold.id), await context.buy(sold.id, 1, BRUNO)
+    order = await context.buy(sold.id)
+    other = await context.buy(sold.id, 1, BRUNO)
     await context.checkouts.cancel("made up")
     assert context.types.rows[sold.id].held == 2
     await context.checkouts.cancel(order.id)
@@ -908,7 +919,8 @@ async def test_who_may_sell_see_and_let_in(context: Context) -> None:
 
 async def test_only_tickets_that_open_a_door_have_a_code(context: Context) -> None:
     sold = await context.sell()
-    paid, unpaid = await context.paid(sold.id, 2), await context.buy(sold.id, buyer=BRUNO)
+    paid = await context.paid(sold.id, 2)
+    unpaid = await context.buy(sold.id, buyer=BRUNO)
     used, good = (ticket.id for ticket in paid.tickets)
     await context.tickets.admit(CLUB, used, None)
 
@@ -1084,7 +1096,8 @@ async def test_money_that_goes_back_after_the_door_is_told_of(
 
 async def test_money_that_waits_for_a_dispute_is_not_said_to_go_back(context: Context) -> None:
     sold = await context.sell()
-    order, dispute = await context.paid(sold.id), Dispute(id="d", amount=1_200)
+    order = await context.paid(sold.id)
+    dispute = Dispute(id="d", amount=1_200)
     await context.checkouts.settle(order.id, Payment(refunded=300, disputes=(dispute,)))
     await context.hear(EventDeleted(event_id=EVENT))
     await context.refunds.take_back_closed()
@@ -1151,7 +1164,8 @@ def test_a_range_of_prices_has_its_own_bounds() -> None:
 async def test_a_request_that_fails_after_its_twin_got_the_page_leaves_the_hold(
     context: Context, monkeypatch: pytest.MonkeyPatch, key: str | None
 ) -> None:
-    sold, twins = await context.sell(), list[Order]()
+    sold = await context.sell()
+    twins = list[Order]()
 
     async def overtaken(*_: object) -> None:
         monkeypatch.undo()
@@ -1167,7 +1181,8 @@ async def test_a_request_that_fails_after_its_twin_got_the_page_leaves_the_hold(
 
 async def test_closed_types_take_turns(context: Context, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("services.ticketing.application.refunds.BATCH", 1)
-    large, small = await context.sell(), await context.sell("VIP")
+    large = await context.sell()
+    small = await context.sell("VIP")
     bought = [await context.paid(one.id) for one in (large, large, large, small)]
     await context.selling.withdraw_all(CLUB, EVENT)
     await context.refunds.take_back_closed()
@@ -1175,7 +1190,8 @@ async def test_closed_types_take_turns(context: Context, monkeypatch: pytest.Mon
 
 
 async def test_a_withdrawn_type_admits_nobody_while_its_refunds_wait(context: Context) -> None:
-    withdrawn, kept = await context.sell(), await context.sell("VIP")
+    withdrawn = await context.sell()
+    kept = await context.sell("VIP")
     tickets = [(await context.paid(one.id)).tickets[0].id for one in (withdrawn, kept)]
     await context.selling.withdraw(CLUB, withdrawn.id)
     found = [await context.tickets.admit(CLUB, ticket, None) for ticket in tickets]

@@ -155,7 +155,9 @@ class Accounts(Remote):
 
     async def create(self, registration: Registration, user_id: str) -> str:
         await self._called()
-        username, email, role = registration.username, registration.email, registration.role
+        username = registration.username
+        email = registration.email
+        role = registration.role
         account = KeycloakAccount(
             Credential(f"subject of {user_id}", user_id, username, email, role),
             registration.password,
@@ -210,7 +212,8 @@ class Accounts(Remote):
     ) -> Tokens:
         await self._called()
         self.devices.append(device)
-        name, accounts = sign_in_name(username), self.accounts.values()
+        name = sign_in_name(username)
+        accounts = self.accounts.values()
         account = next((one for one in accounts if name in one.names), None)
         if account is not None and account.codes is not None and not otp:
             raise UnauthenticatedError("a code, too", code="otp-required", field="otp")
@@ -225,7 +228,8 @@ class Accounts(Remote):
         return self._tokens(account, session)
 
     def _tokens(self, account: KeycloakAccount, session: str, renewed_since: int = 0) -> Tokens:
-        known, token = account.credential, f"token {next(self._numbers)}"
+        known = account.credential
+        token = f"token {next(self._numbers)}"
         claims = Claims(
             subject=known.subject,
             session=session,
@@ -325,7 +329,8 @@ class Counters:
     async def count(self, key: str, window: timedelta) -> tuple[int, timedelta]:
         count, expires_at = self._counts.get(key, (0, self._clock()))
         if expires_at <= self._clock():
-            count, expires_at = 0, self._clock() + window
+            count = 0
+            expires_at = self._clock() + window
         self._counts[key] = count + 1, expires_at
         return count + 1, expires_at - self._clock()
 

@@ -113,7 +113,9 @@ async def test_registering_again_completes_what_was_cut_off(
 async def test_a_sign_in_waits_for_the_registration_that_is_under_way(
     product: Client, users: SignInUseCases, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    wish, made, go_on = _wish(), asyncio.Event(), asyncio.Event()
+    wish = _wish()
+    made = asyncio.Event()
+    go_on = asyncio.Event()
     grant = users.accounts.grant_role
 
     async def waiting(subject: str, role: str) -> None:

@@ -79,7 +79,8 @@ async def test_of_two_who_change_a_password_at_once_one_does_and_stays_signed_in
     other = dataclasses.replace(
         person, access=second["accessToken"], refresh=second["refreshToken"]
     )
-    people, wanted = (person, other), (NEW_PASSWORD, f"{NEW_PASSWORD}?")
+    people = (person, other)
+    wanted = (NEW_PASSWORD, f"{NEW_PASSWORD}?")
     tries = [change(product, *one) for one in zip(people, [PASSWORD] * 2, wanted, strict=True)]
     answers = await asyncio.gather(*tries)
     assert sorted(answers) == [204, 400]

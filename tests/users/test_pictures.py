@@ -19,7 +19,8 @@ from services.users.app import Settings, build
 from services.users.application.ports import AVATAR
 from services.users.application.profiles import AccountUseCases
 
-OLD, NEW = picture("PNG", (30, 30)), picture("PNG", (50, 50))
+OLD = picture("PNG", (30, 30))
+NEW = picture("PNG", (50, 50))
 # Where it ends, whether before the step, and whether the new picture was stored by then.
 SETTING = [
     ("avatar.intents", "open", False, False),

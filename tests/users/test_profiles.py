@@ -95,7 +95,8 @@ async def test_a_wrong_change_names_the_field(
 
 
 async def test_only_the_owner_changes_a_profile(backend: Backend) -> None:
-    person, other = await backend.register(), await backend.register()
+    person = await backend.register()
+    other = await backend.register()
     path = f"/{person.id}"
     assert (await backend.users("PUT", path, json=CHANGE)).status_code == 401
     assert (await backend.users("PUT", path, json=CHANGE, headers=other.auth)).status_code == 403
@@ -161,7 +162,8 @@ async def test_what_is_no_picture_is_no_avatar(backend: Backend, content: bytes)
 @pytest.mark.journey
 async def test_a_password_is_changed_by_who_knows_it(product: Client) -> None:
     person = await product.register()
-    path, new = f"/{person.id}/password", "brand-new-pass-3!"
+    path = f"/{person.id}/password"
+    new = "brand-new-pass-3!"
     words = {"currentPassword": "wrong", "newPassword": new, "confirmPassword": new}
     assert (await product.users("PUT", path, json=words, headers=person.auth)).status_code == 400
     words |= {"currentPassword": PASSWORD, "confirmPassword": "other"}

@@ -113,7 +113,8 @@ async def _is_signed_in(product: Client, person: Person) -> bool:
     """Tell what a service will know a minute after a token was issued."""
     told = product.servers.environment("events")
     realm = f"{told['KEYCLOAK_URL']}/realms/{told['KEYCLOAK_REALM']}"
-    keys, issuer = SigningKeys(realm, product.http), told["TOKEN_ISSUER"]
+    keys = SigningKeys(realm, product.http)
+    issuer = told["TOKEN_ISSUER"]
     caller = await TokenVerifier(keys, issuer=issuer, audience="eventonight").verify(person.access)
     later = SessionCheck(realm, product.http, lambda: time.time() + ALIVE_SECONDS)
     try:
@@ -178,7 +179,8 @@ async def test_a_forgotten_password_is_mailed_and_says_nothing_of_strangers(
 
 
 async def test_verification_can_be_asked_for_again_by_the_owner_only(product: Client) -> None:
-    person, other = await product.register(), await product.register()
+    person = await product.register()
+    other = await product.register()
     path = f"/{person.id}/verification"
     assert (await product.users("POST", path, headers=person.auth)).status_code == 202
     refused = await product.users("POST", path, headers=other.auth)

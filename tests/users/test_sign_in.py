@@ -30,7 +30,8 @@ from services.users.storage import MongoCounters, MongoUsers
 
 Body = dict[str, str]
 FORMS: Final = ("NFC", "NFD", "NFKC", "NFKD")
-OWNER, GUESSER = "198.51.100.7", "203.0.113.9"
+OWNER = "198.51.100.7"
+GUESSER = "203.0.113.9"
 FIREFOX = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0"
 
 
@@ -129,9 +130,11 @@ async def sign_in(product: Client, name: str, password: str, address: str) -> ht
 async def test_people_recognise_their_sessions_at_keycloak(
     with_realm: Servers, address: str, noted: str
 ) -> None:
-    told, name = with_realm.environment("users"), uuid.uuid4().hex
+    told = with_realm.environment("users")
+    name = uuid.uuid4().hex
     login = ConfidentialClient(told["CLIENT_ID"], told["CLIENT_SECRET"])
-    base, realm = told["KEYCLOAK_URL"], told["KEYCLOAK_REALM"]
+    base = told["KEYCLOAK_URL"]
+    realm = told["KEYCLOAK_REALM"]
     browsers = set()
 
     async def note(request: httpx.Request) -> None:
@@ -209,7 +212,8 @@ async def test_an_account_guessed_from_everywhere_stays_open_where_its_owner_was
 
 
 async def test_guesses_at_once_learn_little_more_than_one_after_another(database: Mongo) -> None:
-    throttle, tried = Throttle(MongoCounters(database)), 0
+    throttle = Throttle(MongoCounters(database))
+    tried = 0
 
     async def once() -> None:
         nonlocal tried
@@ -258,7 +262,8 @@ async def test_the_typos_of_a_shared_address_keep_out_only_strangers_and_only_th
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.users.application.throttle.ADDRESS", replace(ADDRESS, free=3))
-    throttle, ends = Throttle(MongoCounters(database)), set()
+    throttle = Throttle(MongoCounters(database))
+    ends = set()
     await throttle.signed_in("anna", OWNER)
     for number in range(3):
         with pytest.raises(UnauthenticatedError):

@@ -59,7 +59,8 @@ from users.fakes import (
     Users,
 )
 
-PASSWORD, ADDRESS = "a long password", "192.0.2.1"
+PASSWORD = "a long password"
+ADDRESS = "192.0.2.1"
 DEVICE = Device(ADDRESS, "Firefox")
 CHANGE = Change(dark_mode=True, language="it", name="Anna Rossi")
 
@@ -68,10 +69,14 @@ class Context:
     """The use cases of users, and the fakes they stand on."""
 
     def __init__(self, *, verifies_new: bool = True) -> None:
-        self.clock, self.database = Clock(), Database()
-        self.users, self.outbox = Users(self.database), Outbox(self.database)
-        self.intents, self.pictures = Intents(self.database), Pictures(self.database)
-        self.keycloak, self.peers = Accounts(self.database, self.clock), Peers(self.database)
+        self.clock = Clock()
+        self.database = Database()
+        self.users = Users(self.database)
+        self.outbox = Outbox(self.database)
+        self.intents = Intents(self.database)
+        self.pictures = Pictures(self.database)
+        self.keycloak = Accounts(self.database, self.clock)
+        self.peers = Peers(self.database)
         self.archives: list[Archive] = []
         throttle = Throttle(Counters(self.clock))
         storage: Any = {
@@ -99,8 +104,10 @@ class Context:
             receipts=self.receipts,
             verifies_new=verifies_new,
         )
-        self.accounts, self.sign_in = self.use_cases.accounts, self.use_cases.sign_in
-        self.passwords, self.deletion = self.use_cases.passwords, self.use_cases.account_deletion
+        self.accounts = self.use_cases.accounts
+        self.sign_in = self.use_cases.sign_in
+        self.passwords = self.use_cases.passwords
+        self.deletion = self.use_cases.account_deletion
 
     def _archive(self) -> Archive:
         self.archives.append(Archive())
@@ -285,7 +292,8 @@ async def test_login_with_a_second_factor_takes_each_code_once(context: Context)
 async def test_login_with_a_second_factor_gives_back_a_missing_role(context: Context) -> None:
     caller = await context.register()
     account = context.keycloak.accounts[caller.subject]
-    account.codes, account.has_role = ["123456"], False
+    account.codes = ["123456"]
+    account.has_role = False
     assert (await context.login(otp="123456")).roles == {MEMBER}
 
 
@@ -324,7 +332,9 @@ async def test_login_and_register_get_in_while_another_address_sends_many_at_onc
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await context.register()
-    sign_in, asked, guesser = context.keycloak.sign_in, [], Device("203.0.113.1")
+    sign_in = context.keycloak.sign_in
+    asked = []
+    guesser = Device("203.0.113.1")
 
     async def slow_for_strangers(username: str, *given: Any, **options: Any) -> Tokens:
         if username.startswith("made up"):
@@ -758,7 +768,8 @@ async def test_change_password_ends_every_session_but_the_callers(context: Conte
 async def test_a_change_that_failed_ends_other_sessions_if_the_password_is_new(
     context: Context, new: str, *, stays: bool
 ) -> None:
-    caller, thief = await context.register(), await context.login()
+    caller = await context.register()
+    thief = await context.login()
     context.clock.advance(minutes=1)
     context.keycloak.answers_too_late = True
     with pytest.raises((UnavailableError, InvalidError)):

@@ -21,7 +21,8 @@ from eventonight_operator.engine.annotations import PAUSED, ROTATE
 MAX_DEAD_LETTERS = 1_000
 
 SECONDS = 20
-ROTATION_POLLS, POLL_SECONDS = 20, 0.5
+ROTATION_POLLS = 20
+POLL_SECONDS = 0.5
 # What is asked of the operator, it asks of every system.
 EXEC_SECONDS = 60
 EXEC = ("exec", "--pod-running-timeout=5s")
@@ -199,7 +200,8 @@ def report(cluster: Cluster, given: argparse.Namespace) -> int:
 def annotate(cluster: Cluster, given: argparse.Namespace) -> int:
     """Pause, resume or rotate by an annotation."""
     metadata = cluster.resource(given.name)["metadata"]
-    name, pending = metadata["name"], metadata.get("annotations", {}).get(ROTATE)
+    name = metadata["name"]
+    pending = metadata.get("annotations", {}).get(ROTATE)
     if given.command == "rotate" and pending not in {None, given.group}:
         raise PluginError(f"rotate: the order for {pending} still waits; try again when it is done")
     value = {"pause": f"{PAUSED}=true", "resume": f"{PAUSED}-"}.get(given.command)

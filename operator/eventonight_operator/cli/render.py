@@ -96,7 +96,8 @@ def _tonight(found: Document) -> Iterator[Line]:
 
 
 def _lines(resource: Document, look: Document | None) -> Iterator[Line]:
-    metadata, status = resource["metadata"], resource.get("status") or {}
+    metadata = resource["metadata"]
+    status = resource.get("status") or {}
     ready = is_ready(resource)
     place = f"namespace {metadata['namespace']}, generation {metadata['generation']}"
     title = f"{'●' if ready else '○'} {metadata['name']}  {place}"
@@ -151,7 +152,8 @@ def _drift(status: Document) -> Iterator[Line]:
 
 def _rows(conditions: Iterable[Document]) -> Iterator[Line]:
     for one in conditions:
-        holds, bad = one["status"] == "True", one["type"] in BAD_NEWS
+        holds = one["status"] == "True"
+        bad = one["type"] in BAD_NEWS
         style = "yellow" if one["status"] == "Unknown" else "green" if holds != bad else "red"
         since = one["lastTransitionTime"]
         yield 0, style, _row(one["type"], one["status"], one["reason"], since)

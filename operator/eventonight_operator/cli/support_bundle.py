@@ -41,7 +41,8 @@ def write(path: Path, files: Mapping[str, str], secrets: list[Document]) -> None
         for name, text in sorted(content.items()):
             data = redacted(text, hidden).encode()
             entry = tarfile.TarInfo(f"eventonight-report/{name}")
-            entry.size, entry.mtime = len(data), int(time.time())
+            entry.size = len(data)
+            entry.mtime = int(time.time())
             bundle.addfile(entry, io.BytesIO(data))
     path.chmod(0o600)
 

@@ -102,7 +102,9 @@ async def _classify(
     outcomes: list[Outcome], inventory: Inventory, *, patient: bool, hurry: bool
 ) -> Progress:
     entries = await inventory.entries()
-    blocked, waiting, orphans = [], [], []
+    blocked = []
+    waiting = []
+    orphans = []
     for one in outcomes:
         held = any(action.verb == "blocked" for action in one.left)
         if one.settled:

@@ -124,7 +124,8 @@ class Reconciler:
     async def _read(self, document: Document) -> tuple[Installation, StatusStore]:
         """Return the resource's systems, built anew when it says something else than before."""
         resource = decode(document)
-        now, store = self._now, self._store
+        now = self._now
+        store = self._store
         if now is None or store is None or now.resource.metadata.uid != resource.metadata.uid:
             await self._runs.forget()
             store = StatusStore(self._kube, self.name, document)
@@ -137,7 +138,8 @@ class Reconciler:
         now.resource = resource
         now.secrets.refresh()
         store.refreshed(document)
-        self._now, self._store = now, store
+        self._now = now
+        self._store = store
         return now, store
 
     async def _unreadable(self, document: Document, words: str) -> None:

@@ -51,7 +51,9 @@ class Schedule:
     def reset(self) -> None:
         """Look at every system at once: what they failed on may have been mended."""
         for turn in self._turns.values():
-            turn.due, turn.failures, turn.woken = -math.inf, 0, True
+            turn.due = -math.inf
+            turn.failures = 0
+            turn.woken = True
 
     def record(self, outcome: Outcome, interval: float) -> None:
         """Set a system's next turn after an attempt."""

@@ -166,7 +166,8 @@ class SystemRuns:
     async def _record(
         self, work: Run, outcome: Outcome, now: Installation, store: StatusStore, *, fresh: bool
     ) -> None:
-        name, undone = outcome.system, [one for one in outcome.left if one.doable]
+        name = outcome.system
+        undone = [one for one in outcome.left if one.doable]
         _log(outcome, self.last_results.get(name))
         _measure(outcome)
         self.last_results[name] = LastResult(work.generation, outcome)

@@ -71,7 +71,8 @@ def conflicts(
         }
     found: dict[str, str] = {}
     for step in steps if policy == "IfMatching" else ():
-        words, claim = _conflict(step), owning_entry(step)
+        words = _conflict(step)
+        claim = owning_entry(step)
         if words and claim is not None and claim in unmanaged:
             found.setdefault(
                 claim,

@@ -17,7 +17,8 @@ USER_STEPS = 3
 
 def of_resource(resource: EvenToNight) -> dict[str, Servers]:
     """Return the entries of everything that only one resource can own, each with its servers."""
-    spec, namespace = resource.spec, resource.metadata.namespace
+    spec = resource.spec
+    namespace = resource.metadata.namespace
     broker = server(spec.messaging.connection.management_url, namespace)
     cluster = frozenset({f"namespace {namespace}"})
     found = {
@@ -64,7 +65,8 @@ def server(url: str, namespace: str) -> Servers:
     """Return host and port of an address, the same however a cluster's Service is called."""
     try:
         place = urlsplit(url)
-        host, port = place.hostname or "", f":{place.port}" if place.port else ""
+        host = place.hostname or ""
+        port = f":{place.port}" if place.port else ""
     except ValueError:  # its own system tells of it; operators of other namespaces read it, too
         return frozenset({url})
     for suffix in IN_CLUSTER:

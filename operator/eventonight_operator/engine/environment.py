@@ -117,7 +117,8 @@ def resolve(
 
 def _public_host(spec: Spec) -> list[Variable]:
     """Return where people reach the product, and whose tokens they bring."""
-    identity, gateway = spec.identity, spec.gateway
+    identity = spec.identity
+    gateway = spec.gateway
     realm = identity.realm.name
     return [
         Variable("HOST", gateway.host),

@@ -232,7 +232,8 @@ class Ownership:
         self, system: Marked, observed: Objects, held: Collection[str], adopted: Collection[str]
     ) -> list[Action]:
         """Return the steps that mark what is ours, and whether it was made or adopted."""
-        steps, made = [], sorted(system.declared_entries().union(held).difference(adopted))
+        steps = []
+        made = sorted(system.declared_entries().union(held).difference(adopted))
         for unit, mark in system.marks(observed).items() if system.marked else ():
             inside = tuple(one for one in made if system.unit(one) == unit != one)
             desired = await self._mark(mark, inside, made=unit not in adopted)
@@ -288,7 +289,8 @@ class Ownership:
         found: dict[str, Verdict] = dict.fromkeys(marks, Verdict())
         if not doubtful:
             return found
-        census, cluster = await self._neighbourhood.census(), await self._neighbourhood.cluster()
+        census = await self._neighbourhood.census()
+        cluster = await self._neighbourhood.cluster()
         for unit, mark in doubtful.items():
             found[unit] = (
                 self._by_mark(unit, mark, census, cluster, here=here)
@@ -373,7 +375,8 @@ def _change(mark: Mark | None, desired: Mark, observed: Objects) -> str:
     """Return what is wrong with a mark, empty if nothing; to name what is gone does no harm."""
     if mark is None or msgspec.structs.replace(mark, inside=desired.inside) != desired:
         return f"{KIND}: {mark.name if mark else None} -> {desired.name}"
-    listed, made = set(mark.inside), set(desired.inside)
+    listed = set(mark.inside)
+    made = set(desired.inside)
     is_wrong = made - listed or any(key_of(one) in observed for one in listed - made)
     return "what was made in it" if is_wrong else ""
 

@@ -100,5 +100,6 @@ def _plain(value: Any) -> Any:
 
 def _change(field: str, old: Any, new: Any) -> str:
     if field in SECRET_FIELDS:
-        old, new = MASK, MASK
+        old = MASK
+        new = MASK
     return f"{field}: {old} -> {new}"

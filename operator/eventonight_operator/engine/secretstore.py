@@ -184,10 +184,12 @@ class Account(msgspec.Struct, frozen=True):
 def accounts(spec: Spec) -> Iterator[Account]:
     """Yield every account of services that the resource declares."""
     for user in spec.messaging.users:
-        line, name = entry("rabbitmq", "user", user.name), user.secret_ref.name
+        line = entry("rabbitmq", "user", user.name)
+        name = user.secret_ref.name
         yield Account("messaging", line, name, ("username", user.name), "password")
     for client in spec.identity.clients:
-        line, name = entry("keycloak", "client", client.client_id), client.secret_ref.name
+        line = entry("keycloak", "client", client.client_id)
+        name = client.secret_ref.name
         yield Account("identity", line, name, ("clientId", client.client_id), "clientSecret")
     for replica_set in spec.mongodb.replica_sets:
         for database in replica_set.databases:

@@ -59,7 +59,8 @@ class MetricsApi:
         )
 
     async def _values(self, request: web.Request) -> web.Response:
-        metric, namespace = request.match_info["metric"], request.match_info["namespace"]
+        metric = request.match_info["metric"]
+        namespace = request.match_info["namespace"]
         if namespace != self._namespace:
             words = f"only installations of namespace {self._namespace} are known here"
             return failure(HTTPStatus.NOT_FOUND, "NotFound", words)

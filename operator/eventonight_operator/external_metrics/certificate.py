@@ -97,7 +97,8 @@ def ends(pem: str) -> dt.datetime:
 
 def make(host: str, life: dt.timedelta = LIFE) -> Certificate:
     """Return a certificate for a host, signed by itself."""
-    key, now = ec.generate_private_key(ec.SECP256R1()), dt.datetime.now(dt.UTC)
+    key = ec.generate_private_key(ec.SECP256R1())
+    now = dt.datetime.now(dt.UTC)
     # A common name has room for 64 characters; nobody reads it.
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, external_metric_names.SERVICE)])
     signed = (

@@ -60,7 +60,8 @@ class PodMetrics:
         return await asyncio.gather(*(self._read(one, service.port, name) for one in ready))
 
     async def _read(self, pod: Document, port: int, name: str) -> PodSample:
-        address, called = pod["status"]["podIP"], pod["metadata"]["name"]
+        address = pod["status"]["podIP"]
+        called = pod["metadata"]["name"]
         url = f"http://{f'[{address}]' if ':' in address else address}:{port}{METRICS_PATH}"
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS * 2), self._turns:
@@ -69,7 +70,8 @@ class PodMetrics:
             raise _silent(called, f"{url}: no end in time") from error
         except httpx.HTTPError as error:
             raise _silent(called, unreachable.in_words(url, error)) from error
-        amount, started = number(text, name), number(text, STARTED)
+        amount = number(text, name)
+        started = number(text, STARTED)
         if amount is None or started is None:
             raise SystemFaultError("Progressing", f"pod {called} tells no {name}")
         return PodSample(called, amount, max(time.time() - started, 0.0))

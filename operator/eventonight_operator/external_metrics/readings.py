@@ -86,7 +86,8 @@ class Readings:
             NoMetricError: there are none.
             SystemFaultError: they cannot be read now.
         """
-        has_it, found = external_metric_names.METRICS.get(metric), list[Value]()
+        has_it = external_metric_names.METRICS.get(metric)
+        found = list[Value]()
         if has_it is None:
             raise NoMetricError(
                 f"{metric}: there are only {', '.join(external_metric_names.METRICS)}"
@@ -126,7 +127,8 @@ class Readings:
     async def _holds(
         self, resource: EvenToNight, service: ServiceSpec, place: Mapping[str, str]
     ) -> Values:
-        samples, now = await self._pods.of(resource, service, HOLDS_TOTAL), self._clock()
+        samples = await self._pods.of(resource, service, HOLDS_TOTAL)
+        now = self._clock()
         rates = {
             one.pod: self._rates.of(one.pod, one.amount, now=now, age=one.age) for one in samples
         }

@@ -9,7 +9,9 @@ import msgspec
 from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.runtime import backoff, logs
 
-BOOKMARK, ERROR, DELETED = "BOOKMARK", "ERROR", "DELETED"
+BOOKMARK = "BOOKMARK"
+ERROR = "ERROR"
+DELETED = "DELETED"
 
 log = logs.get(__name__)
 
@@ -30,7 +32,8 @@ class Change(msgspec.Struct, frozen=True):
 
 async def changes(kube: Kube, kind: str) -> AsyncIterator[Change]:
     """Yield what there is, then every change for ever; a watch that ends goes on where it was."""
-    version, failures = "", 0
+    version = ""
+    failures = 0
     while True:
         # Until it has told of something: one that ends at once is not opened again and again.
         failures += 1
@@ -40,7 +43,8 @@ async def changes(kube: Kube, kind: str) -> AsyncIterator[Change]:
                     # The version is too old to go on from: begin with what there is now.
                     version = ""
                     break
-                version, failures = str(event["object"]["metadata"]["resourceVersion"]), 0
+                version = str(event["object"]["metadata"]["resourceVersion"])
+                failures = 0
                 if event["type"] != BOOKMARK:
                     yield _change(event)
         except KubeError as error:

@@ -24,11 +24,13 @@ class KubeNeighbours:
     async def census(self) -> Census:
         """Return every resource of the cluster; without the right to see all, the namespace's."""
         try:
-            found, everywhere = await self._kube.items(KIND, everywhere=True), True
+            found = await self._kube.items(KIND, everywhere=True)
+            everywhere = True
         except KubeError as error:
             if error.status != FORBIDDEN:
                 raise
-            found, everywhere = await self._kube.items(KIND), False
+            found = await self._kube.items(KIND)
+            everywhere = False
         return Census(tuple(map(neighbour, found)), everywhere)
 
     async def cluster(self) -> str:

@@ -113,7 +113,8 @@ class Election:
         if found is None:
             return await self._kube.create(self._document({}))
         spec = found["spec"]
-        holder, renewed = spec.get("holderIdentity") or "", spec.get("renewTime") or ""
+        holder = spec.get("holderIdentity") or ""
+        renewed = spec.get("renewTime") or ""
         if (holder, renewed) != (self._seen.holder, self._seen.renewed):
             self._seen = ObservedLease(holder, renewed, now)
         if holder not in {"", self._identity} and now < self._seen.since + LEASE_SECONDS:

@@ -114,7 +114,8 @@ class Leader:
 
     def _is_news(self, place: str, mark: str) -> bool:
         """Tell whether this was not seen before: watches tell all over again when reopened."""
-        known, self._seen[place] = self._seen.get(place), mark
+        known = self._seen.get(place)
+        self._seen[place] = mark
         return known != mark
 
     def _keep(self, name: str) -> None:
@@ -214,7 +215,8 @@ class Process:
 
     async def _or_stop(self, work: Coroutine[Any, Any, None]) -> bool:
         """Do some work unless told to stop before; return whether it was done."""
-        task, stopping = asyncio.create_task(work), asyncio.create_task(self._stop.wait())
+        task = asyncio.create_task(work)
+        stopping = asyncio.create_task(self._stop.wait())
         await asyncio.wait({task, stopping}, return_when=asyncio.FIRST_COMPLETED)
         done = task.done()
         await cancel_and_wait(task, stopping)

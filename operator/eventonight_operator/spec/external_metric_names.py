@@ -14,7 +14,8 @@ API_SERVICE = f"{VERSION}.{GROUP}"
 SERVICE = "eventonight-operator"
 CERTIFICATE = "eventonight-operator-serving"
 
-INSTALLATION, OWNER = "installation", "service"
+INSTALLATION = "installation"
+OWNER = "service"
 
 QUEUE_DEPTH = "eventonight_queue_depth"
 WORST_QUEUE_DEPTH = "eventonight_queue_depth_worst"

@@ -56,7 +56,8 @@ def _amount(resources: Node, part: str, kind: str) -> Decimal | None:
 def fits(resources: Node) -> bool:
     """Tell whether requests are not above limits."""
     for kind in ("cpu", "memory"):
-        least, most = _amount(resources, "requests", kind), _amount(resources, "limits", kind)
+        least = _amount(resources, "requests", kind)
+        most = _amount(resources, "limits", kind)
         if least is not None and most is not None and least > most:
             return False
     return True
@@ -64,7 +65,8 @@ def fits(resources: Node) -> bool:
 
 def suffices(resources: Node) -> bool:
     """Tell whether a process can start under the limit."""
-    least, most = amount(MIN_MEMORY), _amount(resources, "limits", "memory")
+    least = amount(MIN_MEMORY)
+    most = _amount(resources, "limits", "memory")
     return least is None or most is None or most >= least
 
 
@@ -144,7 +146,8 @@ SCALING_RULES = (
 )
 
 _MEASURED = "(has({0}.requests.cpu) || has({0}.limits.cpu))"
-_OWN, _DEFAULT = _MEASURED.format("s.resources"), _MEASURED.format("self.defaults.resources")
+_OWN = _MEASURED.format("s.resources")
+_DEFAULT = _MEASURED.format("self.defaults.resources")
 _FITS = "requests must not be above limits"
 _SUFFICES = f"limits.memory below {MIN_MEMORY}, no service starts with that"
 

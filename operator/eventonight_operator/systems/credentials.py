@@ -271,8 +271,10 @@ class Credentials:
 def given(spec: Spec) -> dict[str, tuple[str, ...]]:
     """Return the Secrets that others give, and the keys that are read."""
     login = ("username", "password")
-    broker, keycloak = spec.messaging.connection, spec.identity.keycloak
-    store, cache = spec.object_store, spec.cache
+    broker = spec.messaging.connection
+    keycloak = spec.identity.keycloak
+    store = spec.object_store
+    cache = spec.cache
     read: list[tuple[SecretRef | None, tuple[str, ...]]] = [
         (broker.admin_secret_ref, login),
         (keycloak.admin_secret_ref, login),

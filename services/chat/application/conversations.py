@@ -120,7 +120,8 @@ class ConversationUseCases(Ports):
         wanted = texts.folded(name)
         if name.strip() and not wanted:
             return ()
-        user, blocks = (await self.parties(user_id))[0], await self.blocks.of(user_id)
+        user = (await self.parties(user_id))[0]
+        blocks = await self.blocks.of(user_id)
         besides = {user_id, *partners, *(block.other(user_id) for block in blocks)}
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
         among = None

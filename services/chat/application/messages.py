@@ -181,7 +181,8 @@ class MessageUseCases(Ports):
             ConflictError: too late.
         """
         caller.check_self(user_id)
-        conversation_id, words = domain.conversation_id(conversation_id), domain.content(content)
+        conversation_id = domain.conversation_id(conversation_id)
+        words = domain.content(content)
         await self.writer(user_id, conversation_id)
         await self.rate_limits.count_message(user_id)
 
@@ -254,5 +255,6 @@ def _draft(user_id: str, content: str, event_id: str | None, key: str | None) ->
     Raises:
         InvalidError: a bad text, key or id.
     """
-    words, about = domain.content(content), domain.event_id(event_id)
+    words = domain.content(content)
+    about = domain.event_id(event_id)
     return _Draft(domain.message_id(user_id, key), words, about, has_key=key is not None)

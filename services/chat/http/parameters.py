@@ -7,7 +7,8 @@ from litestar.params import FromQuery, QueryParameter
 from services.kit.web import paging
 
 MAX_LIMIT = 100
-CONVERSATIONS, MESSAGES = 20, 50
+CONVERSATIONS = 20
+MESSAGES = 50
 Limit = FromQuery[str | None]
 Text = Annotated[str, QueryParameter(max_length=255)]
 RecipientId = Annotated[str, QueryParameter(name="recipientId", max_length=255)]

@@ -120,7 +120,8 @@ class MongoConversations:
 
     async def forget_user(self, user_id: str) -> tuple[int, int]:
         """Remove somebody's without any message, and their id from the others; return both."""
-        session, mine = mongo.session(), {"parties": user_id}
+        session = mongo.session()
+        mine = {"parties": user_id}
         some = await mongo.within_budget(self._rows, mine)
         steps = [{"$match": some}, NEWEST_MESSAGE, {"$match": {"newest": []}}]
         ids = [row["_id"] async for row in await self._rows.aggregate(steps, session=session)]

@@ -17,7 +17,8 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
-COLLECTION, REMOVED = "messages", "removed_messages"
+COLLECTION = "messages"
+REMOVED = "removed_messages"
 RETRIES = timedelta(days=1)
 # Requests wait while a batch is read; the driver would take 16 MB.
 BATCH = 500

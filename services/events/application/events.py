@@ -116,7 +116,8 @@ class EventUseCases:
         request = None if key is None else _keyed_request(creator_id, key, draft, poster)
         if earlier := await self._created_by(request):
             return _created(earlier, poster)
-        event, poster_error = self._new(creator_id, draft), None
+        event = self._new(creator_id, draft)
+        poster_error = None
         await self._check_invitees(creator_id, event.invited_ids)
         # Asked while the event is written: one after the other took a tenth longer.
         account_checked = asyncio.create_task(self._check_account(creator_id))
@@ -257,7 +258,8 @@ class EventUseCases:
             TooManyRequestsError: many ask for them at once.
         """
         async with self.listing.turn():
-            page, now = await self.events.newest(MAX_LISTED), self.clock()
+            page = await self.events.newest(MAX_LISTED)
+            now = self.clock()
         return Page(
             [event.with_current_status(now) for event in page.items], page.window, page.has_more
         )

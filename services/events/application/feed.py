@@ -61,7 +61,8 @@ class FeedUseCases(FeedPorts):
             InvalidError: a cursor of another feed, or of one that is no longer kept.
         """
         user_id = caller.as_user()
-        scope, muted = repr((user_id, here)).encode(), await self._muted(user_id)
+        scope = repr((user_id, here)).encode()
+        muted = await self._muted(user_id)
         if cursor:
             position = self.cursors.open(scope, cursor)
             feed_id, start = msgspec.json.decode(position, type=tuple[str, int])

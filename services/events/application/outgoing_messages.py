@@ -26,7 +26,8 @@ def updated(event: Event) -> EventUpdated:
 
 
 def _details(event: Event) -> dict[str, Any]:
-    place, date = event.location or Location(), event.date
+    place = event.location or Location()
+    date = event.date
     return {
         "event_id": event.id,
         "collaborator_ids": list(event.collaborator_ids),

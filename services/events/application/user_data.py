@@ -43,7 +43,8 @@ class UserData:
 
         One that is on is cancelled, too: with its maker gone, nobody answers for its tickets.
         """
-        now, drafts = self.feed.clock(), 0
+        now = self.feed.clock()
+        drafts = 0
         open_ids = await self.user_events.open_ids(user_id, now)
         for event_id in write_budget.take(open_ids, write_budget.ROUND_TRIPS):
             event = await self.feed.events.get(event_id)

@@ -24,7 +24,9 @@ TAGS: Final[dict[str, tuple[str, ...]]] = {
     "Extra": ("Dress Code", "White Party", "Black Party", "Free Entry", "Reservations Required"),
 }
 TAG_BY_NAME: Final = {tag.casefold(): tag for tags in TAGS.values() for tag in tags}
-MIN_TITLE, MAX_TITLE, MAX_DESCRIPTION = 3, 200, 5_000
+MIN_TITLE = 3
+MAX_TITLE = 200
+MAX_DESCRIPTION = 5_000
 MAX_LOCATION_TEXT = 500
 MAX_COLLABORATORS = 50
 MAX_ID = 100
@@ -437,7 +439,8 @@ def first_popularity(moment: datetime) -> float:
 def with_vote(popularity: float, moment: datetime, weight: float = 1.0) -> float:
     """Return the popularity after one more vote."""
     vote = moment.timestamp() / HALF_LIFE_SECONDS + math.log2(weight)
-    high, low = max(popularity, vote), min(popularity, vote)
+    high = max(popularity, vote)
+    low = min(popularity, vote)
     return high + math.log2(1.0 + 2.0 ** (low - high))
 
 

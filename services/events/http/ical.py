@@ -34,7 +34,8 @@ async def encode(content: CalendarContent) -> bytes:
 
 def _component(night: Night) -> icalendar.Event:
     """Return a night for a calendar; a later version of the same has a higher sequence."""
-    event, place = night.event, night.event.location
+    event = night.event
+    place = night.event.location
     component = icalendar.Event.new(
         uid=event.id,
         sequence=event.version,

@@ -58,7 +58,8 @@ def provide_criteria(  # noqa: PLR0913, PLR0917 - the contract's parameters
     """Return what is searched for."""
     texts = {"title": title, "query": words, "city": city, "location_name": location_name}
     moments = {"startDate": startDate, "endDate": endDate}
-    liked, other = parse.tags(tags or ()), (other or "").strip() or None
+    liked = parse.tags(tags or ())
+    other = (other or "").strip() or None
     return Criteria(
         statuses=parse.statuses(status or ()) or None,
         texts=parse.texts(texts),

@@ -33,7 +33,8 @@ class MongoUserEvents:
         self, user_id: str, since: datetime, until: datetime
     ) -> Sequence[Event]:
         """Return somebody's public events that ended in a span of time, at most `MAX_ENDED`."""
-        public, span = {"$in": ["PUBLISHED", "COMPLETED"]}, {"$gt": since, "$lte": until}
+        public = {"$in": ["PUBLISHED", "COMPLETED"]}
+        span = {"$gt": since, "$lte": until}
         query = {"creatorId": user_id, "status": public, "endsAt": span}
         rows = self._rows.find(query, DERIVED, session=mongo.session()).limit(MAX_ENDED)
         return [documents.event(row) async for row in rows]

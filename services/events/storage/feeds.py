@@ -127,7 +127,8 @@ class MongoFeeds:
 
     async def outdate(self, *user_ids: str) -> None:
         """Have the next first page be of a new feed."""
-        query, change = {"userId": {"$in": user_ids}}, {"$set": {"outdated": True}}
+        query = {"userId": {"$in": user_ids}}
+        change = {"$set": {"outdated": True}}
         await self._feeds.update_many(query, change, session=mongo.session())
 
     async def outdate_all(self, now: datetime) -> None:

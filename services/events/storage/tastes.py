@@ -14,10 +14,14 @@ from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.ports import Change
 from services.kit.storage.replica import MongoReplica
 
-TIES, MUTED = "ties", "muted"
+TIES = "ties"
+MUTED = "muted"
 # What ended is kept for so long, as an older message about it may come late.
 KEPT_FOR: Final = timedelta(days=30)
-MAX_FOLLOWED, MAX_BLOCKS, MAX_LIKED, MAX_GOING = 1_000, 1_000, 200, 300
+MAX_FOLLOWED = 1_000
+MAX_BLOCKS = 1_000
+MAX_LIKED = 200
+MAX_GOING = 300
 GOING: Final[Document] = {"kind": TieKind.ATTENDANCE.value, "isRefunded": {"$ne": True}}
 TASTE_INDEXES: Indexes = {
     TIES: [

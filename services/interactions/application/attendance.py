@@ -14,7 +14,8 @@ from services.kit.runtime.clock import parse_instant
 from services.kit.web.paging import Window
 
 # Whom somebody follows, to find friends among the participants; and nights, to filter them.
-MAX_FOLLOWED, MAX_NIGHTS = Window(1_000, 0), Window(5_000, 0)
+MAX_FOLLOWED = Window(1_000, 0)
+MAX_NIGHTS = Window(5_000, 0)
 
 
 class Night(msgspec.Struct, frozen=True):

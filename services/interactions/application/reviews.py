@@ -51,7 +51,8 @@ class ReviewUseCases(Ports):
         """
         caller.check_self(user_id)
         event = domain.check_reviewable(await self.events.get(event_id), user_id)
-        user, creator_id = await known(self.users, user_id), event.organizations[0]
+        user = await known(self.users, user_id)
+        creator_id = event.organizations[0]
         if not await self.attendance.exists(event_id, user_id):
             raise NotFoundError("only who was at an event reviews it")
         if await self.reviews.get(event_id, user_id) is not None:
@@ -110,7 +111,8 @@ class ReviewUseCases(Ports):
             NotFoundError: there is none.
         """
         caller.check_self(user_id)
-        rating, comment = domain.rating(words.rating), domain.comment(words.comment)
+        rating = domain.rating(words.rating)
+        comment = domain.comment(words.comment)
         title = None if words.title is None else domain.title(words.title)
         now = self.clock()
         await self._change(event_id, user_id, lambda old: old.edited(rating, title, comment, now))
@@ -149,7 +151,8 @@ class ReviewUseCases(Ports):
             InvalidError: a bad text.
             NotFoundError: no such review, or who wrote it blocks the organization.
         """
-        answer, organization_id = domain.answer(text), caller.as_user()
+        answer = domain.answer(text)
+        organization_id = caller.as_user()
         if await self.blocks.exists(organization_id, user_id):
             raise NotFoundError("no such review")
         organization = await known(self.users, organization_id)

@@ -44,7 +44,8 @@ def days(first: str, last: str) -> Sequence[date]:
     Raises:
         InvalidError: no date, the last before the first, or more than two years after it.
     """
-    start, end = _day("from", first), _day("to", last)
+    start = _day("from", first)
+    end = _day("to", last)
     if not timedelta() <= end - start <= MAX_PERIOD:
         raise InvalidError("to: expected a day from `from` to two years after it", field="to")
     return [start + timedelta(number) for number in range((end - start).days + 1)]

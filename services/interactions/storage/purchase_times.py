@@ -37,7 +37,8 @@ class MongoPurchaseTimes:
             session=mongo.session(),
         )
         times = row or {}
-        confirmed, refunded = times.get("confirmedAt"), times.get("refundedAt")
+        confirmed = times.get("confirmedAt")
+        refunded = times.get("refundedAt")
         return confirmed is not None and (refunded is None or confirmed > refunded)
 
     async def forget_user(self, user_id: str) -> None:

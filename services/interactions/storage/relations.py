@@ -18,7 +18,8 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.web.paging import Window
 
-EVENTS, USERS = "events", "users"
+EVENTS = "events"
+USERS = "users"
 # The field of a target that names whose days have a counter; blocks are on nobody's.
 OWNERS = {"likes": "creatorId", "participants": "creatorId", "followers": "_id"}
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]

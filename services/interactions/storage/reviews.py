@@ -143,14 +143,17 @@ class MongoReviews:
 
     async def forget_answers(self, user_id: str) -> int:
         """Remove the answers that somebody gave and return how many there were."""
-        query, change = {ANSWERED: user_id}, {"$set": {"answer": None}}
+        query = {ANSWERED: user_id}
+        change = {"$set": {"answer": None}}
         return await mongo.update_within_budget(self._rows, query, change)
 
     async def clear_maker(self, user_id: str) -> int:
         """Take somebody's name off reviews of their events; return how many."""
         made: Document = {"$set": {"creatorId": NOBODY}}
-        events, helped = self._database[EVENTS], {"collaboratorIds": user_id}
-        update, named = mongo.update_within_budget, {"organizations": user_id}
+        events = self._database[EVENTS]
+        helped = {"collaboratorIds": user_id}
+        update = mongo.update_within_budget
+        named = {"organizations": user_id}
         await update(events, {"creatorId": user_id}, made)
         await update(events, helped, {"$pull": helped})
         own = await update(self._rows, {"creatorId": user_id}, made | {"$pull": named})

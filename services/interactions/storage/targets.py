@@ -17,7 +17,9 @@ async def count(
     targets: Collection, target: str, counts: Mapping[str, int], *, upsert: bool = False
 ) -> Document | None:
     """Add to counters of a target; return its id, creator and revision, ``None`` without one."""
-    changes, known, place = {**counts, "revision": 1}, mongo.shared(), f"{targets.name}:{target}"
+    changes = {**counts, "revision": 1}
+    known = mongo.shared()
+    place = f"{targets.name}:{target}"
     if known is not None and place in known:
         known[place] = {**known[place], "revision": known[place]["revision"] + 1}
         await mongo.increment(targets, {target: changes})

@@ -35,7 +35,8 @@ class QueryCache:
 
     def clear(self) -> None:
         """Forget all results, and keep none of the queries that are under way."""
-        self._results, self._size = {}, 0
+        self._results = {}
+        self._size = 0
 
     async def find(self, query: Document, limit: int, *, fresh: bool = False) -> list[Document]:
         """Return up to so many rows, which callers share and must not change.

@@ -103,7 +103,8 @@ def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., 
     """
 
     def middleware(app: ASGIApp) -> ASGIApp:
-        shared, own = cacheable(app), with_etag(app)
+        shared = cacheable(app)
+        own = with_etag(app)
 
         async def serve(scope: Scope, receive: Receive, send: Send) -> None:
             asked = cast("HTTPScope", scope)
@@ -201,7 +202,8 @@ class ResponseCache:
     async def serve(self, app: ASGIApp, scope: HTTPScope, receive: Receive, send: Send) -> None:
         """Answer a request, from memory where that is right."""
         credentials = _header(scope, AUTHORIZATION)
-        response, caller = None, None
+        response = None
+        caller = None
         try:
             if credentials:
                 caller = await self._verifier.verify(bearer_token(credentials.decode("latin-1")))
@@ -306,9 +308,13 @@ async def _respond(app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response
 
 async def _send(response: Response, scope: HTTPScope, send: Send) -> None:
     """Send a response, or that it is the one that the client has."""
-    status, headers, body = response.status, response.headers, response.body
+    status = response.status
+    headers = response.headers
+    body = response.body
     known = [value.decode("latin-1") for name, value in scope["headers"] if name == IF_NONE_MATCH]
     if known and status == HTTPStatus.OK and entity_tags.matches(headers[-1][1].decode(), known):
-        status, headers, body = HTTPStatus.NOT_MODIFIED, headers[-1:], b""
+        status = HTTPStatus.NOT_MODIFIED
+        headers = headers[-1:]
+        body = b""
     await send({"type": "http.response.start", "status": status, "headers": headers})
     await send({"type": "http.response.body", "body": body, "more_body": False})

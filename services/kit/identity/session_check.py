@@ -117,7 +117,8 @@ class SessionCheck:
         return _Answer(is_alive=None, until=self._away_until)
 
     async def _ask(self, token: str) -> _Answer:
-        until, headers = self._clock() + ALIVE_SECONDS, {"Authorization": f"Bearer {token}"}
+        until = self._clock() + ALIVE_SECONDS
+        headers = {"Authorization": f"Bearer {token}"}
         async with timeout_excluding_pauses(ASK_SECONDS):
             response = await self._client.get(self._url, headers=headers, timeout=QUEUE_SECONDS)
         if response.is_server_error:

@@ -86,8 +86,11 @@ class Acknowledgements:
     """
 
     def __init__(self, engine: AsyncSocket) -> None:
-        self._queue, self._write, self._read = engine.queue, engine.send, engine.receive
-        engine.send, engine.receive = self._send, self._receive
+        self._queue = engine.queue
+        self._write = engine.send
+        self._read = engine.receive
+        engine.send = self._send
+        engine.receive = self._receive
         self._sent = self.confirmed = 0
         self.has_received_pong = False
         # Of each ping without an answer: the last push before it, and whether it is one of ours.

@@ -103,7 +103,8 @@ class Engine(socketio.AsyncServer):  # type: ignore[misc]
 
     def acknowledgements(self, engine_id: str, number: int) -> Acknowledgements | None:
         """Find out from now on which pushes after a number arrive; ``None`` if the client went."""
-        engine, environ = self.eio.sockets.get(engine_id), self.environ.get(engine_id)
+        engine = self.eio.sockets.get(engine_id)
+        environ = self.environ.get(engine_id)
         if engine is None or environ is None:
             return None
         found = environ["acks"] = environ.get("acks") or Acknowledgements(engine)

@@ -12,7 +12,8 @@ Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
 App = Callable[[MutableMapping[str, Any], Receive, Send], Awaitable[None]]
 
-PING, PONG = "2", "3"
+PING = "2"
+PONG = "3"
 MAX_DIGITS = 12
 # Close, the upgrade's probe, pong, message, upgrade: Engine.IO answers others with a traceback.
 _PACKET = re.compile(r"1$|2probe$|3$|4\w|5$")

@@ -49,7 +49,8 @@ class SessionAffinity:
 
     def generate_id(self) -> str:
         """Return a new id; during the handshake of a polling client, one that leads back here."""
-        address, random = _opened_at.get(), self._random_id()
+        address = _opened_at.get()
+        random = self._random_id()
         if not address:
             return random
         return jws.serialize_compact({"alg": ALGORITHM}, f"{address} {random}", self._key())

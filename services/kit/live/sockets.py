@@ -67,7 +67,9 @@ ABSENCE_SECONDS = 1.0
 STRANGER_SECONDS = 10.0
 SETTLE_SECONDS = 1.0
 # 200 sockets a second, and more where that would take longer than five.
-DRAIN_STEP_SECONDS, MIN_PER_DRAIN_STEP, MAX_DRAIN_STEPS = 0.1, 20, 50
+DRAIN_STEP_SECONDS = 0.1
+MIN_PER_DRAIN_STEP = 20
+MAX_DRAIN_STEPS = 50
 PATH = "/socket.io/"
 # Of clients that cannot renew their token.
 MAX_LIFETIME_SECONDS = 12 * 3600.0
@@ -400,7 +402,8 @@ class Sockets:
             identity.check_self(connection.user_id)
             if await self._journal.has_left(connection.user_id, identity.session):
                 raise UnauthenticatedError("you are not signed in any more")
-            connection.identity, connection.ends_at = identity, identity.expires_at
+            connection.identity = identity
+            connection.ends_at = identity.expires_at
             self._audit.add(socket, identity, given.token)
             return {"expiresAt": identity.expires_at}
         if event == "typing" and given.recipient_id:

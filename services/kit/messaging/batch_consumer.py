@@ -64,7 +64,8 @@ class BatchConsumer(Consumer):
         *,
         service: str,
     ) -> None:
-        inbox, transaction = batches.inbox, batches.transaction
+        inbox = batches.inbox
+        transaction = batches.transaction
         super().__init__(
             broker, queue, handlers, service=service, inbox=inbox, transaction=transaction
         )

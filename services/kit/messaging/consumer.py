@@ -234,7 +234,8 @@ class Consumer:
                 return
 
     async def _once(self, payload: Message, delivery: Delivery, handler: Handler) -> None:
-        inbox, transaction = self._inbox, self._grouped.get(type(payload), self._transaction)
+        inbox = self._inbox
+        transaction = self._grouped.get(type(payload), self._transaction)
         if inbox is None or not delivery.id:
             await handler(payload, delivery)
             return

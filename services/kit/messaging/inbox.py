@@ -50,7 +50,8 @@ class Inbox:
         """Record in the running transaction those messages that are new; return them in order."""
         query = {"_id": {"$in": list(message_ids)}}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session()).limit(len(message_ids))
-        seen, now = {row["_id"] async for row in rows}, self._clock()
+        seen = {row["_id"] async for row in rows}
+        now = self._clock()
         new = [message_id for message_id in message_ids if message_id not in seen]
         if new:
             await mongo.insert(self._rows, [{"_id": key, "receivedAt": now} for key in new])

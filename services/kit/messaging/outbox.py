@@ -193,7 +193,8 @@ class Relay:
 
     async def _holds_lease(self) -> bool:
         """Tell whether the lease is ours for long enough, renewed if it was not."""
-        now, safe = asyncio.get_running_loop().time(), SAFE_SHARE * self._lease.seconds
+        now = asyncio.get_running_loop().time()
+        safe = SAFE_SHARE * self._lease.seconds
         if self._good_until - now < safe / 2:
             self._good_until = now + safe if await self._lease.claim() else 0.0
         return self._good_until > now
@@ -321,7 +322,8 @@ class _ConfirmationMarker:
         await asyncio.gather(*self._marking)
 
     def _begin(self) -> None:
-        ids, self._ids = self._ids, []
+        ids = self._ids
+        self._ids = []
         self._marking.append(asyncio.create_task(self._mark(ids)))
 
 

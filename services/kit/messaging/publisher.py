@@ -110,7 +110,8 @@ class ConfirmedPublisher:
                 await self._drop()
 
     async def _drop(self) -> None:
-        dropped, self._opened = self._opened, None
+        dropped = self._opened
+        self._opened = None
         if dropped is not None:
             await close(dropped.connection)
 

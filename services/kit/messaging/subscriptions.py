@@ -57,7 +57,8 @@ class Subscriptions(Generic[U]):
         other = Subscriptions[U](
             queue, owner=self._owner, transactional=self._transactional, partitions=partitions
         )
-        other._handlers, other._grouped = self._handlers, self._grouped
+        other._handlers = self._handlers
+        other._grouped = self._grouped
         self._besides.append(other)
         return other
 
@@ -139,13 +140,15 @@ class Subscriptions(Generic[U]):
     ) -> list[Consumer]:
         """Return a consumer per physical queue; see `Consumer` for what each is given."""
         grouped = dict.fromkeys(self._grouped, group_commit) if group_commit is not None else {}
-        handlers, owner = self.handlers(use_cases), self._owner
+        handlers = self.handlers(use_cases)
+        owner = self._owner
 
         def consumer(queue: Queue, name: str) -> Consumer:
             handler = self._batch_handlers.get(name)
             if handler is not None and inbox is not None and transaction is not None:
                 # Outside of the group commit, a batch would be the rival of grouped messages.
-                commit, handle = group_commit or transaction, functools.partial(handler, use_cases)
+                commit = group_commit or transaction
+                handle = functools.partial(handler, use_cases)
                 batches = Batches(queue.messages, handle, inbox, commit)
                 return BatchConsumer(broker, name, handlers, batches, service=owner)
             return Consumer(

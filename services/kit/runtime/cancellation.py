@@ -49,7 +49,8 @@ async def timeout_excluding_pauses(seconds: float) -> AsyncIterator[None]:
     Raises:
         TimeoutError: the block took longer; it was cancelled.
     """
-    loop, step = asyncio.get_running_loop(), seconds / TIMEOUT_TICKS
+    loop = asyncio.get_running_loop()
+    step = seconds / TIMEOUT_TICKS
     timer: asyncio.TimerHandle
 
     def tick(left: int) -> None:

@@ -19,7 +19,8 @@ import httpx
 from services.kit import tracing
 
 # As httpx has them by default.
-MAX_CONNECTIONS, MAX_IDLE = 100, 20
+MAX_CONNECTIONS = 100
+MAX_IDLE = 20
 
 _Origin = tuple[str, bytes]
 # It serves one call at a time, so its own pool never has a queue or a second connection.
@@ -62,7 +63,8 @@ class _PublicTrust(ssl.SSLContext):
 
     def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
         if not self._is_loaded:
-            file, folder = os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")
+            file = os.environ.get("SSL_CERT_FILE")
+            folder = os.environ.get("SSL_CERT_DIR")
             if folder and not file:
                 self.load_verify_locations(capath=folder)
             else:
@@ -133,7 +135,8 @@ class _Body(httpx.AsyncByteStream):
     """A response's body, which releases its connection when httpx closes it."""
 
     def __init__(self, stream: httpx.AsyncByteStream, release: Callable[..., None]) -> None:
-        self._stream, self._release = stream, release
+        self._stream = stream
+        self._release = release
         self._is_read = False
 
     async def __aiter__(self) -> AsyncIterator[bytes]:

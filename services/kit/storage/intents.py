@@ -171,7 +171,9 @@ class Sweeper:
     async def _recover(self, row: Document) -> bool:
         if not await self._intents.lock(row):
             return False
-        kind, subject, recovered = row["kind"], row["subject"], row.get("recovered", False)
+        kind = row["kind"]
+        subject = row["subject"]
+        recovered = row.get("recovered", False)
         try:
             await self._recovery_handlers[kind](subject, row)
         except Exception:

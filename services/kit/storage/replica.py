@@ -18,7 +18,8 @@ from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.ports import Block, Change
 from services.kit.storage.tombstones import Tombstones
 
-PEOPLE, BLOCKS = "users", "blocks"
+PEOPLE = "users"
+BLOCKS = "blocks"
 # More blocks of one person than anybody makes.
 MAX_BLOCKS = 5_000
 BLOCK_INDEXES: Indexes = {BLOCKS: [IndexModel("blockerId"), IndexModel("blockedId")]}
@@ -104,7 +105,8 @@ class MongoReplica(Generic[T]):
         newest = {copy[0]: copy for copy in sorted(copies, key=itemgetter(2))}
         rows = self._rows.find({"_id": {"$in": list(newest)}}, session=mongo.session())
         stored = {row["_id"]: row async for row in rows.limit(len(newest))}
-        changes, writes = [], []
+        changes = []
+        writes = []
         for key, value, version in newest.values():
             row = stored.get(key)
             if row is None or row["version"] <= version:

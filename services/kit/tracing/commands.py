@@ -23,7 +23,8 @@ class Commands(CommandListener):
 
     def started(self, event: CommandStartedEvent) -> None:
         """Begin a span if there is a trace around the caller."""
-        name, command = event.command_name, event.command
+        name = event.command_name
+        command = event.command
         attributes: dict[str, str | int] = {
             "db.system.name": "mongodb",
             "db.namespace": event.database_name,

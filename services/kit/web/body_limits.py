@@ -141,7 +141,8 @@ class LimitedBody:
         """
         if not self.pending or (self._asks_first and not self._size):
             return
-        started, size = asyncio.get_running_loop().time(), 0
+        started = asyncio.get_running_loop().time()
+        size = 0
         with contextlib.suppress(TimeoutError):
             while self.pending and size < DRAIN_BYTES:
                 allowed = min(DRAIN_GRACE + size / DRAIN_BYTES_PER_SECOND, DRAIN_SECONDS)

@@ -173,7 +173,8 @@ def _refused_field(error: HTTPException) -> tuple[str | None, str]:
 
 def _refused(item: dict[str, object]) -> tuple[str, str]:
     """Return a field's name and what was expected of it; ``body`` is a body as a whole."""
-    key, words = str(item.get("key", _BODY)), str(item["message"])
+    key = str(item.get("key", _BODY))
+    words = str(item["message"])
     if (missing := validation_messages.missing_field(words)) is not None:
         return missing if key == _BODY else f"{key}.{missing}", "is required"
     if words == _NO_BODY:

@@ -44,7 +44,8 @@ METHODS = frozenset({"GET", "POST", "PUT", "DELETE", "PATCH", "HEAD"})
 QUIET_ROUTES = frozenset(
     {"/health", "/health/live", "/health/ready", "/health/serving", "/metrics"}
 )
-FIRST_ERROR, FIRST_FAILURE = 400, 500
+FIRST_ERROR = 400
+FIRST_FAILURE = 500
 NOTABLE_PER_SECOND = 50
 SLOW_SECONDS = 0.5
 # Of path and query together. Taken apart they take up to 45 times as much.

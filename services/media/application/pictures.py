@@ -42,7 +42,8 @@ class PictureUseCases:
             wanted = domain.readable(path)
             found = await read(wanted)
         except NotFoundError:
-            wanted, found = "", None
+            wanted = ""
+            found = None
         if found is not None:
             return found, False
         default = await read(domain.fallback(wanted))

@@ -37,7 +37,8 @@ NICE_LEVEL = 5
 # Of a variant's height to its width: a strip of 16,000 rows takes longer than a worker is given.
 MAX_ASPECT = 4
 # Above this, AVIF is encoded as fast as can be, for the same reason.
-LARGE_PIXELS, FASTEST = 4_000_000, 10
+LARGE_PIXELS = 4_000_000
+FASTEST = 10
 *_FIRST, _LAST = sorted(domain.FORMATS)
 EXPECTED = f"file: expected an {', '.join(_FIRST)} or {_LAST} picture"
 SRGB = ImageCms.createProfile("sRGB")

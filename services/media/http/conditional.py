@@ -77,9 +77,11 @@ def _part(wanted: str, size: int) -> ConditionalResult:
         return ConditionalResult(HTTPStatus.OK)
     first, last = match.groups()
     if not first:
-        start, end = max(size - int(last), 0), size
+        start = max(size - int(last), 0)
+        end = size
     else:
-        start, end = int(first), size if not last else min(int(last) + 1, size)
+        start = int(first)
+        end = size if not last else min(int(last) + 1, size)
         if last and int(last) < int(first):
             return ConditionalResult(HTTPStatus.OK)
     if start >= end:

@@ -248,7 +248,8 @@ async def _write(
 ) -> Written:
     caller.check_service()
     belongs_to = domain.owner(*place)
-    content, name = data.file.file, data.file.filename
+    content = data.file.file
+    name = data.file.filename
     return Written(await pictures.write(belongs_to, name, content, replace=replace))  # type: ignore[arg-type]
 
 

@@ -18,9 +18,11 @@ class LikeUseCases(Ports):
         named = {name for message, _ in batch for name in (message.user_id, message.event_id)}
         named |= {message.creator_id for message, _ in batch if isinstance(message, LikeCreated)}
         gone = {NOBODY, *await self.interests.deleted(*named)}
-        copies, likes = [], []
+        copies = []
+        likes = []
         for message, version in batch:
-            user_id, event_id = message.user_id, message.event_id
+            user_id = message.user_id
+            event_id = message.event_id
             creator_id = message.creator_id if isinstance(message, LikeCreated) else None
             # Who makes a night needs no news of it.
             if user_id in gone or event_id in gone or user_id == creator_id:
@@ -66,7 +68,8 @@ class LikeUseCases(Ports):
         counts = await self.interests.count_liked({like.user_id for like in likes})
         pairs = {(like.user_id, like.creator_id) for like in likes}
         often = {":".join(pair): pair for pair in pairs if counts.get(pair, 0) >= LIKED_OFTEN}
-        follows, now = await self.interests.get_many(list(often)), self.clock()
+        follows = await self.interests.get_many(list(often))
+        now = self.clock()
         new = [pair for key, pair in often.items() if key not in follows or not follows[key].active]
         apart = [{one.blocker_id, one.blocked_id} for one in await self.blocks.among(new)]
         return [

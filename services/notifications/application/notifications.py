@@ -145,7 +145,8 @@ def _first_groups(found: Sequence[Notification], limit: int) -> Sequence[Notific
 
 def _grouped(found: Sequence[Notification]) -> Sequence[tuple[Notification, int]]:
     """Return the newest of each group, in their order, and how many more there are in it."""
-    counted, newest = Counter(one.group for one in found), dict[str, Notification]()
+    counted = Counter(one.group for one in found)
+    newest = dict[str, Notification]()
     for one in found:
         newest.setdefault(one.group, one)
     return [(one, counted[group] - 1) for group, one in newest.items()]

@@ -305,7 +305,8 @@ def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
         lines[-1] = said(MORE, language).format(count=len(items) - MAX_LINES + 1)
     several = said(SEVERAL, language).format(count=len(items))
     subject = lines[0] if len(lines) == 1 else several
-    opens, stops = said(OPEN, language), said(STOP, language)
+    opens = said(OPEN, language)
+    stops = said(STOP, language)
     about = {item.metadata.get("eventId") for item in items}
     if len(about) == 1 and items[0].event is not None:
         app = f"{app}{_known(language)}/events/{about.pop()}"

@@ -33,7 +33,8 @@ ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 RECORD_BYTES = 4_096
 SEND_SECONDS = 10.0
 # For how long a service keeps news for a device that is off, and how long a signature counts.
-KEPT_SECONDS, SIGNED_SECONDS = 86_400, 43_200
+KEPT_SECONDS = 86_400
+SIGNED_SECONDS = 43_200
 GONE = frozenset({httpx.codes.NOT_FOUND, httpx.codes.GONE})
 # No other address is ever called: whoever subscribes could name one inside the cluster.
 SERVICES = (
@@ -130,7 +131,8 @@ def encrypted(
     Raises:
         ValueError: the device's public key is none.
     """
-    device, ours = _bytes(subscription.p256dh), _point(key)
+    device = _bytes(subscription.p256dh)
+    ours = _point(key)
     shared = key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(CURVE, device))
     secret = _derived(shared, _bytes(subscription.auth), b"WebPush: info\0" + device + ours, 32)
     content_key = _derived(secret, salt, b"Content-Encoding: aes128gcm\0", 16)

@@ -25,7 +25,8 @@ from services.notifications.http.schemas import (
     PreferencesView,
 )
 
-DEFAULT_LIMIT, MAX_LIMIT = 20, 100
+DEFAULT_LIMIT = 20
+MAX_LIMIT = 100
 FLAGS = {"": False, "false": False, "true": True}
 # A logout token has about a thousand; anybody can send one.
 MAX_LOGOUT_BYTES = 16_000
@@ -138,7 +139,8 @@ class NewerController(Controller):
     ) -> NewerPage:
         """Return them newest first; `before` the number at which a page ended, the next one."""
         size = paging.whole("limit", limit, DEFAULT_LIMIT, 1, MAX_LIMIT)
-        number, together = paging.whole("before", before, 0, 1) or None, _flag("grouped", grouped)
+        number = paging.whole("before", before, 0, 1) or None
+        together = _flag("grouped", grouped)
         return schemas.newer(await notifications.newer(caller, number, size, grouped=together))
 
     @put(

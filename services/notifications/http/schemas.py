@@ -21,7 +21,8 @@ from services.notifications.domain import (
     Subscription,
 )
 
-MAX_URL, MAX_LANGUAGE = 2_048, 20
+MAX_URL = 2_048
+MAX_LANGUAGE = 20
 
 
 class NotificationView(View, frozen=True, kw_only=True):

@@ -12,7 +12,9 @@ from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import MongoReplica
 from services.notifications.domain import Announcement, Event, Interest, Kind
 
-INTERESTS, EVENTS, ANNOUNCEMENTS = "interests", "events", "announcements"
+INTERESTS = "interests"
+EVENTS = "events"
+ANNOUNCEMENTS = "announcements"
 # More than anybody follows and likes.
 MAX_SUBJECTS = 10_000
 # More nights than begin within hours.
@@ -131,7 +133,8 @@ class MongoAnnouncements:
 
     async def stop(self, kind: Kind, *about: str) -> None:
         """Tell nobody else what is of a kind and about these; it is not made again either."""
-        query, change = {"about": about, "type": kind}, {"$unset": {"pending": ""}}
+        query = {"about": about, "type": kind}
+        change = {"$unset": {"pending": ""}}
         await self._rows.update_many(query, change, session=mongo.session())
 
     async def is_pending(self, subject_id: str) -> bool:

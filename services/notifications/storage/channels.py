@@ -49,7 +49,8 @@ class MongoRecipients:
 
     async def claim(self) -> Recipient | None:
         """Return somebody to whom news is due; nobody else gets them while it is sent."""
-        now, channel = self._clock(), self._channel
+        now = self._clock()
+        channel = self._channel
         # Each is named, so that the index skips who is not due; news during a claim ends with none.
         priority = {f"{channel}.priority": {"$in": [None, 0, *PRIORITIES.values()]}}
         due = [{**priority, f"{channel}.{field}": {"$lte": now}} for field in ("at", "retryAt")]
@@ -112,7 +113,8 @@ def preferences(reader: Document) -> Preferences:
 
 def woken(reader: Document, chosen: Preferences, now: datetime) -> Document:
     """Return how a reader's document changes by wishes that let waiting news go sooner."""
-    waits_until, awake = preferences(reader).awake(now), chosen.awake(now)
+    waits_until = preferences(reader).awake(now)
+    awake = chosen.awake(now)
     # With its pause, so that switching quiet hours on and off brings no more mails than news does.
     earliest = {"mail": max(awake, now + MAIL_PAUSE), "push": awake}
     due = {
@@ -133,7 +135,8 @@ def caught_up(reader: Document) -> Document:
 
 def counted(reader: Document, news: Notification, now: datetime) -> Document:
     """Return how a reader's document changes by news: one more, due by each channel they have."""
-    chosen, mailed_at = preferences(reader), reader.get("mail", {}).get("sentAt")
+    chosen = preferences(reader)
+    mailed_at = reader.get("mail", {}).get("sentAt")
     due: Document = {}
     for channel, at in chosen.due(news.type, now, mailed_at).items():
         if channel == "mail" or reader.get("hasDevices"):

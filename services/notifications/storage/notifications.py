@@ -40,7 +40,10 @@ COLLECTION = "notifications"
 # One document for each pair of users who have a conversation.
 PARTNERS = "partners"
 MAX_PARTNERS = 10_000
-REMOVALS, BOOKMARKS, ENDED, LOCKS = "removals", "bookmarks", "ended_sessions", "locks"
+REMOVALS = "removals"
+BOOKMARKS = "bookmarks"
+ENDED = "ended_sessions"
+LOCKS = "locks"
 # For so long after its last sign of life, a page of an older client goes on where it was.
 ABSENCE = timedelta(seconds=30)
 # Longer than any token of a session lives that ended.
@@ -99,7 +102,8 @@ class MongoNotifications:
         # What is written is told of by one message, which the inbox lets in once.
         known = set(await self._find_known([one.id for one in news if one.type not in CHAT]))
         readers = dict(await self._find_readers([one.user_id for one in news]))
-        numbered, counts = [], []
+        numbered = []
+        counts = []
         for one in news:
             reader = readers.setdefault(one.user_id, {})
             if one.id not in known and one.type not in channels.preferences(reader).muted:
@@ -313,7 +317,8 @@ class MongoNotifications:
         goes on after it.
         """
         if await self._remove_some(about) == BATCH:
-            rest, session = {"_id": about}, mongo.session()
+            rest = {"_id": about}
+            session = mongo.session()
             await self._removals.update_one(rest, {"$set": rest}, upsert=True, session=session)
 
     async def lock(self, kind: Kind) -> None:

@@ -273,7 +273,8 @@ class CheckoutUseCases(PaymentUseCases):
         if await self.users.is_deleted(wanted.user_id):
             raise NotFoundError("userId: no such user")
         first = next(iter(types.values()))
-        user, now = await self.users.get(wanted.user_id) or User(), self.clock()
+        user = await self.users.get(wanted.user_id) or User()
+        now = self.clock()
         tickets = [
             _ticket(item, types[item.type_id].name, types[item.type_id].price_at(now))
             for item in wanted.items

@@ -92,7 +92,8 @@ class SalesUseCases(Ports):
         """
         event = await self.event(event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        types, ordered_in = await self.types.every(event_id), await self.orders.currency(event_id)
+        types = await self.types.every(event_id)
+        ordered_in = await self.orders.currency(event_id)
         return Sales(
             currency=ordered_in or currency_of(types),
             types=types,

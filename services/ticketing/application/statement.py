@@ -94,7 +94,9 @@ class _Tally:
     unpaid: int = 0
 
     def add(self, order: Order) -> None:
-        (held, sold), paid, total = places(order.tickets), order.payment, order.total
+        (held, sold) = places(order.tickets)
+        paid = order.payment
+        total = order.total
         self.held.update(held)
         self.sold.update(sold)
         self.currencies.add(order.currency)

@@ -314,7 +314,8 @@ class TicketTypeUseCases(Ports):
         Raises:
             InvalidError: no currency that can be sold in.
         """
-        code, ranges = money.currency(currency), []
+        code = money.currency(currency)
+        ranges = []
         if least is not None or most is not None:
             ranges = list(self.rates.ranges(least or 0, most, code))
         found = await self.types.events_priced(ranges, asked)

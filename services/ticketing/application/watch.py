@@ -58,7 +58,8 @@ class SaleWatch(StatementUseCases):
 
     async def look(self) -> int:
         """Look once, and return how many problems there are."""
-        now, is_whole = self.clock(), True
+        now = self.clock()
+        is_whole = True
         recent = await self.ledger.recent_events(now - RECENT, MAX_EVENTS)
         for event_id in {*recent, *sorted(self._unbalanced)[:MAX_EVENTS]}:
             try:

@@ -95,7 +95,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def honours(self, ordered_at: datetime, now: datetime) -> bool:
         """Tell whether money that comes now still buys the tickets of an order."""
         is_called_off = self.refunded_at is not None and ordered_at <= self.refunded_at
-        start, end = begins(self), datetime.fromisoformat(self.end_date) if self.end_date else None
+        start = begins(self)
+        end = datetime.fromisoformat(self.end_date) if self.end_date else None
         is_past = start and nights.end_of(start, end, self.time_zone) <= now.replace(tzinfo=None)
         return self.status != "CANCELLED" and not is_called_off and not is_past
 

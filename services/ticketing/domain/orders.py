@@ -456,5 +456,6 @@ def balances(order: Order | None) -> Mapping[str, int]:
 
 def bookings(before: Order | None, changed: Order) -> Mapping[str, int]:
     """Return what a change of an order moves between accounts; nothing where it moves nothing."""
-    old, new = balances(before), balances(changed)
+    old = balances(before)
+    new = balances(changed)
     return {account: new[account] - old[account] for account in new if new[account] != old[account]}

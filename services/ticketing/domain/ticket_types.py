@@ -13,7 +13,8 @@ from services.ticketing.domain.money import DEFAULT_CURRENCY
 
 # The names that existing clients offer; any other may be given, too.
 KNOWN_NAMES: Final = ("STANDARD", "VIP")
-MAX_NAME, MAX_DESCRIPTION = 60, 1_000
+MAX_NAME = 60
+MAX_DESCRIPTION = 1_000
 MAX_QUANTITY: Final = 1_000_000
 MAX_PHASES: Final = 10
 MAX_TYPES: Final = 50

@@ -40,7 +40,8 @@ NAMES: Final = {
     "passTypeIdentifier": NameOID.USER_ID,
     "teamIdentifier": NameOID.ORGANIZATIONAL_UNIT_NAME,
 }
-NIGHT, AMBER = (23, 19, 41), (255, 180, 84)
+NIGHT = (23, 19, 41)
+AMBER = (255, 180, 84)
 # In points; the larger ones are for screens with more pixels.
 ICONS: Final = {"icon.png": 29, "icon@2x.png": 58, "icon@3x.png": 87}
 DETACHED: Final = (pkcs7.PKCS7Options.DetachedSignature, pkcs7.PKCS7Options.Binary)
@@ -74,7 +75,8 @@ class AppleWallet:
         (self._certificate, *self._issuers), self._key = signer
         CERTIFICATE_ENDS.labels("wallet").set(self._certificate.not_valid_after_utc.timestamp())
         self._names = {field: _name(self._certificate, oid) for field, oid in NAMES.items()}
-        self._simulated, self._icons = simulated, _icons()
+        self._simulated = simulated
+        self._icons = _icons()
 
     async def package(self, ticket: Printed, language: str) -> bytes:
         """Return a pass: a ZIP archive with its texts, its pictures and its signature.
@@ -131,7 +133,8 @@ def _name(certificate: x509.Certificate, oid: x509.ObjectIdentifier) -> str:
 
 
 def _texts(one: Printed, language: str, *, simulated: bool) -> dict[str, Any]:
-    words, ticket = WORDS[language], one.ticket
+    words = WORDS[language]
+    ticket = one.ticket
     begin = begins(one.event)
     back = [("price", words["price"], price(one, language)), ("ticket", words["ticket"], ticket.id)]
     if simulated or was_simulated(one):

@@ -25,7 +25,8 @@ class HttpNewEvents:
 
     def __init__(self, url: str, context: DatabaseContext) -> None:
         self._url = f"{url.rstrip('/')}{new_event.PATH}"
-        self._tokens, self._client = context.tokens, context.client
+        self._tokens = context.tokens
+        self._client = context.client
 
     async def get(self, event_id: str) -> Event | None:
         """Return an event, ``None`` if there is none.

@@ -39,7 +39,8 @@ FIRST_SYMBOL: Final = "\u2190"
 # Of the plane that has all living scripts.
 LAST_COMMON: Final = "\uffff"
 # typst keeps what it laid out for ten more compilations, up to a megabyte for each page.
-KEPT_COMPILATIONS, MAX_KEPT_PAGES = 10, 10
+KEPT_COMPILATIONS = 10
+MAX_KEPT_PAGES = 10
 
 
 class Typesetter:
@@ -62,7 +63,8 @@ class Typesetter:
         return printed
 
     def _data(self, tickets: Sequence[Printed], language: str) -> dict[str, Any]:
-        words, is_simulated = WORDS[language], self._simulated or any(map(was_simulated, tickets))
+        words = WORDS[language]
+        is_simulated = self._simulated or any(map(was_simulated, tickets))
         return {
             "title": f"{title(tickets[0])} - {words['ticket']}",
             "language": language,
@@ -108,7 +110,9 @@ def _bytes(compiled: Any) -> bytes:
 
 
 def _page(one: Printed, language: str) -> dict[str, Any]:
-    words, order, ticket = WORDS[language], one.order, one.ticket
+    words = WORDS[language]
+    order = one.order
+    ticket = one.ticket
     bought = order.created_at.astimezone(ZoneInfo(one.event.time_zone or "UTC"))
     return {
         "title": title(one),

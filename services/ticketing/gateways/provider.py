@@ -35,7 +35,8 @@ def provider(settings: TicketingSettings) -> StripePayments | None:
     """
     if settings.payments_provider == "none":
         return None
-    key, is_simulated = settings.payments_secret_key, settings.payments_provider == "simulated"
+    key = settings.payments_secret_key
+    is_simulated = settings.payments_provider == "simulated"
     if not key or not settings.payments_webhook_secret:
         raise SettingsError("PAYMENTS_SECRET_KEY, PAYMENTS_WEBHOOK_SECRET: expected both")
     if is_simulated and (key.startswith(LIVE_KEYS) or not settings.payments_url):

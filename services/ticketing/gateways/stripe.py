@@ -83,7 +83,9 @@ class StripePayments:
     """
 
     def __init__(self, secret_key: str, webhook_secret: str, url: str = "") -> None:
-        self._secret_key, self._webhook_secret, self._url = secret_key, webhook_secret, url
+        self._secret_key = secret_key
+        self._webhook_secret = webhook_secret
+        self._url = url
         self._opened = contextlib.AsyncExitStack()
         self._has_failed = False
 
@@ -262,7 +264,8 @@ def _report_failed_refund(order_id: str, reason: str | None) -> None:
 def _session(order: Order, cancel_url: str) -> Any:
     """Return what a page is made from; the same order has the same, or its key would be refused."""
     lines = Counter((ticket.type_name, ticket.price) for ticket in order.tickets)
-    checkout, metadata = order.checkout, {"orderId": order.id}
+    checkout = order.checkout
+    metadata = {"orderId": order.id}
     session: dict[str, Any] = {
         "mode": "payment",
         "line_items": [
@@ -292,7 +295,8 @@ def _session(order: Order, cancel_url: str) -> Any:
 
 
 def _news(event: Any) -> News | None:
-    kind, resource = event["type"], event["data"]["object"]
+    kind = event["type"]
+    resource = event["data"]["object"]
     if kind in SESSIONS:
         payment = _payment(resource)
         if kind == "checkout.session.async_payment_failed":

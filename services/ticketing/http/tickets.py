@@ -343,7 +343,8 @@ class UserController(Controller):
         offset: Number = None,
     ) -> IdPage:
         """Return ids of the events that they have tickets of, by date."""
-        asked, wanted = window(limit, offset), choice("status", status, STATUSES)
+        asked = window(limit, offset)
+        wanted = choice("status", status, STATUSES)
         newest = choice("order", order, ("asc", "desc")) == "desc"
         found, total = await tickets.event_ids(caller, user_id, wanted, asked, newest=newest)
         return IdPage.of(counted(found, asked, total), str, total_items=total)

@@ -38,8 +38,10 @@ class MongoEvents(MongoReplica[Event]):
 
     async def forget_user(self, user_id: str) -> Collection[str]:
         """Take somebody's name off their events and return the cancelled ones that they made."""
-        session, nobody = mongo.session(), {"$set": {"creatorId": NOBODY}}
-        made, helped = {"creatorId": user_id}, {"collaboratorIds": user_id}
+        session = mongo.session()
+        nobody = {"$set": {"creatorId": NOBODY}}
+        made = {"creatorId": user_id}
+        helped = {"collaboratorIds": user_id}
         rows = self._rows.find({**made, "status": "CANCELLED"}, {"_id": 1}, session=session)
         found = write_budget.take([row["_id"] async for row in rows], write_budget.ROUND_TRIPS)
         await self._rows.update_many({"_id": {"$in": found}}, nobody, session=session)

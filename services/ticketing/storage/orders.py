@@ -111,7 +111,8 @@ class MongoOrders:
         if (group := mongo.shared()) is not None:
             # The orders that `of_buyer` has read for this group are now out of date.
             group.pop(_stored_key(order.event_id), None)
-        query, session = {"_id": order.id}, mongo.session()
+        query = {"_id": order.id}
+        session = mongo.session()
         if order.payable:
             await self._rows.update_one(query, _keeping_claim(order), session=session)
         else:
@@ -309,7 +310,8 @@ class MongoOrders:
 
     async def forget_user(self, user_id: str) -> int:
         """Take somebody's name off their orders, end unpaid ones, and return how many there are."""
-        unpaid, now = {"userId": user_id, "status": "PENDING"}, {"$set": {"dueAt": AT_ONCE}}
+        unpaid = {"userId": user_id, "status": "PENDING"}
+        now = {"$set": {"dueAt": AT_ONCE}}
         await self._rows.update_many(unpaid, now, session=mongo.session())
         nameless = {"$set": {"userId": NOBODY, "tickets.$[].attendeeName": ""}}
         return await mongo.update_within_budget(self._rows, {"userId": user_id}, nameless)

@@ -167,7 +167,8 @@ class MongoTicketTypes:
 
     async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
         """Have all good tickets of some types taken back and paid back, in the background."""
-        query, change = {"_id": {"$in": list(type_ids)}}, {"$set": {"closing": ticket_status}}
+        query = {"_id": {"$in": list(type_ids)}}
+        change = {"$set": {"closing": ticket_status}}
         await self._rows.update_many(query, change, session=mongo.session())
 
     async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:

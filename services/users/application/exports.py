@@ -14,7 +14,8 @@ from services.users.application.ports import Accounts, Users
 from services.users.application.profiles import check_session
 
 # Together less than the gateway waits for.
-WAIT_SECONDS, MAKE_SECONDS = 5.0, 23.0
+WAIT_SECONDS = 5.0
+MAKE_SECONDS = 23.0
 MAX_CONCURRENT = 2
 MAX_FILES = 5_000
 KEPT_BY_KEYCLOAK = {
@@ -155,7 +156,8 @@ class Exports:
         yield Section(name="account", about="Your account and your public profile.")
         user = await self._users.get(user_id)
         if user is not None:
-            account, profile = user.account, user.profile
+            account = user.account
+            profile = user.profile
             born = account.birth_date
             yield Item(
                 {

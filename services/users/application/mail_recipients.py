@@ -21,7 +21,8 @@ class Contacts:
             NotFoundError: there is no such user.
             UnavailableError: Keycloak does not answer.
         """
-        user, account = await self.users.get(user_id), await self.accounts.by_user_id(user_id)
+        user = await self.users.get(user_id)
+        account = await self.accounts.by_user_id(user_id)
         if user is None or account is None:
             raise NotFoundError("no such user")
         return Contact(account.email, account.is_verified, user.account.language)

@@ -55,7 +55,8 @@ class Addresses(msgspec.Struct, frozen=True):
 
     def public_profile(self, user: User) -> dict[str, object]:
         """Return the public fields of a user, as its messages carry them."""
-        account, profile = user.account, user.profile
+        account = user.account
+        profile = user.profile
         fields: dict[str, object] = msgspec.to_builtins(
             UserProfile(
                 id=user.id,

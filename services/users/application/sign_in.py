@@ -124,7 +124,8 @@ class SignInUseCases:
         return user, None
 
     async def _own_sign_in(self, registration: Registration, device: Device) -> Tokens:
-        username, password = registration.username, registration.password
+        username = registration.username
+        password = registration.password
         try:
             return await self.accounts.sign_in(username, password, device=device)
         except UnauthenticatedError as error:
@@ -134,7 +135,8 @@ class SignInUseCases:
         self, registration: Registration, device: Device, cause: Exception
     ) -> tuple[User, Tokens]:
         """Complete a registration that died before its profile was stored, for its owner only."""
-        taken, username = _taken(str(cause)), registration.username
+        taken = _taken(str(cause))
+        username = registration.username
         if await self.users.by_sign_in(domain.sign_in_name(username)) is not None:
             raise taken from cause
         try:

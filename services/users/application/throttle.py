@@ -18,7 +18,8 @@ import msgspec
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
 from services.users.application.fair_turns import FairTurns
 
-VERIFICATION, RESET = "verification", "reset"
+VERIFICATION = "verification"
+RESET = "reset"
 MAILS_TO_TARGET = 3
 MAILS_FROM_ADDRESS = 30
 

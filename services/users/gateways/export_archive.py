@@ -96,7 +96,8 @@ class ZipArchive:
         """Add a picture under its key, or note that it is not there."""
         if not _KEY.fullmatch(file.key):
             raise UnavailableError("a service names a picture that cannot be one")
-        name, size = f"pictures/{file.key}", 0
+        name = f"pictures/{file.key}"
+        size = 0
         if content is not None:
             info = zipfile.ZipInfo(name, date_time=utc_now().timetuple()[:6])
             with self._zip.open(info, "w") as out:
@@ -187,7 +188,8 @@ class ZipArchive:
 
 
 def _opening(section: Section) -> bytes:
-    name, about = _json(section.name), _json(section.about)
+    name = _json(section.name)
+    about = _json(section.about)
     return b'\n{"name": ' + name + b', "about": ' + about + b', "items": ['
 
 

@@ -424,9 +424,11 @@ async def _checked_input(call: Awaitable[object]) -> Any:
         if error.response_code == httpx.codes.CONFLICT:
             raise AlreadyRegisteredError("the username or the e-mail address is taken") from error
         body = _error_body(error)
-        field, words = body.get("field"), _words(error)
+        field = body.get("field")
+        words = _words(error)
         if str(body.get("error", "")).startswith(WEAK):
-            field, words = "password", words.removeprefix("Invalid password: ")
+            field = "password"
+            words = words.removeprefix("Invalid password: ")
         if " " not in words:  # one of Keycloak's inner codes, which say nothing to people
             words = REFUSED.get(str(field), "this value is not allowed")
         raise InvalidError(f"{field}: {words}" if field else words, field=field) from error

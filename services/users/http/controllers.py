@@ -34,7 +34,8 @@ from services.users.http.schemas import (
 # More than a picture, so that one that is too large is refused by its field.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 PICTURE_LIMIT = file_limit(MAX_PICTURE_BYTES)
-SEARCH_DEFAULT, SEARCH_MAX = 10, 20
+SEARCH_DEFAULT = 10
+SEARCH_MAX = 20
 CLIENT_ADDRESS = {"client_address": Provide(provide_client_address, sync_to_thread=False)}
 
 
@@ -88,7 +89,8 @@ class UserController(Controller):
         accounts: NamedDependency[AccountUseCases],
     ) -> None:
         """Replace everything editable; what is absent is removed."""
-        account, profile = data.account, data.profile
+        account = data.account
+        profile = data.profile
         change = Change(
             dark_mode=account.dark_mode,
             language=account.language,

@@ -103,7 +103,8 @@ class Checker:
             database = self._stack.database(service)
             found[f"{service} outbox"] = await database["outbox"].count_documents({"pending": True})
             found[f"{service} intents"] = await database["intents"].count_documents({})
-        users, events = self._stack.database("users"), self._stack.database("events")
+        users = self._stack.database("users")
+        events = self._stack.database("events")
         theirs = {row["messageId"] async for row in users["outbox"].find({}, {"messageId": 1})}
         seen = {row["_id"] async for row in events["inbox"].find({}, {"_id": 1})}
         found["not received"] = len(theirs - seen)
@@ -114,7 +115,8 @@ class Checker:
         return [f"{depth} dead letters in {name}" for name, depth in depths.items() if depth]
 
     async def _stored(self) -> Stored:
-        users, events = self._stack.database("users"), self._stack.database("events")
+        users = self._stack.database("users")
+        events = self._stack.database("events")
         found = Stored(accounts=await self._accounts(), pictures=await self._stack.pictures())
         for service in DATABASES:
             rows = await self._stack.database(service)["outbox"].find({}, {"body": 0}).to_list()
@@ -126,7 +128,8 @@ class Checker:
 
     async def _accounts(self) -> dict[str, str]:
         """Return the realm's accounts: their role by the application's id."""
-        site, realm = self._stack.setup.site, self._stack.setup.resource.spec.identity.realm.name
+        site = self._stack.setup.site
+        realm = self._stack.setup.resource.spec.identity.realm.name
         keys = site.secret("keycloak-admin")
         base = f"http://127.0.0.1:{site.ports['keycloak']}"
         form = {
@@ -182,7 +185,8 @@ class Checker:
         return [f"media did not report on {one}" for one in self._ledger.gone - told]
 
     def _nights(self, stored: Stored) -> list[str]:
-        found, told = [], _by_key(stored.rows, "events")
+        found = []
+        told = _by_key(stored.rows, "events")
         titles = Counter(row["title"] for row in stored.events.values())
         found += [f"doubled: {n} nights {title}" for title, n in titles.items() if n > 1]
         for event_id, night in self._ledger.nights.items():
@@ -254,7 +258,8 @@ def _history(key: str, version: int, rows: list[Document], once: str) -> list[st
 
 
 def _publishing(rows: Sequence[Document], heard: Sequence[Heard]) -> list[str]:
-    stored, said = {row["messageId"] for row in rows}, {one.id for one in heard}
+    stored = {row["messageId"] for row in rows}
+    said = {one.id for one in heard}
     ours = {one.id for one in heard if one.routing_key.partition(".")[0] in {"user", "event"}}
     ours -= {one.id for one in heard if one.routing_key == "user.erased"}
     return [
@@ -307,7 +312,8 @@ def _replica(stored: Stored) -> list[str]:
         for user_id in stored.profiles.keys() ^ stored.organizations.keys()
     ]
     for user_id in stored.profiles.keys() & stored.organizations.keys():
-        mine, copy = stored.profiles[user_id], stored.organizations[user_id]
+        mine = stored.profiles[user_id]
+        copy = stored.organizations[user_id]
         here = (mine["role"], mine["profile"]["name"], mine["version"])
         if (copy["role"], copy["name"], copy["version"]) != here:
             found.append(f"events knows {user_id} otherwise than users")

@@ -17,7 +17,8 @@ from faults.harness.ledger import Acknowledged, Ledger
 from faults.harness.stack import FaultStack
 
 TIMEOUT_SECONDS = 150.0
-INITIAL_BACKOFF, MAX_BACKOFF = 0.2, 2.0
+INITIAL_BACKOFF = 0.2
+MAX_BACKOFF = 2.0
 
 Step = Callable[[], Awaitable[Any]]
 Colour = tuple[int, int, int]
@@ -51,14 +52,16 @@ class Crowd:
 
     async def until_told(self, step: Step) -> Any:
         """Repeat a step until it returns something, as a person would; fail after a while."""
-        deadline, pause = time.monotonic() + TIMEOUT_SECONDS, INITIAL_BACKOFF
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        pause = INITIAL_BACKOFF
         trouble: object = None
         found: Any
         while time.monotonic() < deadline:
             try:
                 found = await step()
             except httpx.HTTPError as error:
-                found, trouble = None, repr(error)
+                found = None
+                trouble = repr(error)
             if isinstance(found, httpx.Response):
                 found, trouble = None, f"{found.status_code} {found.text[:200]}"
             if found is not None:
@@ -94,7 +97,8 @@ class Crowd:
     async def sign_in(self, person: Person) -> Person:
         """Sign somebody in anew."""
         found = await self.until_told(lambda: self._signed_in(person.username))
-        person.access, person.refresh = found["accessToken"], found["refreshToken"]
+        person.access = found["accessToken"]
+        person.refresh = found["refreshToken"]
         return person
 
     async def _signed_in(self, username: str) -> Any:
@@ -110,7 +114,8 @@ class Crowd:
 
     async def publish(self, organizer: Person, planned: Acknowledged | None = None) -> str:
         """Publish a night with a poster; look whether it is there before asking once more."""
-        told, asked = planned or self.plan(organizer), planned is not None
+        told = planned or self.plan(organizer)
+        asked = planned is not None
 
         async def step() -> Any:
             nonlocal asked

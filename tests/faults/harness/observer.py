@@ -94,7 +94,8 @@ class Observer:
 
     async def publish(self, event: Message) -> datetime:
         """Publish an event as a service that does not run here would, and return its moment."""
-        moment, message_id = datetime.now(UTC).replace(microsecond=0), f"told-{uuid.uuid4().hex}"
+        moment = datetime.now(UTC).replace(microsecond=0)
+        message_id = f"told-{uuid.uuid4().hex}"
         told = {"occurred_at": instant_text(moment), "id": message_id, "key": message_id}
         connection = await aio_pika.connect(self.url, timeout=10)
         async with connection, asyncio.timeout(30):

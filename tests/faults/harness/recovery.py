@@ -70,7 +70,8 @@ class Recovery:
         await eventually(all_ready, seconds=60, every=0.1)
 
     async def _served(self) -> None:
-        crowd, person = self._crowd, self._canary
+        crowd = self._crowd
+        person = self._canary
 
         async def ok(service: str, method: str, path: str, **options: object) -> None:
             async def step() -> object:
@@ -83,7 +84,8 @@ class Recovery:
         await crowd.sign_in(person)
         await ok("events", "GET", "/search")
         await ok("media", "GET", "/users/default.png")
-        files, path = {"avatar": ("a.png", painted((1, 2, 3)), "image/png")}, f"/{person.id}/avatar"
+        files = {"avatar": ("a.png", painted((1, 2, 3)), "image/png")}
+        path = f"/{person.id}/avatar"
         await ok("users", "POST", path, files=files, headers=person.auth)
         await ok("users", "DELETE", path, headers=person.auth)
 

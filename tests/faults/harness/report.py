@@ -21,7 +21,9 @@ def lines() -> list[str]:
     """Return every measurement's count, least, median and most, then the notes."""
     found = []
     for what, values in sorted(_measured.items()):
-        least, middle, most = min(values), statistics.median(values), max(values)
+        least = min(values)
+        middle = statistics.median(values)
+        most = max(values)
         spread = f"least {least:6.2f} s  median {middle:6.2f} s  most {most:6.2f} s"
         found.append(f"{what:<58} n={len(values):<3} {spread}")
     return [*found, *_notes]

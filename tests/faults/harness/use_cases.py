@@ -8,7 +8,8 @@ import httpx
 from client import Person
 from faults.harness.load_clients import Crowd, new_name, wish_of
 
-OLD, NEW = (16, 48, 80), (208, 112, 176)
+OLD = (16, 48, 80)
+NEW = (208, 112, 176)
 CLOSE = 12
 
 Colour = tuple[int, int, int]
@@ -162,7 +163,8 @@ def writing_a_message(crowd: Crowd) -> Begin:
     """To an organization, for the first time."""
 
     async def begin() -> Run:
-        organizer, member = await crowd.organizer(), await crowd.register("member")
+        organizer = await crowd.organizer()
+        member = await crowd.register("member")
         path = f"/users/{member.id}/conversations"
         headers = {**member.auth, "Idempotency-Key": "first"}
         body = {"recipientId": organizer.id, "content": "Ci sono tavoli?"}

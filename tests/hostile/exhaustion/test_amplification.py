@@ -122,7 +122,8 @@ def variations(options: Document, operation: Document, named: Document) -> Itera
 @pytest.mark.long
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
 async def test_no_header_parameter_or_field_takes_long(product: Client, service: str) -> None:
-    scene, tried = await Scene.of(product), 0
+    scene = await Scene.of(product)
+    tried = 0
     document = (await product.http.get(f"{product.servers.url(service)}/openapi.json")).json()
     for route, (caller, case) in allowed().items():
         context, method, path = route.split(" ")

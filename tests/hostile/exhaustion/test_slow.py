@@ -43,7 +43,8 @@ async def served(endpoint: Endpoint) -> Answer:
 
 def slow_ones(endpoint: Endpoint, seconds: float) -> dict[str, "asyncio.Task[Answer]"]:
     start = asyncio.create_task
-    long, chunked = endpoint.head("POST /login", *LONG), endpoint.head("POST /login", *CHUNKED)
+    long = endpoint.head("POST /login", *LONG)
+    chunked = endpoint.head("POST /login", *CHUNKED)
     upload = endpoint.head("POST /x/avatar", "Content-Length: 5000000")
     return {
         "stalls": start(endpoint.send(long, b"{", seconds=seconds)),

@@ -66,7 +66,9 @@ def keycloak(http: httpx.AsyncClient, folder: str = "") -> Keycloak:
 async def test_a_refused_client_is_an_outage_and_never_a_wrong_password(
     realm: Realm, http: httpx.AsyncClient, status: int, error: str
 ) -> None:
-    realm.secret, realm.status, realm.error = "renewed", status, error
+    realm.secret = "renewed"
+    realm.status = status
+    realm.error = error
     accounts = keycloak(http)
     with pytest.raises(UnavailableError):
         await accounts.sign_in("anna", "right")

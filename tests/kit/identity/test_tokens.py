@@ -192,7 +192,8 @@ async def test_whatever_the_header_says_it_is_a_refusal(
     head: dict[str, Any],
     known: bool,  # noqa: FBT001 - drawn by hypothesis
 ) -> None:
-    clock, realm = Time(), Realm()
+    clock = Time()
+    realm = Realm()
     async with httpx.AsyncClient(transport=realm) as client:
         checked = TokenVerifier(
             SigningKeys("http://k/realms/r", client, clock), issuer=ISSUER, audience="eventonight"

@@ -177,7 +177,8 @@ async def test_dead_letters_and_the_time_that_messages_took_are_told(broker: Bro
     async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="telling")):
         await seen.count(1)
         await eventually(told)
-    name, service = "eventonight_message_delivery_seconds_count", {"service": "telling"}
+    name = "eventonight_message_delivery_seconds_count"
+    service = {"service": "telling"}
     assert REGISTRY.get_sample_value(name, service) == 1
 
 
@@ -202,7 +203,8 @@ async def test_a_dead_letter_stays_until_a_queue_takes_it(
     await send(broker, "x")
     async with consuming(Consumer(broker, QUEUE, {}, service="t")):
         await eventually(lambda: dlq.depth(broker, QUEUE))
-    queue, seen = f"queues/{vhost.rpartition('/')[2]}/{QUEUE}", Seen()
+    queue = f"queues/{vhost.rpartition('/')[2]}/{QUEUE}"
+    seen = Seen()
     async with await servers.rabbitmq() as admin:
         (await admin.delete(queue)).raise_for_status()
         with pytest.raises(UnavailableError, match="stay where they are"):
@@ -318,7 +320,8 @@ async def counts(database: Mongo, last: str) -> dict[str, int]:
 async def test_batches_share_transactions_and_a_repeated_message_has_one_effect(
     broker: Broker, database: Mongo
 ) -> None:
-    names, sizes = [str(n) for n in range(150)], list[int]()
+    names = [str(n) for n in range(150)]
+    sizes = list[int]()
     await asyncio.gather(*(send(broker, name) for name in (*sorted(names * 2), *names)))
     await send(broker, "last")
     async with consuming(batch_consumer(broker, database, sizes)):
@@ -377,7 +380,8 @@ async def counted(database: Mongo, name: str, process: asyncio.subprocess.Proces
 async def test_a_deleted_queue_ends_the_run_and_a_new_one_is_read(
     servers: Servers, broker: Broker, vhost: str
 ) -> None:
-    seen, name = Seen(), vhost.rpartition("/")[2]
+    seen = Seen()
+    name = vhost.rpartition("/")[2]
     consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")
     running = asyncio.create_task(consumer.run())
     await send(broker, "before")
@@ -397,7 +401,8 @@ async def test_a_deleted_queue_ends_the_run_and_a_new_one_is_read(
 async def test_consuming_and_publishing_go_on_after_the_connections_were_cut(
     servers: Servers, broker: Broker, vhost: str
 ) -> None:
-    seen, name = Seen(), vhost.rpartition("/")[2]
+    seen = Seen()
+    name = vhost.rpartition("/")[2]
     await send(broker, "before")
     async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")):
         await seen.count(1)

@@ -17,9 +17,11 @@ async def test_a_process_joins_when_all_is_there_and_stays_when_something_goes()
     health = Health("t", {"part": part})
     health.prepared = True
     assert not await health.serving()
-    away, health._checked_at = False, float("-inf")
+    away = False
+    health._checked_at = float("-inf")
     assert await health.serving()
-    away, health._checked_at = True, float("-inf")
+    away = True
+    health._checked_at = float("-inf")
     assert await health.serving()
     up = REGISTRY.get_sample_value(
         "eventonight_dependency_up", {"service": "t", "dependency": "part"}

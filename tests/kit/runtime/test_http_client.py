@@ -18,7 +18,9 @@ from stand_ins.authority import Authority
 class Server:
     """Answers each request with its path, and counts connections."""
 
-    url, accepted, open = "", 0, 0
+    url = ""
+    accepted = 0
+    open = 0
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.accepted += 1
@@ -76,7 +78,8 @@ async def test_a_broken_tls_record_is_a_read_error(tmp_path: Path, sent: bytes) 
         os.write(writer.get_extra_info("socket").fileno(), b"not encrypted")
         writer.transport.abort()
 
-    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    authority = Authority(tmp_path)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(authority.certificate())
     listening = await asyncio.start_server(serve, "127.0.0.1", 0, ssl=context)
     async with listening, new_client("test", str(authority.file)) as client:

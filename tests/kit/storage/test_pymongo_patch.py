@@ -82,7 +82,9 @@ async def test_a_command_starts_no_task_to_wait_for_its_reply(
     database: Mongo, driver: Any, tasks: int
 ) -> None:
     await database.ping()
-    own, create_task, started = asyncio.current_task(), asyncio.create_task, []
+    own = asyncio.current_task()
+    create_task = asyncio.create_task
+    started = []
 
     def counted(work: Any, **options: Any) -> Any:
         if asyncio.current_task() is own:
@@ -102,7 +104,8 @@ async def test_a_command_to_a_silent_server_ends_at_its_limit(mongo_url: str, li
             await client.admin.command("ping")
         (server,) = client._topology._servers.values()
         (connection,) = server.pool.conns
-        protocol, started = connection.conn.get_conn, time.monotonic()
+        protocol = connection.conn.get_conn
+        started = time.monotonic()
         lost = mock.Mock(wraps=protocol.transport, write=lambda _: None)
         with mock.patch.object(protocol, "transport", lost), pytest.raises(errors.NetworkTimeout):
             await asyncio.wait_for(client.admin.command("ping"), 20)

@@ -45,7 +45,9 @@ async def test_parts_in_any_order_make_the_same_copy(database: Mongo) -> None:
 async def test_replica_replaces_many_by_their_newest_and_tells_what_changed(
     replica: MongoReplica[Profile],
 ) -> None:
-    old, new, newest = Profile("old"), Profile("new"), Profile("newest")
+    old = Profile("old")
+    new = Profile("new")
+    newest = Profile("newest")
     await replica.put("ahead", newest, 3)
     await replica.put("behind", old, 1)
     copies = [("ahead", new, 2), ("behind", newest, 3), ("behind", new, 2), ("unknown", new, 2)]

@@ -123,7 +123,8 @@ async def test_a_repeated_purchase_is_not_told_that_its_key_is_used_up(mongo_url
 
 
 async def test_a_new_change_stream_tells_of_what_no_read_could_see_yet(database: Mongo) -> None:
-    changed, opened = asyncio.Queue[list[str]](), asyncio.Event()
+    changed = asyncio.Queue[list[str]]()
+    opened = asyncio.Event()
     stream = ChangeStream(database["a"], "", changed=changed.put_nowait, interrupted=opened.set)
     async with lagging(database, "a"):
         await store_on_primary(database, "a", {"_id": "late"})
@@ -140,7 +141,8 @@ async def test_a_repetition_is_no_change_only_once_it_is_replicated(
     database: Mongo, action: str
 ) -> None:
     """Clients take that refusal for success."""
-    ports, anna = interactions.ports(database), interactions.as_caller("anna")
+    ports = interactions.ports(database)
+    anna = interactions.as_caller("anna")
     for name in ("anna", "bruno", "club"):
         await ports["users"].put(name, domain.User(name=name), 1)
     await ports["events"].put("e", domain.Event(creator_id="club", status="PUBLISHED"), 1)

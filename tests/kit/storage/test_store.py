@@ -81,7 +81,9 @@ async def test_write_conflicts_are_tried_again_and_lose_nothing(store: Mongo) ->
 
 async def test_a_document_that_somebody_holds_is_tried_often(store: Mongo) -> None:
     """The driver waits longer each time: whoever writes all the time would keep others from it."""
-    rows, tries, often = store["a"], 0, asyncio.Event()
+    rows = store["a"]
+    tries = 0
+    often = asyncio.Event()
     await rows.insert_one({"_id": "busy", "n": 0})
 
     async def add() -> None:
@@ -210,7 +212,8 @@ async def test_one_of_many_holds_a_lease_and_it_passes_on(store: Mongo) -> None:
 async def test_events_go_out_by_version_whatever_the_order_they_were_stored_in(
     store: Mongo,
 ) -> None:
-    box, collected = Outbox(store), Collected()
+    box = Outbox(store)
+    collected = Collected()
     for version in (3, 1, 2):
         await box.append(EventCancelled(event_id="e"), key="e", version=version)
     await box.append(UserDeleted(id="u"), UserDeleted(id="u"), key="u", version=1)
@@ -222,7 +225,8 @@ async def test_events_go_out_by_version_whatever_the_order_they_were_stored_in(
 
 
 async def test_what_is_refused_stays_and_the_rest_goes_out(store: Mongo) -> None:
-    box, collected = Outbox(store), Collected()
+    box = Outbox(store)
+    collected = Collected()
     collected.refuse = {"bad"}
     for key in ("bad", "good", "bad"):
         await box.append(EventCancelled(event_id=key), key=key, version=1)
@@ -236,7 +240,8 @@ async def test_what_is_refused_stays_and_the_rest_goes_out(store: Mongo) -> None
 
 
 async def test_what_is_rolled_back_is_never_published(store: Mongo) -> None:
-    box, collected = Outbox(store), Collected()
+    box = Outbox(store)
+    collected = Collected()
 
     async def work() -> None:
         await box.append(UserDeleted(id="u"), key="u", version=1)
@@ -248,7 +253,8 @@ async def test_what_is_rolled_back_is_never_published(store: Mongo) -> None:
 
 
 async def test_two_relays_publish_each_event_once_while_both_live(store: Mongo) -> None:
-    box, collected = Outbox(store), Collected()
+    box = Outbox(store)
+    collected = Collected()
     relays = [Relay(store, collected.publish, service="t") for _ in range(2)]
     tasks = [asyncio.create_task(one.run()) for one in relays]
     for version in range(1, 31):
@@ -302,7 +308,8 @@ def _counted(monkeypatch: pytest.MonkeyPatch, kind: type, step: str) -> list[Non
 async def test_a_busy_relay_renews_its_lease_now_and_then_and_gives_it_back(
     store: Mongo, claims: list[None]
 ) -> None:
-    box, collected = Outbox(store), Collected()
+    box = Outbox(store)
+    collected = Collected()
     relay = Relay(store, collected.publish, service="t")
     for started in (1, 2):
         running = asyncio.create_task(relay.run())
@@ -323,9 +330,11 @@ async def test_a_relay_that_was_idle_for_long_is_still_woken_at_once(
 ) -> None:
     monkeypatch.setattr(mongo, "OPERATION_MS", 1_500)
     monkeypatch.setattr(outbox, "POLL_SECONDS", 60.0)
-    store, collected = Mongo(mongo_url, service="t"), Collected()
+    store = Mongo(mongo_url, service="t")
+    collected = Collected()
     await store.ensure_indexes(outbox.INDEXES)
-    box, relay = Outbox(store), Relay(store, collected.publish, service="t")
+    box = Outbox(store)
+    relay = Relay(store, collected.publish, service="t")
     running = asyncio.create_task(relay.run())
     try:
         await asyncio.sleep(2.0)  # longer than the driver lets one operation take
@@ -408,7 +417,9 @@ async def test_a_relay_stops_before_another_may_have_its_lease_and_keeps_what_we
     store: Mongo,
 ) -> None:
     """Confirms that take longer than the lease must not have two relays publish at once."""
-    box, collected, loop = Outbox(store), Collected(), asyncio.get_running_loop()
+    box = Outbox(store)
+    collected = Collected()
+    loop = asyncio.get_running_loop()
     for key in ("quick", "slow"):
         await box.append(EventCancelled(event_id=key), key=key, version=1)
 
@@ -461,7 +472,8 @@ async def age(store: Mongo, subject: str) -> None:
 
 
 async def test_the_sweeper_settles_the_dead_and_leaves_the_living(store: Mongo) -> None:
-    notes, settled = Intents(store), []
+    notes = Intents(store)
+    settled = []
 
     async def settle(subject: str, facts: Mapping[str, Any]) -> None:
         if subject == "broken":
@@ -481,7 +493,8 @@ async def test_the_sweeper_settles_the_dead_and_leaves_the_living(store: Mongo) 
 
 
 async def test_what_a_settler_leaves_open_is_looked_at_twice(store: Mongo) -> None:
-    notes, looks = Intents(store), []
+    notes = Intents(store)
+    looks = []
 
     async def look(subject: str, _: Mapping[str, Any]) -> None:
         looks.append(subject)
@@ -519,7 +532,8 @@ async def test_a_process_taken_for_dead_learns_of_it_as_it_closes_its_intent(
 async def test_nobody_opens_what_is_being_settled_and_an_opened_one_keeps_its_facts(
     store: Mongo,
 ) -> None:
-    notes, met = Intents(store), []
+    notes = Intents(store)
+    met = []
 
     async def settle(subject: str, facts: Mapping[str, Any]) -> None:
         with pytest.raises(UnavailableError):
@@ -565,7 +579,8 @@ async def test_an_intent_is_old_by_the_clock_of_the_database_alone(
 
 
 async def test_mutex_lets_one_in_at_a_time_over_all_processes(store: Mongo) -> None:
-    inside, most = 0, 0
+    inside = 0
+    most = 0
 
     async def enter(mutex: Mutex) -> None:
         nonlocal inside, most

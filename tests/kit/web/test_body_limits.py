@@ -48,7 +48,8 @@ class Client:
 
 
 async def read(body: LimitedBody) -> int:
-    size, more = 0, True
+    size = 0
+    more = True
     while more:
         message = await body.receive()
         size += len(message["body"])
@@ -97,7 +98,8 @@ async def test_a_client_that_leaves_is_no_failure_of_ours() -> None:
 
 
 async def test_all_bodies_share_a_room_and_give_it_back() -> None:
-    room, large = BodyBudget(60), body_limits.FREE_BYTES + 60
+    room = BodyBudget(60)
+    large = body_limits.FREE_BYTES + 60
     with Client(chunk(large)).body(room) as first:
         await first.receive()
         with Client(chunk(large)).body(room) as second, pytest.raises(UnavailableError):

@@ -66,7 +66,8 @@ def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
     def fails() -> Response[str]:
         return Response("", status_code=503)
 
-    statuses, now = [], [0.0]
+    statuses = []
+    now = [0.0]
     log = SimpleNamespace(info=lambda _, **line: statuses.append(line["status"]))
     monkeypatch.setattr(middleware, "log", log)
     clock = SimpleNamespace(monotonic=lambda: now[0], perf_counter=lambda: 0.0)
@@ -83,7 +84,8 @@ def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
 @pytest.mark.parametrize("path", ["/words", "/here", "/nowhere", "/there"])
 def test_head_answers_as_get_without_the_body(path: str) -> None:
     with client("edge-head") as caller:
-        got, asked = caller.get(path), caller.head(path)
+        got = caller.get(path)
+        asked = caller.head(path)
     assert asked.status_code == got.status_code
     assert asked.content == b""
     changing = {"x-request-id"}

@@ -24,9 +24,12 @@ def test_a_pause_is_bounded(failures: int, dice: float) -> None:
 @given(st.integers(0, 9_999))
 def test_at_most_twelve_attempts_in_five_minutes(seed: int) -> None:
     dice = random.Random(seed)  # noqa: S311 - a test that can be repeated
-    now, attempts, failures = 0.0, 0, 0
+    now = 0.0
+    attempts = 0
+    failures = 0
     while now <= 300:
-        attempts, failures = attempts + 1, failures + 1
+        attempts = attempts + 1
+        failures = failures + 1
         now += backoff.pause(failures, dice.random)
     assert attempts <= 12
 

@@ -28,7 +28,8 @@ def test_what_is_not_ours_is_left_unless_it_matches() -> None:
 
 
 def test_of_a_users_two_accounts_each_is_ours_where_the_other_is() -> None:
-    first, second = "x/user/a", "x/user/a~2"
+    first = "x/user/a"
+    second = "x/user/a~2"
     seen: dict[Key, Fields] = {("user", "a"): {}, ("user", "a~2"): {}}
     for known, other in ((first, second), (second, first)):
         assert adoption.unowned([other], seen, {known}) == frozenset()

@@ -48,7 +48,8 @@ def test_a_metric_of_a_page_is_summed_over_its_labels_and_is_missed_if_it_is_not
 
 
 def test_a_rate_is_of_the_last_minute_and_unknown_at_first() -> None:
-    rates, old = Rates(), 10_000.0
+    rates = Rates()
+    old = 10_000.0
     assert rates.of("a", 500, now=0, age=old) is None
     assert rates.of("a", 530, now=15, age=old) == (2, 15)
     assert rates.of("a", 530, now=30, age=old) == (1, 30)
@@ -218,7 +219,8 @@ async def test_another_certificate_is_served_with_as_soon_as_it_is_there(served:
 
 
 async def test_who_asks_at_the_same_time_waits_for_one_reading() -> None:
-    count, now = 0, 0.0
+    count = 0
+    now = 0.0
 
     async def read() -> int:
         nonlocal count

@@ -139,7 +139,8 @@ async def test_missing_kubeconfig_is_told_of(tmp_path: Path) -> None:
 
 async def test_a_login_goes_on_when_its_caller_gives_up(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
-    answered, done = asyncio.Event(), asyncio.Event()
+    answered = asyncio.Event()
+    done = asyncio.Event()
 
     async def log_in(_: object) -> None:
         await answered.wait()

@@ -34,7 +34,8 @@ ADMINISTRATION = (
 
 async def changes_counted(installation: Installation) -> dict[str, Any]:
     """Return what the servers themselves count of changes, whoever made them."""
-    servers, realm = installation.servers, f"/admin/realms/{installation.mark}"
+    servers = installation.servers
+    realm = f"/admin/realms/{installation.mark}"
     async with await servers.rabbitmq() as broker:
         churn = (await broker.get("overview")).json()["churn_rates"]
         definitions = (await broker.get("definitions")).json()
@@ -66,7 +67,8 @@ async def test_one_resource_provisions_everything_and_then_nothing_is_written(
     found = await installation.resource()
     assert found["status"]["observedGeneration"] == found["metadata"]["generation"]
     declared = installation.document["spec"]
-    services, queues = len(declared["services"]), declared["messaging"]["queues"]
+    services = len(declared["services"])
+    queues = declared["messaging"]["queues"]
     # Each has one for its dead letters.
     count = sum(one["partitions"] + 1 for one in queues)
     assert found["status"]["summary"] == {
@@ -81,7 +83,8 @@ async def test_one_resource_provisions_everything_and_then_nothing_is_written(
         kept.raise_for_status()
     counted = await eventually(lambda: changes_settled(installation), seconds=40)
     before = len(list(installation.api.writes()))
-    written, looked = await operator.measure(WRITES), await operator.measure(LOOKS)
+    written = await operator.measure(WRITES)
+    looked = await operator.measure(LOOKS)
     await asyncio.sleep(seconds)
     assert await operator.measure(LOOKS) > looked + 10
     assert await changes_counted(installation) == counted
@@ -185,7 +188,8 @@ async def test_an_autoscaler_is_left_alone(installation: Installation) -> None:
 
 async def test_drift_outside_is_repaired_and_told(installation: Installation) -> None:
     operator = await ready(installation)
-    vhost, user = installation.mark, f"{installation.mark}-media"
+    vhost = installation.mark
+    user = f"{installation.mark}-media"
     async with await installation.servers.rabbitmq() as broker, installation.keycloak() as realms:
         base = f"/admin/realms/{installation.mark}"
         person = {"username": "kept", "enabled": True, "email": "kept@example.com"}

@@ -132,7 +132,8 @@ async def test_a_deletion_goes_on_after_a_restart(installation: Installation) ->
 
 
 async def test_backends_that_are_gone_are_given_up(installation: Installation) -> None:
-    ports, spec = installation.servers.setup.site.ports, installation.document["spec"]
+    ports = installation.servers.setup.site.ports
+    spec = installation.document["spec"]
     doors = [Door(ports["keycloak"]), Door(ports["rabbitmq_management"])]
     for door in doors:
         await door.open()

@@ -40,12 +40,15 @@ class FakeLeases:
 
 
 async def test_writing_ends_before_another_may_begin() -> None:
-    now, leases = [0.0], FakeLeases()
+    now = [0.0]
+    leases = FakeLeases()
 
     def replica(name: str) -> Election:
         return Election(cast("Kube", leases), "lease", name, lambda: now[0])
 
-    one, other, gate = replica("one"), replica("other"), WriteFence()
+    one = replica("one")
+    other = replica("other")
+    gate = WriteFence()
     gate.set_fence(one.check)
     with pytest.raises(LeadershipLostError):
         gate.check("x")
@@ -69,7 +72,8 @@ async def test_writing_ends_before_another_may_begin() -> None:
 
 
 async def test_a_restart_in_place_need_not_wait_and_a_release_is_taken_at_once() -> None:
-    now, leases = [0.0], FakeLeases()
+    now = [0.0]
+    leases = FakeLeases()
     one = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
     assert await one._try()
     again = Election(cast("Kube", leases), "lease", "one", lambda: now[0])

@@ -16,7 +16,8 @@ HELD: dict[str, Any] = {"spec": {"holderIdentity": "one", "renewTime": "then"}}
     [(0.0, LOOK_SECONDS), (14.5, 0.5), (12.5, LOOK_SECONDS), (LEASE_SECONDS + 1, LOOK_SECONDS)],
 )
 async def test_the_last_pause_ends_with_the_lease(after: float, pause: float) -> None:
-    now, kube = [100.0], AsyncMock()
+    now = [100.0]
+    kube = AsyncMock()
     kube.get.return_value = HELD
     other = Election(cast("Kube", kube), "lease", "other", lambda: now[0])
     assert not await other._try()

@@ -24,7 +24,8 @@ async def lose_a_cancellation(begun: asyncio.Event) -> tuple[Outcome, bool]:
 
 
 async def test_a_run_ends_with_a_pause() -> None:
-    runs, begun = SystemRuns(time.monotonic, AsyncMock()), asyncio.Event()
+    runs = SystemRuns(time.monotonic, AsyncMock())
+    begun = asyncio.Event()
     task = asyncio.create_task(lose_a_cancellation(begun))
     runs._work["mongodb"] = Run(1, settled=False, reporting=False, task=task)
     await begun.wait()

@@ -392,7 +392,8 @@ async def test_description_of_the_vhost_outlives_a_repair(
 async def test_a_user_called_like_the_administrator_holds_up_no_repair(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    spec, site = servers.setup.resource.spec, servers.setup.site
+    spec = servers.setup.resource.spec
+    site = servers.setup.site
     name = site.secret("rabbitmq-admin")["username"]
     namesake = msgspec.structs.replace(spec.messaging.users[0], name=name)
     wanted = msgspec.structs.replace(spec.messaging, users=[namesake, *spec.messaging.users])

@@ -59,7 +59,8 @@ async def test_a_service_logs_in_as_declared_again(
 async def test_a_database_that_was_dropped_is_made_anew_as_a_loss(
     servers: Servers, client: Client
 ) -> None:
-    spec, secrets = servers.setup.resource.spec, servers.setup.site.secrets
+    spec = servers.setup.resource.spec
+    secrets = servers.setup.site.secrets
     (replica_set,) = spec.mongodb.replica_sets
     events = next(one for one in replica_set.databases if one.name == DATABASE)
     gone = msgspec.structs.replace(events, name=f"gone_{uuid.uuid4().hex[:8]}")
@@ -79,7 +80,8 @@ async def test_a_database_that_was_dropped_is_made_anew_as_a_loss(
 async def test_a_database_that_cannot_be_made_holds_up_no_repair(
     servers: Servers, client: Client
 ) -> None:
-    wanted, secrets = servers.setup.resource.spec.mongodb, servers.setup.site.secrets
+    wanted = servers.setup.resource.spec.mongodb
+    secrets = servers.setup.site.secrets
     (replica_set,) = wanted.replica_sets
     theirs = f"theirs_{uuid.uuid4().hex[:8]}"
     await client[theirs].create_collection("things")
@@ -87,7 +89,8 @@ async def test_a_database_that_cannot_be_made_holds_up_no_repair(
     more = msgspec.structs.replace(replica_set, databases=[twin, *replica_set.databases])
     system = Mongo(msgspec.structs.replace(wanted, replica_sets=[more]), secrets)
     await client[DATABASE].command("updateUser", "events", roles=["dbOwner"])
-    terms, words = Terms(InMemoryInventory(), OWNER), f"has {theirs}, and case makes no other"
+    terms = Terms(InMemoryInventory(), OWNER)
+    words = f"has {theirs}, and case makes no other"
     foreseen = await attempt(system, terms, apply=False)
     assert any(one.verb == "blocked" and words in str(one) for one in foreseen.left)
     outcome = await attempt(system, terms)
@@ -101,7 +104,8 @@ async def test_a_database_that_cannot_be_made_holds_up_no_repair(
 async def test_a_set_that_calls_itself_otherwise_is_no_reference(servers: Servers) -> None:
     """By another name its databases would look like nobody's, and go with whoever declared them."""
     await servers.mongodb()
-    wanted, secrets = servers.setup.resource.spec.mongodb, servers.setup.site.secrets
+    wanted = servers.setup.resource.spec.mongodb
+    secrets = servers.setup.site.secrets
     (replica_set,) = wanted.replica_sets
     renamed = msgspec.structs.replace(replica_set, name="rs1")
     system = Mongo(msgspec.structs.replace(wanted, replica_sets=[renamed]), secrets)

@@ -137,7 +137,9 @@ async def passed(system: System, terms: Terms) -> Outcome:
 async def test_account_of_before_is_good_until_no_pod_has_it(
     servers: Servers, kind: type[Broker | Database], *, overlap: bool
 ) -> None:
-    server, store, pods = kind(servers), Store(servers), Pods()
+    server = kind(servers)
+    store = Store(servers)
+    pods = Pods()
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods if overlap else None)
@@ -145,7 +147,8 @@ async def test_account_of_before_is_good_until_no_pod_has_it(
     store.own = server.account.fresh()
     assert (await passed(system, terms)).settled
     for _ in range(2):
-        before, store.own = store.own, server.account.rotated(store.own)
+        before = store.own
+        store.own = server.account.rotated(store.own)
         pods.current = False
         outcome = await passed(system, terms)
         assert outcome.settled is not overlap
@@ -163,7 +166,9 @@ async def test_account_of_before_is_good_until_no_pod_has_it(
 async def test_a_secret_that_names_somebody_else_changes_nothing(
     servers: Servers, kind: type[Broker | Database]
 ) -> None:
-    server, store, pods = kind(servers), Store(servers), Pods()
+    server = kind(servers)
+    store = Store(servers)
+    pods = Pods()
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods)
@@ -171,7 +176,8 @@ async def test_a_secret_that_names_somebody_else_changes_nothing(
     store.own = server.account.fresh()
     await passed(system, terms)
     for _ in range(2):
-        right, store.own = store.own, {**store.own, "username": "somebody"}
+        right = store.own
+        store.own = {**store.own, "username": "somebody"}
         # Nobody can tell whether pods have what was in force before.
         pods.current = False
         foreseen = await attempt(system, terms, apply=False)
@@ -180,14 +186,16 @@ async def test_a_secret_that_names_somebody_else_changes_nothing(
         outcome = await passed(system, terms)
         assert outcome.done == ()
         assert await server.accepts(right)
-        store.own, pods.current = server.account.rotated(right), True
+        store.own = server.account.rotated(right)
+        pods.current = True
         assert (await passed(system, terms)).settled
     assert outcome.reason == "SecretInvalid"
     assert "username must be" in outcome.message
 
 
 async def test_a_user_that_is_no_longer_declared_is_let_in_no_more(servers: Servers) -> None:
-    server, store = Broker(servers), Store(servers)
+    server = Broker(servers)
+    store = Store(servers)
     await servers.need(server.part)
     await servers.provision("rabbitmq")
     terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
@@ -206,7 +214,8 @@ async def test_a_user_that_is_no_longer_declared_is_let_in_no_more(servers: Serv
 async def test_a_renamed_account_stays_while_its_secret_names_it(
     servers: Servers, kind: type[Broker | Database]
 ) -> None:
-    server, store = kind(servers), Store(servers)
+    server = kind(servers)
+    store = Store(servers)
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))

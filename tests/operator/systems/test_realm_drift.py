@@ -481,7 +481,8 @@ async def test_a_scope_that_every_token_needs_is_made_anew(servers: Servers, rea
         await realm.call("DELETE", await scope(realm, name))
     outcome = await passed(servers)
     assert outcome.left == ()
-    account, secret = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    account = servers.setup.resource.spec.identity
+    secret = servers.setup.site.secrets
     login = secret.read("events-client") or {}
     place = f"{account.keycloak.url}/realms/eventonight/protocol/openid-connect/token"
     form = {"grant_type": "client_credentials", "client_id": login["clientId"]}
@@ -638,7 +639,8 @@ async def test_a_key_that_somebody_brought_is_told_of(servers: Servers, realm: A
 async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
     servers: Servers, realm: Admin
 ) -> None:
-    identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    identity = servers.setup.resource.spec.identity
+    secrets = servers.setup.site.secrets
     await secrets.put("broken", {"clientId": "stall"})
     wrong, right = (
         Client(client_id=name, secret_ref=SecretRef(name=secret))
@@ -662,7 +664,8 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
 async def test_a_client_that_cannot_be_made_holds_up_no_repair(
     servers: Servers, realm: Admin
 ) -> None:
-    identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    identity = servers.setup.resource.spec.identity
+    secrets = servers.setup.site.secrets
     await secrets.put("twin-client", {"clientId": "Events-Service", "clientSecret": "x" * 30})
     twin = Client(client_id="Events-Service", secret_ref=SecretRef(name="twin-client"))
     wanted = msgspec.structs.replace(identity, clients=[twin, *identity.clients])
@@ -677,7 +680,8 @@ async def test_a_client_that_cannot_be_made_holds_up_no_repair(
 async def test_a_role_that_was_adopted_outlives_a_reinstallation(
     servers: Servers, realm: Admin
 ) -> None:
-    identity, secrets = servers.setup.resource.spec.identity, servers.setup.site.secrets
+    identity = servers.setup.resource.spec.identity
+    secrets = servers.setup.site.secrets
     await make(realm, "roles", {"name": "legacy"})
     wanted = msgspec.structs.replace(identity, roles=[*identity.roles, "legacy", "ours"])
     for _ in ("installed", "installed again"):
@@ -755,7 +759,8 @@ class WithMail:
 async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
     servers: Servers, realm: Admin
 ) -> None:
-    identity, secrets = servers.setup.resource.spec.identity, WithMail(servers.setup.site.secrets)
+    identity = servers.setup.resource.spec.identity
+    secrets = WithMail(servers.setup.site.secrets)
     username, password = LOGIN
 
     async def passes() -> tuple[list[str], str]:

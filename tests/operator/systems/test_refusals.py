@@ -197,7 +197,8 @@ async def test_the_administrator_is_no_service_even_after_a_rotation(login: str)
 
     spec = resource(BROKER).spec
     system = RabbitMQ(spec.messaging, spec.unsafe, Rotated())
-    desired, made = await system.desired(), {"rabbitmq/user/users", "rabbitmq/user/users~2"}
+    desired = await system.desired()
+    made = {"rabbitmq/user/users", "rabbitmq/user/users~2"}
     observed: Objects = {("user", "users"): {}, ("user", "users~2"): {}}
     steps = system.plan(desired, observed, made)
     about_it = [(one.verb, one.reason) for one in steps if (one.kind, one.name) in observed]

@@ -143,7 +143,8 @@ async def test_an_immutable_secret_is_told_of_before_anything_needs_to_change_it
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
-    system, fixed = credentials(cluster), next(iter(ACCOUNTS))
+    system = credentials(cluster)
+    fixed = next(iter(ACCOUNTS))
     cluster.secrets[fixed]["immutable"] = True
     steps = system.plan(await system.desired(), await system.observe(), ())
     assert [one.name for one in steps if one.verb == "notice"] == [fixed]
@@ -193,7 +194,8 @@ async def test_an_account_keeps_its_password_when_its_secret_gets_another_name(
     for name in ACCOUNTS:
         cluster.add(name)
     user = RESOURCE.spec.messaging.users[0]
-    old, secret = user.secret_ref.name, {"username": user.name, "password": "known"}
+    old = user.secret_ref.name
+    secret = {"username": user.name, "password": "known"}
     cluster.secrets[old]["data"] = {
         key: base64.b64encode(value.encode()).decode() for key, value in secret.items()
     }
@@ -231,7 +233,8 @@ async def test_a_user_called_like_the_brokers_administrator_gets_no_secret(login
 
 @pytest.mark.parametrize("living", [False, True])
 async def test_secrets_of_a_resource_that_is_gone_are_taken_over(*, living: bool) -> None:
-    cluster, labels = Cluster(), {"app.kubernetes.io/instance": "before"}
+    cluster = Cluster()
+    labels = {"app.kubernetes.io/instance": "before"}
     for name in ACCOUNTS:
         cluster.add(name, labels=labels)
     cluster.resources = {"before": {}} if living else {}
@@ -268,7 +271,8 @@ async def test_what_is_keycloaks_own_is_released_whatever_the_status_says(
     kind: str, name: str
 ) -> None:
     system = Keycloak(RESOURCE.spec.identity, Nothing())
-    ours, theirs = ("role", "once-declared"), (kind, name)
+    ours = ("role", "once-declared")
+    theirs = (kind, name)
     desired = await system.desired()
     observed: dict[Key, Fields] = {ours: {}, theirs: {}}
     owned = [entry("keycloak", *ours), entry("keycloak", *theirs)]
@@ -313,7 +317,8 @@ class Leaving:
         self.outside = {"mongodb": mongo}
         self.credentials = credentials
         self.ownership = Ownership("default/local", "1")
-        self.resource, self.servers = RESOURCE, frozenset[str]()
+        self.resource = RESOURCE
+        self.servers = frozenset[str]()
 
     def others(self, _: object) -> list[Mongo]:
         return []
@@ -333,7 +338,9 @@ def without_members() -> Mongo:
 
 async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secrets() -> None:
     kube = AsyncMock(merge=AsyncMock(return_value={}))
-    mongo, cluster, store = without_members(), Cluster(), StatusStore(kube, "local", {})
+    mongo = without_members()
+    cluster = Cluster()
+    store = StatusStore(kube, "local", {})
     for name in ACCOUNTS:
         cluster.add(name)
     await store.replace("mongodb", mongo.declared_entries(), frozenset())
@@ -349,7 +356,8 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
 
 
 async def test_a_deletion_that_was_blocked_for_long_has_patience_anew() -> None:
-    mongo, long_ago = without_members(), "2020-01-01T00:00:00Z"
+    mongo = without_members()
+    long_ago = "2020-01-01T00:00:00Z"
     place = cast("Installation", Leaving(mongo, credentials(Cluster())))
     ended = []
     for status, since in (("True", long_ago), ("False", timestamp()), ("False", long_ago)):

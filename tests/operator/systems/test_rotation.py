@@ -115,7 +115,8 @@ async def passed(system: Keycloak) -> Outcome:
 async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
     servers: Servers, tmp_path: Path, *, overlap: bool
 ) -> None:
-    store, pods = Store(servers), Pods()
+    store = Store(servers)
+    pods = Pods()
     first = dict(await store.get(SECRET) or {})
     store.own[SECRET] = first
     secrets = ClientSecrets(store, store, pods) if overlap else ClientSecrets(store)
@@ -124,7 +125,8 @@ async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
     old = Pod(servers, store, tmp_path / "old")
     await old.some()
 
-    store.own[SECRET], pods.current = {**first, "clientSecret": "the-next-one"}, False
+    store.own[SECRET] = {**first, "clientSecret": "the-next-one"}
+    pods.current = False
     outcome = await passed(system)
     assert outcome.settled is not overlap
     new = Pod(servers, store, tmp_path / "new")
@@ -146,7 +148,8 @@ async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
 
 @pytest.mark.usefixtures("with_realm")
 async def test_a_renamed_client_stays_while_its_secret_names_it(servers: Servers) -> None:
-    store, identity = Store(servers), servers.setup.resource.spec.identity
+    store = Store(servers)
+    identity = servers.setup.resource.spec.identity
     terms = Terms(InMemoryInventory(), Ownership("default/local"))
     store.own["extra"] = {"clientId": "old", "clientSecret": "its-secret"}
     extra = replace(identity.clients[0], secret_ref=SecretRef(name="extra"))

@@ -81,7 +81,8 @@ class Pods5:
     def restart_unnamed(self) -> None:
         """Start all members anew so that none knows its own name, as while DNS lags."""
         self.stop()
-        count, self.running = len(self.running), []
+        count = len(self.running)
+        self.running = []
         for number in range(count):
             self._start(number, "--setParameter", 'failpoint.failIsSelfCheck={"mode":"alwaysOn"}')
 
@@ -136,7 +137,8 @@ def admin(pods: Pods5) -> AsyncMongoClient[dict[str, Any]]:
 async def reach(
     pods: Pods5, store: Secrets, members: int, owner: Ownership = OWNER
 ) -> list[Outcome]:
-    wanted, outcomes = system(pods, store, members), []
+    wanted = system(pods, store, members)
+    outcomes = []
 
     async def settled() -> bool:
         outcomes.append(await attempt(wanted, Terms(InMemoryInventory(), owner)))
@@ -175,7 +177,8 @@ async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
                 with contextlib.suppress(PyMongoError):
                     await rows.insert_one({"_id": number})
                     acknowledged.append(number)
-                    gap, last = max(gap, loop.time() - last), loop.time()
+                    gap = max(gap, loop.time() - last)
+                    last = loop.time()
                 await asyncio.sleep(0.02)
 
     writing = asyncio.create_task(write())

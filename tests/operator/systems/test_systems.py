@@ -149,12 +149,14 @@ async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
     if not guarded:
         monkeypatch.setattr(planning, "_grant_last", lambda _, steps, *__: steps)
     name = vhost.rpartition("/")[2]
-    system, terms = await with_account(servers, vhost), Terms(InMemoryInventory(), OWNER)
+    system = await with_account(servers, vhost)
+    terms = Terms(InMemoryInventory(), OWNER)
     assert (await attempt(system, terms)).ready
     service = Broker(f"amqp://{name}:{name}@{vhost.partition('@')[2]}", service="test")
     send = partial(service.publish, "a.b", b"{}", message_id="m", key="k")
     await send()
-    apply, too_early = system.apply, []
+    apply = system.apply
+    too_early = []
 
     async def send_and_apply(step: Action) -> None:
         with suppress(AMQPError, OSError):
@@ -181,7 +183,8 @@ async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
 async def with_account(servers: Servers, vhost: str) -> RabbitMQ:
     """Return a broker with a queue and an account whose name and password are the vhost's name."""
     wanted = messaging_of(servers, vhost, [{"name": "read", "owner": "users"}])
-    name, secrets = wanted.vhost, servers.setup.site.secrets
+    name = wanted.vhost
+    secrets = servers.setup.site.secrets
     await secrets.put("publisher", {"username": name, "password": name})
     model = servers.setup.resource.spec.messaging.users[0]
     user = replace(model, name=name, secret_ref=replace(model.secret_ref, name="publisher"))
@@ -191,7 +194,9 @@ async def with_account(servers: Servers, vhost: str) -> RabbitMQ:
 async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
     ready: Servers, vhost: str
 ) -> None:
-    name, secrets, clock = vhost.rpartition("/")[2], ready.setup.site.secrets, Clock()
+    name = vhost.rpartition("/")[2]
+    secrets = ready.setup.site.secrets
+    clock = Clock()
     declared = [{"name": "kept", "owner": "users"}, {"name": "old", "owner": "users"}]
     store = InMemoryInventory()
     first = RabbitMQ(messaging_of(ready, vhost, declared), SINGLE, secrets)
@@ -242,7 +247,8 @@ async def test_an_emptied_count_is_not_trusted_at_once(ready: Servers, vhost: st
 
 
 async def test_a_queue_whose_making_was_cut_short_is_made_anew(ready: Servers, vhost: str) -> None:
-    name, clock = vhost.rpartition("/")[2], Clock()
+    name = vhost.rpartition("/")[2]
+    clock = Clock()
     declared = [{"name": f"q{n}", "owner": "users"} for n in range(8)]
     system = RabbitMQ(messaging_of(ready, vhost, declared), SINGLE, ready.setup.site.secrets, clock)
     store = InMemoryInventory()
@@ -370,7 +376,8 @@ async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) ->
 async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
     ready: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    name, store = vhost.rpartition("/")[2], InMemoryInventory()
+    name = vhost.rpartition("/")[2]
+    store = InMemoryInventory()
     secrets = ready.setup.site.secrets
 
     def broker(**fields: object) -> RabbitMQ:

@@ -61,7 +61,8 @@ class Trust:
     """A server's certificate, and what its operator was given to check it by."""
 
     def __init__(self, folder: Path, case: str) -> None:
-        self.authority, other = Authority(folder / "ours"), Authority(folder / "theirs")
+        self.authority = Authority(folder / "ours")
+        other = Authority(folder / "theirs")
         host = "elsewhere.example" if case == "another name" else "127.0.0.1"
         self.certificate = self.authority.certificate(host)
         self.secrets = Secrets(other.pem if case == "another authority" else self.authority.pem)
@@ -225,7 +226,8 @@ async def test_set_that_nobody_vouches_for_is_refused(wrong: Trust, tmp_path: Pa
 
 def with_authorities() -> spec.EvenToNight:
     document = msgspec.json.decode(msgspec.json.encode(DOCUMENT))
-    wanted, reference = document["spec"], {"caSecretRef": {"name": "ca"}}
+    wanted = document["spec"]
+    reference = {"caSecretRef": {"name": "ca"}}
     wanted["defaults"] = {**wanted.get("defaults", {}), "image": "product:1"}
     wanted["messaging"]["connection"] |= {"url": "amqps://mq.example:5671", **reference}
     wanted["identity"]["keycloak"] |= {"url": "https://id.example", **reference}

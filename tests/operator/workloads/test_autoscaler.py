@@ -33,10 +33,8 @@ def scaled(name: str, *metrics: dict[str, Any]) -> dict[str, Any]:
 def test_an_autoscaler_asks_for_what_its_own_service_has(
     service: str, name: str, metric: str, target: int
 ) -> None:
-    usual, own = (
-        scaled(service, {"name": name}),
-        scaled(service, {"name": name, "target": 7}),
-    )
+    usual = scaled(service, {"name": name})
+    own = scaled(service, {"name": name, "target": 7})
     processor, external = usual["metrics"]
     assert processor["resource"]["target"]["averageUtilization"] == 70
     assert external["external"] == {

@@ -101,7 +101,8 @@ class Place:
         return f"/{GROUPS[plural]}/namespaces/{self.namespace}/{plural}/{name}".rstrip("/")
 
     async def patch(self, plural: str, name: str, change: Any, kind: str = MERGE) -> None:
-        path, headers = self.path(plural, name), {"Content-Type": kind}
+        path = self.path(plural, name)
+        headers = {"Content-Type": kind}
         answer = await self.http.patch(
             path, json=change, headers=headers, params={"fieldManager": "kubectl-patch"}
         )

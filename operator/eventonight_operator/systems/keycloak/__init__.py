@@ -211,7 +211,8 @@ class Keycloak:
         used = {name.partition("/")[2] for one in declared for _, name in scopes_of(clients[one])}
         found: dict[Key, Fields] = {}
         for scope in await admin.a_get_client_scopes():
-            name, path = scope["name"], f"client-scopes/{scope['id']}"
+            name = scope["name"]
+            path = f"client-scopes/{scope['id']}"
             listed = scope.get("protocolMappers") or []
             if name == SCOPE:
                 found["scope", SCOPE] = {"protocol": scope["protocol"]}
@@ -246,13 +247,15 @@ class Keycloak:
         return found | await service_tokens.observed(admin, self._wanted.clients, clients, audience)
 
     async def _observe_client(self, client: Client, present: dict[str, Any]) -> dict[Key, Fields]:
-        name, path = client.client_id, f"clients/{present['id']}"
+        name = client.client_id
+        path = f"clients/{present['id']}"
         found = await self._observe_secret(client, present) | scopes_of(present)
         return found | mappers.undeclared(name, path, present.get("protocolMappers") or ())
 
     async def _observe_secret(self, client: Client, present: dict[str, Any]) -> dict[Key, Fields]:
         """Return a client as it is, and what is to be done about its secret."""
-        key, secret = ("client", client.client_id), present.get("secret", "")
+        key = ("client", client.client_id)
+        secret = present.get("secret", "")
         try:
             rotation = await self._client_secrets.of(client)
         except ObjectRefusedError:
@@ -298,7 +301,8 @@ class Keycloak:
 
     @asynccontextmanager
     async def _admin(self) -> AsyncIterator[Admin]:
-        place, login = self._wanted.keycloak, await self._login()
+        place = self._wanted.keycloak
+        login = await self._login()
         connection = Connection(
             f"{place.url.rstrip('/')}/",
             username=login[0],

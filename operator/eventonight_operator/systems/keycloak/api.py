@@ -77,7 +77,8 @@ class Connection(KeycloakOpenIDConnection):
         try:
             await super().a_get_token()
         except REFUSALS as error:
-            status, content = error.response_code or 0, error.response_body or b""
+            status = error.response_code or 0
+            content = error.response_body or b""
             if status < httpx.codes.INTERNAL_SERVER_ERROR and "error" in _fields(content):
                 words = f"{self._address} refuses the administrator: {words_of(content)}"
                 raise SystemFaultError("KeycloakUnauthorized", words) from error
@@ -128,7 +129,8 @@ class Connection(KeycloakOpenIDConnection):
 
     def _fault(self, method: str, path: str, status: int, content: bytes) -> SystemFaultError:
         """Return an error; what Keycloak will always refuse is an invalid reference."""
-        request, words = f"{method} {path}", words_of(content)
+        request = f"{method} {path}"
+        words = words_of(content)
         message = f"{self._address}: {request}: {status} {words}"
         if status in {401, 403}:
             words = f"{self._address} refuses the administrator {request}: {words}"
@@ -178,7 +180,8 @@ class Admin(KeycloakAdmin):
         """
         client = copy.copy(self.connection.keycloak_openid)
         client.realm_name = str(self.connection.realm_name)
-        client.client_id, client.client_secret_key = client_id, secret
+        client.client_id = client_id
+        client.client_secret_key = secret
         with self.connection.reaching():
             answer = await client.a_token(grant_type="client_credentials")
         return str(answer["access_token"])

@@ -121,7 +121,8 @@ class Changes:
         await self._mapper(scope, name, action.fields)
 
     async def _mapper(self, scope_name: str, name: str, fields: Fields) -> None:
-        admin, scope = self._admin, await self._admin.a_get_client_scope_by_name(scope_name)
+        admin = self._admin
+        scope = await self._admin.a_get_client_scope_by_name(scope_name)
         if scope is None:
             raise SystemFaultError("Progressing", f"client scope {scope_name} is missing")
         mappers = await admin.a_get_mappers_from_client_scope(scope["id"])
@@ -221,10 +222,12 @@ class Changes:
         name, _, role = action.name.partition("/")
         account = await self._account(name)
         owner, _, role_name = role.rpartition(":")
-        source, place = "roles", "realm"
+        source = "roles"
+        place = "realm"
         if owner:
             owning = await self._admin.client(owner) or {}
-            source, place = f"clients/{owning.get('id')}/roles", f"clients/{owning.get('id')}"
+            source = f"clients/{owning.get('id')}/roles"
+            place = f"clients/{owning.get('id')}"
         found = await if_any(self._admin.read(f"{source}/{quote(role_name, safe='')}"))
         if found is None:
             raise SystemFaultError("InvalidReference", f"role {role} does not exist")

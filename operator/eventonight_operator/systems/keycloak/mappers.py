@@ -96,7 +96,8 @@ def _removable(path: str, mapper: Mapper) -> Fields:
 
 
 def _gives_rights(scope: str, mapper: Mapper) -> bool:
-    claim, kind = _claim(mapper), mapper["protocolMapper"]
+    claim = _claim(mapper)
+    kind = mapper["protocolMapper"]
     rights = claim.partition(".")[0] in RIGHTS_CLAIMS or any(one in kind for one in RIGHTS_KINDS)
     return rights and (scope, kind, claim) not in OWN
 

@@ -47,7 +47,8 @@ HEADERS = {
 ATTRIBUTES = "attributes"
 # Tells which login at the mail server the realm was given: see `MailLogin`.
 MAIL_LOGIN = "eventonight.io/mail-login"
-MAIL_USER, MAIL_PASSWORD = "smtpServer.user", "smtpServer.password"
+MAIL_USER = "smtpServer.user"
+MAIL_PASSWORD = "smtpServer.password"
 MAIL_DIGEST = f"{ATTRIBUTES}.{MAIL_LOGIN}"
 NESTED = {
     "smtpServer": SMTP,
@@ -135,7 +136,8 @@ def _realm_fields(realm: Realm) -> dict[str, Any]:
 
 
 def _mail_fields(mail: Mail | None) -> dict[str, str]:
-    smtp, given = dict.fromkeys(SMTP, ""), ""
+    smtp = dict.fromkeys(SMTP, "")
+    given = ""
     if mail is not None:
         smtp |= {"host": mail.host, "port": str(mail.port)}
         smtp |= {"from": mail.sender, "fromDisplayName": mail.sender_name}
@@ -151,8 +153,10 @@ def _mail_fields(mail: Mail | None) -> dict[str, str]:
 def with_needed(wanted: Identity, desired: Objects, observed: Objects) -> Objects:
     """Return the desired objects with what is needed of Keycloak's own, where the realm has it."""
     there = [name for kind, name in observed if kind in {"realm-scope", "lost-scope"}]
-    needed, key = dict(desired), ("realm", wanted.realm.name)
-    fields, known = desired[key], observed.get(key, {})
+    needed = dict(desired)
+    key = ("realm", wanted.realm.name)
+    fields = desired[key]
+    known = observed.get(key, {})
     needed[key] = {one: fields[one] for one in fields if one in known or one not in NEWER}
     if key in observed:
         needed |= built_in.needed(wanted.realm.name, observed) | executions.needed(observed)

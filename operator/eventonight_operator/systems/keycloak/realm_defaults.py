@@ -73,7 +73,8 @@ ADMIN_ONLY = {"view": ["admin"], "edit": ["admin"]}
 READ_ONLY = {"view": ["admin", "user"], "edit": ["admin"]}
 
 # Whether accounts may have attributes of any other name; Keycloak says nothing where they may not.
-UNMANAGED, DISABLED = "unmanagedAttributePolicy", "DISABLED"
+UNMANAGED = "unmanagedAttributePolicy"
+DISABLED = "DISABLED"
 
 
 def user_profile() -> dict[str, Any]:

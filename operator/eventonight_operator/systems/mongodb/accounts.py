@@ -71,7 +71,8 @@ class Accounts:
 
         What ``reaches`` our databases of an undeclared user's roles is said with it.
         """
-        name, administrator = self.wanted.name, (await self.admin_login())["username"]
+        name = self.wanted.name
+        administrator = (await self.admin_login())["username"]
         listed = await client.admin.command("usersInfo", {"forAllDBs": True})
         users = {(one["db"], one["user"]): one for one in listed["users"][:MAX_USERS]}
         users.pop(("admin", administrator), None)

@@ -27,7 +27,8 @@ from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, MARKS, A
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 from eventonight_operator.systems.mongodb.members import CATCHING_UP, NAME, ReplicaSetView
 
-ALREADY_INITIALIZED, NOT_YET_INITIALIZED = 23, 94
+ALREADY_INITIALIZED = 23
+NOT_YET_INITIALIZED = 94
 # How a server that never was a member refuses to show its configuration: it has no accounts either.
 UNCONFIGURED = {NOT_YET_INITIALIZED, connection.AUTHENTICATION_FAILED}
 WRITES_BLOCKED = 2
@@ -127,7 +128,8 @@ class ReplicaSetClient:
     async def observe(self) -> dict[Key, Fields]:
         """Return the set's objects that are there."""
         await self.name_accounts()
-        name, pods = self.wanted.name, await self._pods()
+        name = self.wanted.name
+        pods = await self._pods()
         heard = await self._ask(self.hosts(pods), pods)
         outside = tuple(host for host, answer in heard.items() if not answer.get("setName"))
         inside = [host for host in heard if host not in outside]
@@ -306,7 +308,8 @@ class ReplicaSetClient:
         return next(d for d in self.wanted.databases if f"{d.name}/{d.user}" == rest)
 
     async def _put_user(self, rest: str) -> None:
-        database, password = self._database_of(rest), await self.password(rest)
+        database = self._database_of(rest)
+        password = await self.password(rest)
         username = database.user
         roles = [{"role": "readWrite", "db": database.name}]
         async with self._primary(await self._accounts.admin_login()) as client:

@@ -96,7 +96,8 @@ class RabbitMQ:
             SystemFaultError: the broker does not answer or refuses the administrator.
         """
         # After a look that failed, silence counts anew: the broker may have restarted.
-        silent, self._silent = self._silent, {}
+        silent = self._silent
+        self._silent = {}
         await self._name_accounts()
         async with await self._client() as client:
             found: dict[Key, Fields] = {planning.BROKER: await self._broker(client)}

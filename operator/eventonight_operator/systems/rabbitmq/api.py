@@ -31,7 +31,8 @@ DIGESTS = {
 
 def connect(url: str, username: str, password: str, *, verify: ssl.SSLContext) -> httpx.AsyncClient:
     """Return a client of the management API."""
-    base, login = url.rstrip("/") + "/api/", (username, password)
+    base = url.rstrip("/") + "/api/"
+    login = (username, password)
     return httpx.AsyncClient(base_url=base, auth=login, timeout=TIMEOUT_SECONDS, verify=verify)
 
 
@@ -155,7 +156,8 @@ def password_matches(user: Fields, password: str) -> bool:
     """Tell whether a user's hash (four bytes of salt, then the digest) is that of a password."""
     algorithm = DIGESTS.get(user.get("hashing_algorithm", "rabbit_password_hashing_sha256"))
     raw = base64.b64decode(user.get("password_hash") or "")
-    salt, digest = raw[:SALT_BYTES], raw[SALT_BYTES:]
+    salt = raw[:SALT_BYTES]
+    digest = raw[SALT_BYTES:]
     return (
         algorithm is not None
         and hashlib.new(algorithm, salt + password.encode()).digest() == digest

@@ -36,7 +36,8 @@ def of_object(action: Action, vhost: str) -> str:
             return f"topic-permissions/{_quoted(fields['vhost'])}/{_quoted(fields['user'])}"
         case "permission-elsewhere":
             return f"permissions/{_quoted(fields['vhost'])}/{_quoted(fields['user'])}"
-    plural, name = PLURALS[action.kind], _quoted(action.name)
+    plural = PLURALS[action.kind]
+    name = _quoted(action.name)
     outside = action.kind in OUTSIDE_VHOSTS
     return f"{plural}/{name}" if outside else f"{plural}/{_quoted(vhost)}/{name}"
 

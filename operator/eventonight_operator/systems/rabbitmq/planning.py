@@ -84,7 +84,8 @@ def _grant_last(
     retired = [
         ("permission", key[1]) for key in observed if key[0] == "user" and "used" in observed[key]
     ]
-    ours, words = names(owned, NAME, "user"), ("until the queues are bound",)
+    ours = names(owned, NAME, "user")
+    words = ("until the queues are bound",)
     revoked = [
         Action(NAME, "delete", *key, words, revokes=True)
         for key in (*declared, *retired)
@@ -121,7 +122,8 @@ def _undeclared(observed: Objects) -> Iterator[Action]:
 
 def _missing_nodes(sizes: dict[str, int], unsafe: Unsafe, observed: Objects) -> Iterator[Action]:
     """Yield a line if fewer nodes run than a group wants members: down, or a broker apart."""
-    running, size = len(observed.get(BROKER, {}).get("running", ())), max(sizes.values(), default=0)
+    running = len(observed.get(BROKER, {}).get("running", ()))
+    size = max(sizes.values(), default=0)
     if 0 < running < size and not unsafe.allow_single_member:
         words = f"{running} running, queues want {size}: see rabbitmqctl cluster_status on each"
         yield Action(NAME, "notice", "broker", "nodes", (words,))
@@ -298,7 +300,8 @@ def _at_risk(queue: Fields) -> str:
 def _nodes_to_come(size: int, unsafe: Unsafe, observed: Objects) -> str:
     """Return why a queue is not made yet on a broker that could not grow it later."""
     broker = observed.get(BROKER, {})
-    running, steady = len(broker.get("running", ())), float(broker.get("steady", JOIN_SECONDS))
+    running = len(broker.get("running", ()))
+    steady = float(broker.get("steady", JOIN_SECONDS))
     if unsafe.allow_single_member or _grows(broker) or running >= size or steady >= JOIN_SECONDS:
         return ""
     return f"for {size} broker nodes; {running} run, waited {steady:.0f} of {JOIN_SECONDS:.0f} s"
@@ -346,12 +349,14 @@ def _blocked(key: Key, words: str) -> Action:
 
 def ready_queues(names_: Iterable[str], observed: Objects) -> tuple[int, list[str]]:
     """Return how many of these queues have most of their members online, and which have not."""
-    ready, lost = 0, []
+    ready = 0
+    lost = []
     for name in names_:
         fields = observed.get(("queue", name))
         if fields is None:
             continue
-        members, online = fields.get("members", ()), fields.get("online", ())
+        members = fields.get("members", ())
+        online = fields.get("online", ())
         if members and 2 * len(online) <= len(members):
             lost.append(name)
         else:

@@ -24,7 +24,8 @@ def with_precedence(desired: Objects, observed: Objects) -> Objects:
     """Return the desired objects with policies that outrank the observed ones of others."""
     queues = [name for kind, name in desired if kind == "queue"]
     exchanges = [name for kind, name in desired if kind == "exchange"]
-    adjusted, unguarded = dict(desired), set(queues)
+    adjusted = dict(desired)
+    unguarded = set(queues)
     for key, fields in desired.items():
         if key[0] != "policy":
             continue

@@ -82,7 +82,8 @@ class Workloads:
         Raises:
             SystemFaultError: the API server does not answer or refuses.
         """
-        resource, found = self._resource, dict[str, dict[str, str]]()
+        resource = self._resource
+        found = dict[str, dict[str, str]]()
         self._unclear = {}
         for service in resource.spec.services:
             try:
@@ -271,7 +272,8 @@ class Workloads:
             raise ObjectRefusedError("ObjectRefused", error.message) from error
 
     async def _put(self, key: Key) -> None:
-        document, live = self._wanted[key], self._live.get(key)
+        document = self._wanted[key]
+        live = self._live.get(key)
         normal = self._normal.get(key)
         if (
             live is not None
@@ -348,7 +350,8 @@ class Workloads:
 
     def _owners(self, document: Document) -> list[Mark]:
         """Return the resources that made an object, or the one that adopted it."""
-        metadata, namespace = document["metadata"], self._resource.metadata.namespace
+        metadata = document["metadata"]
+        namespace = self._resource.metadata.namespace
         found = [
             Mark(f"{namespace}/{one['name']}", one["uid"], made=True)
             for one in metadata.get("ownerReferences") or []

@@ -254,7 +254,8 @@ def _pod(resource: EvenToNight, service: ServiceSpec, labels: Document) -> Docum
         "volumes": [{"name": "tmp", "emptyDir": {"sizeLimit": "256Mi"}}],
     }
     variables = environment(resource, service)
-    authorities, client_secret = authorities_of(variables), _client_secret(variables)
+    authorities = authorities_of(variables)
+    client_secret = _client_secret(variables)
     if authorities:
         pod["volumes"].append(_authorities(authorities))
     if client_secret:

@@ -56,7 +56,8 @@ class NormalForms:
 
 def whole(desired: Document, live: Document) -> Document:
     """Return a document that replaces an object; metadata of others and what scales it stay."""
-    metadata, ours = live["metadata"], desired["metadata"]
+    metadata = live["metadata"]
+    ours = desired["metadata"]
     owners = {one["uid"]: one for one in metadata.get("ownerReferences") or []}
     owners |= {one["uid"]: one for one in ours.get("ownerReferences") or []}
     found = msgspec.json.decode(msgspec.json.encode(desired))

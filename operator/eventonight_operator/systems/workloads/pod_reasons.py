@@ -50,8 +50,10 @@ def _of_pod(pod: Document) -> Iterator[str]:
 
 
 def _of_container(status: Document, who: str) -> Iterator[str]:
-    state, ended = status.get("state") or {}, (status.get("lastState") or {}).get("terminated")
-    waiting, now = state.get("waiting"), state.get("terminated")
+    state = status.get("state") or {}
+    ended = (status.get("lastState") or {}).get("terminated")
+    waiting = state.get("waiting")
+    now = state.get("terminated")
     if waiting and waiting.get("reason") not in USUAL:
         said = _exit(ended) if ended else waiting.get("message")
         yield _words(waiting.get("reason", "waits"), f"{who}{said}" if said else who.strip())
@@ -63,7 +65,8 @@ def _of_container(status: Document, who: str) -> Iterator[str]:
 
 
 def _exit(ended: Document) -> str:
-    reason, code = ended.get("reason", "ended"), ended.get("exitCode")
+    reason = ended.get("reason", "ended")
+    code = ended.get("exitCode")
     said = str(ended.get("message") or "").strip()
     return f"last exit {reason} {code}" + (f": {said}" if said else "")
 

@@ -54,12 +54,11 @@ def of_deployment(name: str, document: Document | None, least: int, pods: str = 
     """
     if document is None:
         return Rollout(name, 0, least, done=False, available=least == 0, stalled="", pods=pods)
-    spec, status = document["spec"], document.get("status") or {}
+    spec = document["spec"]
+    status = document.get("status") or {}
     wanted = int(spec.get("replicas", least))
-    updated, available = (
-        int(status.get("updatedReplicas", 0)),
-        int(status.get("availableReplicas", 0)),
-    )
+    updated = int(status.get("updatedReplicas", 0))
+    available = int(status.get("availableReplicas", 0))
     seen = status.get("observedGeneration", 0) >= document["metadata"].get("generation", 0)
     # The status does not say which pods are available; older ones stay until new ones are.
     older = max(int(status.get("replicas", 0)) - updated, 0)

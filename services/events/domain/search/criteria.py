@@ -15,11 +15,13 @@ from services.events.domain.search import lists, tokenizer
 from services.events.domain.times import Stretch
 
 MAX_TEXT: Final = 200
-MAX_VALUES, MAX_CITIES = 100, 20
+MAX_VALUES = 100
+MAX_CITIES = 20
 SORTS: Final = ("date", "instant", "title", "price")
 TEXTS: Final = {"title": "t", "query": "tncg", "city": "c", "location_name": "n"}
 
-FIRST, LAST = "00:00", "23:59:59.999"
+FIRST = "00:00"
+LAST = "23:59:59.999"
 _MOMENT = re.compile(
     r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)(Z|[ +-]\d\d:\d\d)?)?", re.ASCII
 )
@@ -195,7 +197,8 @@ def near(text: str | None) -> tuple[float, float] | None:
     try:
         lat, lon = (_number(part) for part in (text or "").split(","))
     except ValueError:
-        lat, lon = inf, inf
+        lat = inf
+        lon = inf
     if not (abs(lat) <= 90 and abs(lon) <= 180):  # noqa: PLR2004 - degrees
         raise InvalidError("near: expected lat,lon in degrees, like 44.14,12.24", field="near")
     return lat, lon
@@ -211,9 +214,11 @@ def price(text: str | None) -> tuple[float, float] | None:
         return None
     try:
         low, high = (text or "").split(",")
-        least, most = _number(low), inf if high.strip() == "Infinity" else _number(high)
+        least = _number(low)
+        most = inf if high.strip() == "Infinity" else _number(high)
     except ValueError:
-        least, most = -1.0, -1.0
+        least = -1.0
+        most = -1.0
     if not (isfinite(least) and 0 <= least <= most):
         raise InvalidError("price: expected min,max, like 0,20 or 10,Infinity", field="price")
     return least, most

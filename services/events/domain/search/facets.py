@@ -69,7 +69,8 @@ def date_ranges(now: datetime, zone: str | None) -> list[DateRange]:
         now: naive UTC.
         zone: its IANA name, ``None`` for UTC.
     """
-    today, second = nights.local(now, zone).date(), now.replace(microsecond=0)
+    today = nights.local(now, zone).date()
+    second = now.replace(microsecond=0)
     weekend = times.stretch("weekend", second, zone)
     return [
         _days("today", today, 1, zone),

@@ -11,9 +11,11 @@ from itertools import combinations
 from typing import Final
 
 TYPO_PREFIX: Final = 8
-ONE_TYPO_FROM, TWO_TYPOS_FROM = 4, 8
+ONE_TYPO_FROM = 4
+TWO_TYPOS_FROM = 8
 # Where no indexed word matches, more is forgiven.
-UNMATCHED_ONE_FROM, UNMATCHED_TWO_FROM = 3, 6
+UNMATCHED_ONE_FROM = 3
+UNMATCHED_TWO_FROM = 6
 MAX_TYPOS: Final = 2
 INFLECTED_FROM: Final = 5
 
@@ -98,7 +100,9 @@ def edit_distance(one: str, other: str, most: int) -> int:
     before: list[int] = []
     row = list(range(len(other) + 1))
     for i, left in enumerate(one, 1):
-        oldest, before, row = before, row, [i]
+        oldest = before
+        before = row
+        row = [i]
         for j, right in enumerate(other, 1):
             cost = min(before[j] + 1, row[j - 1] + 1, before[j - 1] + (left != right))
             if i > 1 and j > 1 and left == other[j - 2] and one[i - 2] == right:
@@ -111,7 +115,8 @@ def edit_distance(one: str, other: str, most: int) -> int:
 
 def _core(one: str, other: str) -> tuple[str, str]:
     """Return two words without the beginning and the end that they share."""
-    start, shorter = 0, min(len(one), len(other))
+    start = 0
+    shorter = min(len(one), len(other))
     while start < shorter and one[start] == other[start]:
         start += 1
     end = 0

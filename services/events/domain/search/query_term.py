@@ -134,7 +134,8 @@ class QueryTerm:
 
     def match_unindexed(self) -> None:
         """Match words that are not indexed, too: its forms, its synonyms, all that contain it."""
-        self.too_many_matches, self.prefixes_listed = True, False
+        self.too_many_matches = True
+        self.prefixes_listed = False
         for form in (self.word, self.stem, *(self.stem + ending for ending in USUAL_ENDINGS)):
             self.add_match(form, self.fields, 0)
         for term in self.synonym_terms:

@@ -11,13 +11,15 @@ from services.events.domain.search import shingles
 from services.events.domain.search.matching import MatchKind
 from services.events.domain.search.query_term import WEIGHTS, QueryTerm
 
-PHRASE_BONUS, WHOLE_TITLE_BONUS = 8, 6
+PHRASE_BONUS = 8
+WHOLE_TITLE_BONUS = 6
 # A stop word adds a quarter of its weight.
 STOP_WORD_DIVISOR: Final = 4
 MIN_STOP_WORD_WEIGHT: Final = WEIGHTS[MatchKind.PREFIX]["c"]
 SAME_WORD: Final = WEIGHTS[MatchKind.INFLECTED]["c"]
 # Up to so many events a word counts as rare, and weighs more than its neighbours.
-RARE, UNCOMMON = 30, 600
+RARE = 30
+UNCOMMON = 600
 
 
 def idf_weight(events: int) -> int:

@@ -20,14 +20,17 @@ from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Document
 
 # Stages of a search: what matches without typos, then what matches but for typos.
-EXACT, TYPOS = 0, 1
+EXACT = 0
+TYPOS = 1
 EXACT_WEIGHTS: Final = WEIGHTS[MatchKind.EXACT]
 # Of several words: all in the title; all as they are; as tags too; as parts of other words.
 BUCKET_FLOORS: Final = (EXACT_WEIGHTS["t"], EXACT_WEIGHTS["c"], EXACT_WEIGHTS["g"])
 # What has the stop words too comes before what has not, and the words side by side before that.
-STOP_WORD_BONUS, PHRASE_BONUS = 100, 200
+STOP_WORD_BONUS = 100
+PHRASE_BONUS = 200
 MIN_TELLING_LENGTH: Final = 4
-TERMS_INDEX, PAIRS_INDEX = "spoken", "paired"
+TERMS_INDEX = "spoken"
+PAIRS_INDEX = "paired"
 
 
 def matching(words: Sequence[QueryTerm], least: int, statistics: Statistics) -> Document:

@@ -38,7 +38,9 @@ class DistanceScan:
         """Return hits after a position: distance, value and id."""
         wanted = skip + limit
         found: list[Hit] = []
-        far, more, asked = -1.0, True, int(wanted * PLACES_PER_HIT) + 1
+        far = -1.0
+        more = True
+        asked = int(wanted * PLACES_PER_HIT) + 1
         if after is not None:
             far = after[0]
             found = await self._at((far, await self.places.at(self.here, far)), after[1:], wanted)
@@ -79,17 +81,20 @@ class DistanceScan:
     async def _all(self, around: Sequence[Group]) -> list[Hit]:
         """Return all hits of several places in no order, or one too many."""
         far = {name: distance for distance, names in around for name in names}
-        scan, sort_key = self._scan({"spot": {"$in": list(far)}}), self.scan.sort_key
+        scan = self._scan({"spot": {"$in": list(far)}})
+        sort_key = self.scan.sort_key
         query = filters.every([filters.some(scan.alternatives), *scan.conditions])
         rows = scan.rows.find(query, {"spot": 1, sort_key.field: 1}).limit(MAX_SORTED + 1)
         return [Hit(row["_id"], [far[row["spot"]], *sort_key.position(row)]) async for row in rows]
 
     def _sorted(self, hits: Iterable[Hit]) -> list[Hit]:
         def compare(one: Hit, other: Hit) -> int:
-            (far, *left), (away, *right) = one.position, other.position
+            (far, *left) = one.position
+            (away, *right) = other.position
             if far != away:
                 return -1 if far < away else 1
-            lower, upper = _comparable(left), _comparable(right)
+            lower = _comparable(left)
+            upper = _comparable(right)
             way = -1 if self.scan.sort_key.descending else 1
             return 0 if lower == upper else -way if lower < upper else way
 

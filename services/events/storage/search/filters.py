@@ -10,7 +10,8 @@ from services.events.domain.times import MAX_LENGTH, Stretch
 from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
 
-PUBLISHED, COMPLETED = Status.PUBLISHED.value, Status.COMPLETED.value
+PUBLISHED = Status.PUBLISHED.value
+COMPLETED = Status.COMPLETED.value
 # As an expression, so that no index is tried for it.
 NO_DRAFT: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}
 EVERY: Final = frozenset(Status)

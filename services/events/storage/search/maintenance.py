@@ -19,7 +19,8 @@ from services.kit.storage.mongo import Collection, Document, Mongo
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
 # Between two walks of the backfill.
-INITIAL_BACKOFF, MAX_PAUSE = timedelta(minutes=30), timedelta(days=1)
+INITIAL_BACKOFF = timedelta(minutes=30)
+MAX_PAUSE = timedelta(days=1)
 BACKOFF_FACTOR: Final = 4
 PROJECTION: Final = ("leastPrice", "prices", "priceBins", "terms", term_pairs.FIELD)
 
@@ -108,7 +109,8 @@ class Backfill:
             await self._events.bulk_write(repairs, ordered=False)
             self._pause = INITIAL_BACKOFF
         if len(rows) < limit:
-            self._last, self._due = "", self._clock() + self._pause
+            self._last = ""
+            self._due = self._clock() + self._pause
             self._pause = min(BACKOFF_FACTOR * self._pause, MAX_PAUSE)
         else:
             self._last = rows[-1]["_id"]

@@ -24,7 +24,8 @@ from services.kit.storage.mongo import Collection, Document
 from services.kit.web.paging import Page, Window
 
 KEYS: Final = {"date": "date", "instant": "createdAt", "title": "titleKey", "price": "leastPrice"}
-BY_DATE, NEWEST = SortKey("date"), SortKey("createdAt", descending=True)
+BY_DATE = SortKey("date")
+NEWEST = SortKey("createdAt", descending=True)
 MOST_VOTED: Final = SortKey("popularity", descending=True)
 AWARE: Final = CodecOptions[Document](tz_aware=True)
 
@@ -81,7 +82,8 @@ class Search:
     async def page(self, asked: Window, position: bytes | None) -> Page[Event]:
         """Return a page; ``position`` is where the last one said that it goes on."""
         start = Position.decode(position) if position else Position(self._as_of())
-        wanted, skip = asked.limit + 1, asked.offset
+        wanted = asked.limit + 1
+        skip = asked.offset
         found: list[tuple[StreamKey, Hit]] = []
         async for key, stream in self._streams(start):
             after = start.after if key == start.stream else None

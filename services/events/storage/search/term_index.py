@@ -39,14 +39,16 @@ INDEXES: Indexes = {
 }
 MAX_LISTED_WORDS: Final = 300
 # Where that many words are in fewer events than FREQUENT, more are listed.
-FREQUENT, MAX_RARE_WORDS = 2_000, 5_000
+FREQUENT = 2_000
+MAX_RARE_WORDS = 5_000
 MAX_TYPO_CANDIDATES: Final = 1_000
 MIN_HALF: Final = 3
 # A word that was counted in more events is taken to be in one still.
 MAX_DOUBTED: Final = 20
 MAX_COUNTED: Final = 5_000
 # A save relies on words seen within the first, and none is deleted that was seen within the second.
-REFRESH_INTERVAL, RETENTION = timedelta(hours=6), timedelta(hours=12)
+REFRESH_INTERVAL = timedelta(hours=6)
+RETENTION = timedelta(hours=12)
 COUNTED_FOR = timedelta(hours=3)
 STATISTICS_FOR = timedelta(minutes=1)
 PROJECTION: Final = {"spots": 1, "events": 1}

@@ -27,8 +27,11 @@ from services.kit.storage.mongo import Collection, Document
 # So many words are looked up with their forms and typos; more of them must stand as they are.
 MAX_LOOKED_UP: Final = 12
 # How a stage is read: scored one by one, or by buckets.
-SCORED, BUCKETS = 0, 1
-UPCOMING, PAST, UNDATED = 0, 1, 2
+SCORED = 0
+BUCKETS = 1
+UPCOMING = 0
+PAST = 1
+UNDATED = 2
 TYPOS_BELOW: Final = 20
 # A word in so few events, past ones among them, has its matches scored one by one.
 FEW = 300
@@ -43,7 +46,8 @@ SCORED_BY: Final = {"terms": 1, "date": 1}
 WITH_TERMS: Final = {name: 0 for name in DERIVED if name != "terms"}
 
 StreamKey = tuple[int, ...]
-BY_DATE, LATEST_FIRST = SortKey("date"), SortKey("date", descending=True)
+BY_DATE = SortKey("date")
+LATEST_FIRST = SortKey("date", descending=True)
 
 
 @dataclass
@@ -208,7 +212,8 @@ class ScoredScan:
 
         Words of titles may always come together, as "silent disco" does; a city has its share.
         """
-        words, total = self.text.query.required, max(self.text.statistics.events, 1)
+        words = self.text.query.required
+        total = max(self.text.statistics.events, 1)
         expected: float = min((one.events for one in words if not one.is_city), default=total)
         for city in (one for one in words if one.is_city):
             expected *= min(city.events / total, 1)

@@ -83,6 +83,10 @@ def _orientations(tiff: bytes) -> Iterator[int]:
 
     reader = Reader(tiff, number(4))
     for _ in range(number(2)):
-        tag, kind, _, value, _ = number(2), number(2), number(4), number(2), number(2)
+        tag = number(2)
+        kind = number(2)
+        _ = number(4)
+        value = number(2)
+        _ = number(2)
         if (tag, kind) == (0x0112, 3):
             yield value

@@ -4,10 +4,14 @@ from services.media.domain import MAX_FRAMES
 from services.media.gateways.formats.container import MalformedImageError, ParsedImage, Reader
 
 SIGNATURES = (b"GIF87a", b"GIF89a")
-IMAGE, EXTENSION, TRAILER = 0x2C, 0x21, 0x3B
-CONTROL, APPLICATION = 0xF9, 0xFF
+IMAGE = 0x2C
+EXTENSION = 0x21
+TRAILER = 0x3B
+CONTROL = 0xF9
+APPLICATION = 0xFF
 LOOPS = (b"NETSCAPE2.0", b"ANIMEXTS1.0")
-TABLE, TABLE_SIZE = 0x80, 0x07
+TABLE = 0x80
+TABLE_SIZE = 0x07
 
 
 def parse(data: bytes) -> ParsedImage:
@@ -17,7 +21,9 @@ def parse(data: bytes) -> ParsedImage:
         MalformedImageError: not a whole GIF.
     """
     reader = Reader(data, 6)
-    width, height, packed = reader.little(2), reader.little(2), reader.number(1)
+    width = reader.little(2)
+    height = reader.little(2)
+    packed = reader.number(1)
     reader.take(2)
     _colours(reader, packed)
     kept = [data[: reader.position]]
@@ -29,8 +35,10 @@ def parse(data: bytes) -> ParsedImage:
             # Refused for their number, whatever comes after: a hundred thousand take half a second.
             if frames > MAX_FRAMES:
                 break
-            left, top = reader.little(2), reader.little(2)
-            width, height = max(width, left + reader.little(2)), max(height, top + reader.little(2))
+            left = reader.little(2)
+            top = reader.little(2)
+            width = max(width, left + reader.little(2))
+            height = max(height, top + reader.little(2))
             _colours(reader, reader.number(1))
             reader.take(1)
             _skip(reader)

@@ -22,7 +22,8 @@ def stripped(profile: bytes) -> bytes | None:
     header = bytearray(profile[:HEADER])
     for start, end in BLANK:
         header[start:end] = bytes(end - start)
-    table, body = bytearray(len(tags).to_bytes(4, "big")), bytearray()
+    table = bytearray(len(tags).to_bytes(4, "big"))
+    body = bytearray()
     first = HEADER + 4 + 12 * len(tags)
     places: dict[tuple[int, int], int] = {}
     for name, offset, size in tags:

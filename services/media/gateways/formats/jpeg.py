@@ -12,12 +12,20 @@ from services.media.gateways.formats.container import (
 )
 
 SIGNATURE = b"\xff\xd8\xff"
-START, SCAN, END = 0xD8, 0xDA, 0xD9
+START = 0xD8
+SCAN = 0xDA
+END = 0xD9
 FRAMES = frozenset(range(0xC0, 0xD0)) - {0xC4, 0xC8, 0xCC}
 # Tables without which the scans cannot be read.
 TABLES = frozenset({0xC4, 0xCC, 0xDB, 0xDD}) | FRAMES
-JFIF, EXIF, PROFILE, ADOBE = b"JFIF\0", b"Exif\0\0", b"ICC_PROFILE\0", b"Adobe"
-APP0, APP1, APP2, APP14 = 0xE0, 0xE1, 0xE2, 0xEE
+JFIF = b"JFIF\0"
+EXIF = b"Exif\0\0"
+PROFILE = b"ICC_PROFILE\0"
+ADOBE = b"Adobe"
+APP0 = 0xE0
+APP1 = 0xE1
+APP2 = 0xE2
+APP14 = 0xEE
 PROFILE_HEADER = 14  # its name, its number and how many there are
 PROFILE_PART = 65_000
 # Encoders write about ten. Each goes over all pixels, and takes as few as 60 bytes.
@@ -36,7 +44,9 @@ def parse(data: bytes) -> ParsedImage:
     reader = Reader(data, 2)
     kept: list[bytes] = []
     profile: dict[int, bytes] = {}
-    size, turned, scans = None, UPRIGHT, 0
+    size = None
+    turned = UPRIGHT
+    scans = 0
     while (marker := _marker(reader)) != END:
         payload = reader.take(reader.number(2) - 2)
         if marker in FRAMES:

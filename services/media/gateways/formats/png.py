@@ -25,8 +25,12 @@ def parse(data: bytes) -> ParsedImage:
     """
     reader = Reader(data, len(SIGNATURE))
     kept: list[bytes] = [SIGNATURE]
-    size, turned, announced, controls = None, UPRIGHT, 1, 0
-    name, has_profile = b"", False
+    size = None
+    turned = UPRIGHT
+    announced = 1
+    controls = 0
+    name = b""
+    has_profile = False
     while name != b"IEND":
         name, payload, whole = _chunk(reader)
         if size is None:

@@ -11,10 +11,13 @@ from services.media.gateways.formats.container import (
     orientation,
 )
 
-SIGNATURE, KIND = b"RIFF", b"WEBP"
+SIGNATURE = b"RIFF"
+KIND = b"WEBP"
 PIXELS = (b"VP8 ", b"VP8L")
 FRAME_HEADER = 16
-HAS_PROFILE, HAS_EXIF, HAS_XMP = 0x20, 0x08, 0x04
+HAS_PROFILE = 0x20
+HAS_EXIF = 0x08
+HAS_XMP = 0x04
 
 
 def parse(data: bytes) -> ParsedImage:
@@ -28,7 +31,8 @@ def parse(data: bytes) -> ParsedImage:
         raise MalformedImageError("cut off")
     sizes: list[tuple[int, int]] = []
     kept: list[tuple[bytes, bytes]] = []
-    frames, turned = 0, UPRIGHT
+    frames = 0
+    turned = UPRIGHT
     for name, payload in _chunks(data[12:end]):
         if name in {b"VP8X", *PIXELS}:
             sizes.append(_size(name, payload))
