@@ -5,12 +5,12 @@ ARG BASE_IMAGE=python:3.11-slim
 
 FROM ${BASE_IMAGE} AS build
 WORKDIR /source
-COPY requirements.lock requirements-build.lock ./
+COPY requirements/runtime.lock requirements/build.lock requirements/
 RUN python3 -m venv --without-pip /app \
  && python3 -m venv /build \
- && /build/bin/pip install --no-cache-dir --disable-pip-version-check --require-hashes -r requirements-build.lock \
+ && /build/bin/pip install --no-cache-dir --disable-pip-version-check --require-hashes -r requirements/build.lock \
  && /build/bin/pip --python /app/bin/python install --no-cache-dir --no-compile --disable-pip-version-check \
-    --require-hashes --no-deps -r requirements.lock
+    --require-hashes --no-deps -r requirements/runtime.lock
 COPY pyproject.toml README.md LICENSE ./
 COPY services services
 COPY local local

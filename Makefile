@@ -12,7 +12,7 @@ export PYTHONDONTWRITEBYTECODE :=
 # For the shell: the web app that APP names, else that of `make up`, on whatever ports that runs.
 FIND_APP = APP=$(or $(APP),$$($(BIN)/python -m local address)) && export APP
 # Large modules that a service imports not with its application, but as it starts to serve.
-IMPORTED_LATE := services.kit.web.server, httpcore, anyio._backends._asyncio
+IMPORTED_LATE := services.kit.http.server, httpcore, anyio._backends._asyncio
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
 up: ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
@@ -50,12 +50,12 @@ reconcile: venv ## repair what differs from manifests/local.yaml
 help: ## show this list
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | sort | expand -t 18
 
-$(VENV)/.stamp: requirements-dev.lock requirements-uv.lock pyproject.toml
+$(VENV)/.stamp: requirements/dev.lock requirements/uv.lock pyproject.toml
 	@$(PYTHON) -c 'import sys; sys.exit("Python 3.11 or newer is needed") if sys.version_info < (3, 11) else None'
-	@echo "installing the Python packages of requirements-dev.lock into $(VENV) (about a minute the first time)"
+	@echo "installing the Python packages of requirements/dev.lock into $(VENV) (about a minute the first time)"
 	@$(BIN)/python -m pip --version > /dev/null 2>&1 || $(PYTHON) -m venv --clear $(VENV)
-	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements-uv.lock
-	@$(BIN)/uv pip sync --quiet --python $(BIN)/python --require-hashes requirements-dev.lock
+	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements/uv.lock
+	@$(BIN)/uv pip sync --quiet --python $(BIN)/python --require-hashes requirements/dev.lock
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --editable .
 	@# A service that compiles its libraries itself keeps some 13 MiB of that for as long as it runs.
 	-@$(BIN)/python -OO -X pycache_prefix=$(VENV)/bytecode -c 'import $(IMPORTED_LATE), services.catalogue; services.catalogue.dependencies()'
@@ -65,11 +65,11 @@ venv: $(VENV)/.stamp ## install the Python environment from the hashed lock
 
 lock: ## resolve the newest versions anew into the hashed locks (needs micromamba)
 	@$(PYTHON) -m venv .cache/lock && .cache/lock/bin/pip install --quiet uv
-	@$(COMPILE) pyproject.toml --output-file requirements.lock
-	@$(COMPILE) pyproject.toml --group dev --output-file requirements-dev.lock
-	@$(COMPILE) --group mutants --output-file requirements-mutants.lock
-	@echo uv | $(COMPILE) - --output-file requirements-uv.lock
-	@echo hatchling | $(COMPILE) - --output-file requirements-build.lock
+	@$(COMPILE) pyproject.toml --output-file requirements/runtime.lock
+	@$(COMPILE) pyproject.toml --group dev --output-file requirements/dev.lock
+	@$(COMPILE) --group mutants --output-file requirements/mutants.lock
+	@echo uv | $(COMPILE) - --output-file requirements/uv.lock
+	@echo hatchling | $(COMPILE) - --output-file requirements/build.lock
 	@cd web && npm run --silent lock
 	@scripts/lock-conda-forge > .cache/conda-forge.lock && mv .cache/conda-forge.lock local/conda-forge.lock
 
@@ -80,7 +80,7 @@ web/node_modules/.stamp: web/package-lock.json web/package.json
 # The page is written before the build has ended, so its age does not tell of one that was cut off.
 UNFINISHED := .cache/web.unfinished
 .PHONY: $(UNFINISHED)
-services/web/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.stamp web/index.html web/vite.config.ts $(shell find web/src web/public web/build -path web/src/api/types -prune -o -type f -print)
+services/frontend/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.stamp web/index.html web/vite.config.ts $(shell find web/src web/public web/build -path web/src/api/types -prune -o -type f -print)
 	@echo "building the web app"
 	@mkdir -p .cache && touch $(UNFINISHED)
 	@cd web && npm run --silent build -- --logLevel warn && touch ../$@
@@ -90,7 +90,7 @@ services/web/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.stamp
 services/ticketing/files/tibetan.ttf: web/node_modules/.stamp
 	@install -D -m 644 web/node_modules/@expo-google-fonts/noto-serif-tibetan/400Regular/*.ttf $@.new && mv $@.new $@
 
-web: services/web/files/index.html services/ticketing/files/tibetan.ttf ## build the web app that services/web serves
+web: services/frontend/files/index.html services/ticketing/files/tibetan.ttf ## build the web app that services/frontend serves
 
 lint: lint-style lint-types lint-generated lint-web ## check style, import contracts, types and generated files
 
@@ -134,9 +134,8 @@ REPORTS := $(CURDIR)/.cache/reports
 PYTEST := $(BIN)/pytest
 # The tests of some services are in more than one folder.
 TESTS_OF_events := tests/search
-TESTS_OF_web := tests/sale_health
 TEST_PATHS = $(or $(tests),$(if $(service),tests/$(service) $(TESTS_OF_$(service))))
-VITEST_PATH = $(wildcard web/tests/$(filter-out web,$(service)))
+VITEST_PATH = $(wildcard web/tests/$(service))
 # $(call pytest,STAGE,MARKERS) runs the tests with these markers and writes the stage's report.
 pytest = $(PYTEST) -m "($(2))$(if $(LONG),, and not long)" $(TEST_PATHS) \
 	$(if $(LONG),-o faulthandler_timeout=3600) --junit-xml=$(REPORTS)/$(1).xml
@@ -245,7 +244,7 @@ bench: venv web ## measure performance ratios and fail on a regression [name="li
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m benchmarks $(name)
 
-.cache/mutmut/.stamp: requirements-mutants.lock
+.cache/mutmut/.stamp: requirements/mutants.lock
 	@$(PYTHON) -m venv --clear .cache/mutmut
 	@.cache/mutmut/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement $<
 	@touch $@

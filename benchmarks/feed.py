@@ -23,11 +23,11 @@ from services.events.storage.events import PROFILES, MongoEvents
 from services.events.storage.feeds import FEED_INDEXES, FEEDS, MongoFeeds
 from services.events.storage.search.index_scan import DERIVED
 from services.events.storage.tastes import MUTED, TASTE_INDEXES, TIES, MongoTastes
+from services.kit.http.cursors import Cursors
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
-from services.kit.web.cursors import Cursors
 
 EVENTS = 100_000
 FOLLOWS = 500

@@ -204,7 +204,7 @@ def status(_: argparse.Namespace) -> int:
 
 def show_sale(_: argparse.Namespace) -> int:
     """Show how tonight's sale goes; the exit status is 0 only while all is well."""
-    found = tonight.look(environment.of_service(_provisioned(), "web"))
+    found = tonight.look(environment.of_service(_provisioned(), "frontend"))
     console.print(render.of_tonight(found, width=console.width))
     return 0 if found["state"] == "green" else 1
 

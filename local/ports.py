@@ -18,7 +18,7 @@ DEFAULTS: dict[str, int] = {
     "chat": 9040,
     "ticketing": 9050,
     "notifications": 9060,
-    "web": 9070,
+    "frontend": 9070,
     "portal": 8079,
     "payments": 8090,
     "keycloak": 8082,

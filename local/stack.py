@@ -193,8 +193,8 @@ def portal(setup: StackConfig) -> ManagedProcess:
             "--services",
             ",".join(one.name for one in setup.resource.spec.services if "host" not in one.needs),
         ),
-        # It shows what the web service tells of tonight's sale.
-        environment=environment.of_service(setup, "web"),
+        # It shows what the frontend service tells of tonight's sale.
+        environment=environment.of_service(setup, "frontend"),
         ready=probes.http(f"http://{LOOPBACK}:{ports['portal']}/health"),
         port=ports["portal"],
         home=ROOT,

@@ -23,7 +23,7 @@ spec:
   - {name: chat, port: 9040}
   - {name: ticketing, port: 9050, needs: [payments, wallet]}
   - {name: notifications, port: 9060, needs: [mail, sockets]}
-  - {name: web, port: 9070, needs: [host]}
+  - {name: frontend, port: 9070, needs: [host]}
   messaging:
     connection:
       managementURL: http://rabbitmq:15672

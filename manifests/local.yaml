@@ -19,7 +19,7 @@ spec:
   - {name: chat, port: 9040, replicas: 1}
   - {name: ticketing, port: 9050, replicas: 1, needs: [payments, wallet]}
   - {name: notifications, port: 9060, replicas: 1, needs: [mail, sockets]}
-  - {name: web, port: 9070, replicas: 1, needs: [host]}
+  - {name: frontend, port: 9070, replicas: 1, needs: [host]}
   messaging:
     connection:
       managementURL: http://127.0.0.1:15672

@@ -106,11 +106,11 @@ async def statement(given: argparse.Namespace) -> None:
 
 
 async def tonight(_: argparse.Namespace) -> None:
-    """Print how tonight's sale goes, as JSON; the settings are those of the web service."""
+    """Print how tonight's sale goes, as JSON; the settings are those of the frontend service."""
     logs.configure(service="tonight", level="error")
-    web = catalogue.app_module(catalogue.WEB)
+    frontend = catalogue.app_module(catalogue.FRONTEND)
     client = http_client.new_client("tonight")
-    found = await web.sale_nights(load(web.Settings, os.environ), client).look()
+    found = await frontend.sale_nights(load(frontend.Settings, os.environ), client).look()
     await client.aclose()
     sys.stdout.write(f"{msgspec.json.encode(found).decode()}\n")
 
@@ -162,7 +162,7 @@ def _parser() -> argparse.ArgumentParser:
     accounts = commands.add_parser("statement", help="print an event's places and money")
     accounts.add_argument("event", help="the event's id")
     accounts.set_defaults(handler=statement)
-    sale = commands.add_parser("tonight", help="print how tonight's sale goes, beside web")
+    sale = commands.add_parser("tonight", help="print how tonight's sale goes, beside frontend")
     sale.set_defaults(handler=tonight)
     filling = commands.add_parser("seed", help="bring demo people and events in")
     filling.add_argument("--gateway", default="http://localhost:8080", help="main host's address")

@@ -10,15 +10,15 @@ import msgspec
 import yaml
 
 from services.contracts.topology import DEAD_LETTER_EXCHANGE, EXCHANGE, Queue
+from services.kit.http.api_docs import openapi as openapi_of
+from services.kit.http.app import API_VERSION
 from services.kit.messaging import asyncapi
 from services.kit.runtime.settings import load
-from services.kit.web.api_docs import openapi as openapi_of
-from services.kit.web.http import API_VERSION
 
 CONTEXTS = ("users", "events", "media", "interactions", "chat", "ticketing", "notifications")
 # Serves the web app; it has no data, so it is no context.
-WEB = "web"
-SERVICES = (*CONTEXTS, WEB)
+FRONTEND = "frontend"
+SERVICES = (*CONTEXTS, FRONTEND)
 
 # Documents are generated from the built application; nothing of this is ever connected to.
 EXAMPLE_ENVIRONMENT = {

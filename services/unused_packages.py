@@ -15,7 +15,9 @@ from typing import Final
 HIDDEN: Final = ("rich", "httpx._main", "pydantic", "attrs")
 # The same, by service. Only ticketing has aiohttp, which needs `attr`.
 HIDDEN_FROM: Final = {
-    **dict.fromkeys(("events", "media", "interactions", "chat", "notifications", "web"), ("attr",)),
+    **dict.fromkeys(
+        ("events", "media", "interactions", "chat", "notifications", "frontend"), ("attr",)
+    ),
     "users": ("attr", "charset_normalizer"),
 }
 # The same, but only while the service is imported: tracing imports some of them afterwards.

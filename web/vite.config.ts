@@ -12,7 +12,7 @@ import { messages } from "./build/messages.ts";
 import { worker } from "./build/worker.ts";
 
 const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
-const OUT = join(import.meta.dirname, "../services/web/files");
+const OUT = join(import.meta.dirname, "../services/frontend/files");
 const LANGUAGES = join(import.meta.dirname, "src/languages");
 // What two pages need is smaller than the headers of a file of its own; but for what draws maps.
 const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|MapUnavailable))/;

@@ -5,7 +5,7 @@ from typing import Any
 
 import uvloop
 
-from services.kit.web.server import server
+from services.kit.http.server import server
 
 # More than any benchmark opens: who is beyond it waits until another one hangs up.
 CONNECTIONS = 2_000

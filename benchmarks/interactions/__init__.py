@@ -23,10 +23,10 @@ from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.storage.stores import INDEXES, stores
 from services.kit import database_context
+from services.kit.http.paging import Window
 from services.kit.messaging import inbox
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 COMMITS = 600
 LINES = 16

@@ -32,9 +32,9 @@ from services.events.domain.search.criteria import Criteria, texts
 from services.events.domain.search.synonyms import TAGS_BY_WORD
 from services.events.storage.events import MongoEvents
 from services.events.storage.search.index_scan import DERIVED
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 EVENTS: Final = 100_000
 NEAR_QUERIES: Final = 1_000

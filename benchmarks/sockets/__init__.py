@@ -19,8 +19,8 @@ from benchmarks.measuring.results import Check, Figure, Ratio
 from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
 from client import Person, eventually
 from local.processes import memory
-from services.kit.live.sockets import ABSENCE_SECONDS, MAX_SOCKETS, SWEEP_SECONDS
 from services.kit.runtime.cancellation import cancel_and_wait
+from services.notifications.realtime.sockets import ABSENCE_SECONDS, MAX_SOCKETS, SWEEP_SECONDS
 
 SERVICE = "notifications"
 PEOPLE = 250

@@ -22,7 +22,7 @@ services:
     resources:
       requests: {cpu: 25m, memory: 112Mi}
       limits: {memory: 1536Mi}
-  web:
+  frontend:
     resources:
       requests: {cpu: 10m, memory: 80Mi}
       limits: {memory: 160Mi}

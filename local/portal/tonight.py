@@ -23,7 +23,7 @@ DOCS = Path(__file__).parents[2] / "docs"
 
 
 def look(environment: Mapping[str, str]) -> dict[str, Any]:
-    """Return what the web service tells those who run the product, given its environment.
+    """Return what the frontend service tells those who run the product, given its environment.
 
     Raises:
         ValueError: it cannot be told; the message says why.

@@ -19,12 +19,12 @@ from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
 from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.http.cursors import Cursors
 from services.kit.runtime.settings import Url
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.replica import MongoReplica
 from services.kit.storage.shared_key import SharedKey
-from services.kit.web.cursors import Cursors
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):

@@ -9,6 +9,8 @@ from typing import Any, TypeVar
 
 from litestar import Litestar
 
+from services.kit.http.app import Api, build_app
+from services.kit.http.personal_data import Source, personal_data_route
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
@@ -19,8 +21,6 @@ from services.kit.runtime import http_client
 from services.kit.runtime.health import Check, Health
 from services.kit.runtime.settings import Settings
 from services.kit.service import Job, Service
-from services.kit.web.http import Api, build_app
-from services.kit.web.personal_data import Source, personal_data_route
 
 U = TypeVar("U")
 

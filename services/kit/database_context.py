@@ -7,6 +7,8 @@ from typing import TypedDict, TypeVar
 from services.kit.caching.response_cache import ResponseCache
 from services.kit.context import NOTHING, Context
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
+from services.kit.http.app import Api
+from services.kit.http.personal_data import Source
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
@@ -26,8 +28,6 @@ from services.kit.storage.intents import Intents, RecoveryHandler, Sweeper
 from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Transaction
 from services.kit.storage.tombstones import Tombstones
-from services.kit.web.http import Api
-from services.kit.web.personal_data import Source
 
 U = TypeVar("U")
 

@@ -13,16 +13,16 @@ from litestar import Litestar
 from litestar.types import ASGIApp
 
 from services.kit import tracing
-from services.kit.runtime import logs, metrics
-from services.kit.runtime.cancellation import cancel_and_wait, is_being_cancelled
-from services.kit.runtime.health import Health
-from services.kit.runtime.settings import ServerSettings
-from services.kit.web.middleware import (
+from services.kit.http.middleware import (
     HeadAsGet,
     ServiceMiddleware,
     forgetting_long_targets,
     initialize_failures,
 )
+from services.kit.runtime import logs, metrics
+from services.kit.runtime.cancellation import cancel_and_wait, is_being_cancelled
+from services.kit.runtime.health import Health
+from services.kit.runtime.settings import ServerSettings
 
 INITIAL_BACKOFF = 0.2
 MAX_BACKOFF = 3.0
@@ -40,7 +40,7 @@ Job = Callable[[], Awaitable[object]]
 
 
 class SocketSide(Protocol):
-    """The sockets of a service, as `kit/live` has them."""
+    """The sockets of a service, as `notifications/realtime` has them."""
 
     def server(self, app: ASGIApp, *, address: str, port: int, connections: int) -> Any:
         """Return what serves an application and the sockets, with `serve` and `stop`."""
@@ -185,7 +185,7 @@ def _server(service: Service, settings: ServerSettings) -> Any:
         is_draining=lambda: service.health.draining,
     )
     if service.sockets is None:
-        from services.kit.web.server import server  # noqa: PLC0415 - 5 MiB
+        from services.kit.http.server import server  # noqa: PLC0415 - 5 MiB
     else:
         server = service.sockets.server
     connections = _connections(CONNECTIONS + (SOCKETS if service.sockets else 0))

@@ -1,8 +1,6 @@
 """Wires the notifications service."""
 
 from services.kit.database_context import DatabaseContext
-from services.kit.live.broadcasts import open_cache
-from services.kit.live.sockets import Sockets
 from services.kit.runtime import http_client
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
 from services.kit.service import Service
@@ -21,6 +19,8 @@ from services.notifications.gateways.ticketing import HttpTicketDocuments
 from services.notifications.gateways.web_push import WebPush
 from services.notifications.http.api import API
 from services.notifications.http.mails import SignedUnsubscriptions
+from services.notifications.realtime.broadcasts import open_cache
+from services.notifications.realtime.sockets import Sockets
 from services.notifications.storage.channels import MongoRecipients
 from services.notifications.storage.stores import INDEXES, stores
 

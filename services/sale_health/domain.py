@@ -40,7 +40,7 @@ VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
 }
 
 # What a buyer passes through, and what these cannot do without; messages wait for the broker.
-SALE_SERVICES: Final = ("web", "users", "events", "ticketing")
+SALE_SERVICES: Final = ("frontend", "users", "events", "ticketing")
 SALE_DEPENDENCIES: Final = ("mongodb", "keycloak", "payments")
 # What alerts say of the sale; those that name a service or a server only if the sale needs it.
 # Every other one says that something else needs a look.

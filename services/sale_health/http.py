@@ -3,13 +3,13 @@
 from litestar import Router, get
 from litestar.di import NamedDependency
 
-from services.kit.web import http
-from services.kit.web.http import Caller
+from services.kit.http import app
+from services.kit.http.app import Caller
 from services.sale_health.application import SaleNights
 from services.sale_health.domain import SaleNight
 
 
-@get("/tonight.json", security=http.BEARER)
+@get("/tonight.json", security=app.BEARER)
 async def tonight(caller: Caller, sale_nights: NamedDependency[SaleNights]) -> SaleNight:
     """Return how tonight's sale goes."""
     caller.check_platform()
@@ -21,6 +21,6 @@ def router(sale_nights: SaleNights) -> Router:
     return Router(
         "/",
         route_handlers=[tonight],
-        guards=[http.check_caller],
-        dependencies={"caller": http.CALLERS["caller"], "sale_nights": http.provided(sale_nights)},
+        guards=[app.check_caller],
+        dependencies={"caller": app.CALLERS["caller"], "sale_nights": app.provided(sale_nights)},
     )

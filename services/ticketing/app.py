@@ -1,9 +1,9 @@
 """Wires the ticketing service."""
 
 from services.kit.database_context import DatabaseContext
+from services.kit.http.cursors import Cursors
 from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
-from services.kit.web.cursors import Cursors
 from services.ticketing import messaging
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases

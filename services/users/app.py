@@ -1,9 +1,9 @@
 """Wires the users service."""
 
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.runtime.settings import Peers, addresses
 from services.kit.service import Service
-from services.kit.web.client_address import ProxyCount, TrustedProxies
 from services.users import messaging
 from services.users.application.exports import Exports
 from services.users.application.profiles import Addresses

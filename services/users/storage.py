@@ -12,11 +12,11 @@ from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts import texts
+from services.kit.http.paging import Page, Window, cut
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.kit.web.paging import Page, Window, cut
 from services.users.application.ports import PasswordChange, ResetRequest
 from services.users.application.receipts import Receipt, Report
 from services.users.application.throttle import Limit

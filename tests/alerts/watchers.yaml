@@ -133,7 +133,7 @@ tests:
   interval: 1m
   input_series:
   - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x30}
-  - {series: 'eventonight_gateway_probe_success{service="web"}', values: 1x10 0x10}
+  - {series: 'eventonight_gateway_probe_success{service="frontend"}', values: 1x10 0x10}
   promql_expr_test:
   - expr: count by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 12m

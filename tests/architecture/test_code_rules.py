@@ -26,7 +26,7 @@ def test_the_operator_folder_is_no_package() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", ["requirements.lock", "requirements-dev.lock", "requirements-build.lock"]
+    "name", ["requirements/runtime.lock", "requirements/dev.lock", "requirements/build.lock"]
 )
 def test_a_lock_is_exact_hashed_and_names_no_host(name: str) -> None:
     text = (ROOT / name).read_text()
@@ -45,8 +45,8 @@ def test_both_locks_agree() -> None:
         )
         return dict(found)
 
-    product = pins("requirements.lock")
-    dev = pins("requirements-dev.lock")
+    product = pins("requirements/runtime.lock")
+    dev = pins("requirements/dev.lock")
     assert {name: dev.get(name) for name in product} == product
 
 

@@ -16,7 +16,7 @@ ROOT = Path(__file__).parents[2]
 NAMES = sorted(
     wiring.parent.name
     for wiring in ROOT.glob("services/*/app.py")
-    if wiring.parent.name != catalogue.WEB
+    if wiring.parent.name != catalogue.FRONTEND
 )
 MANIFESTS = ("manifests/local.yaml", "manifests/ha.yaml")
 

@@ -80,9 +80,9 @@ def test_services_and_nobody_else_reach_the_collector_of_traces() -> None:
 def test_both_reach_what_they_need_and_strangers_reach_neither() -> None:
     flows = possible(helm.render("dev", **MAILED, alertmanager__webhook="https://chat.example/"))
     scraped = {("prometheus", b, p) for a, b, p in WANTED if a == "monitoring" and p != 8000}
-    assert flows >= {*scraped, ("prometheus", "operator", 8080), ("web", "gateway", 8000)}
+    assert flows >= {*scraped, ("prometheus", "operator", 8080), ("frontend", "gateway", 8000)}
     assert flows >= {("alertmanager", "portal", 1025), ("alertmanager", OUTSIDE, 443)}
-    assert {a for a, b, _ in flows if b == "prometheus"} == {"web", "monitoring"}
+    assert {a for a, b, _ in flows if b == "prometheus"} == {"frontend", "monitoring"}
     assert {a for a, b, _ in flows if b == "alertmanager"} == {"prometheus"}
     assert not flows & {("prometheus", "mongodb", 27017), ("prometheus", STRANGER, 8080)}
 

@@ -19,7 +19,7 @@ CONTEXTS = {
     "ticketing": 9050,
     "notifications": 9060,
 }
-PRODUCT = {**CONTEXTS, "web": 9070}
+PRODUCT = {**CONTEXTS, "frontend": 9070}
 OUTSIDE = "outside"
 STRANGER = "stranger"
 PORTS = {
@@ -37,8 +37,8 @@ WANTED = {
     ("gateway", "portal", 8079),
     *((name, "keycloak", 8080) for name in PRODUCT),
     *((name, "rabbitmq", 5672) for name in CONTEXTS),
-    ("web", "events", 9010),
-    ("web", "users", 9000),
+    ("frontend", "events", 9010),
+    ("frontend", "users", 9000),
     ("users", "mongodb", 27017),
     ("events", "mongodb", 27017),
     ("interactions", "mongodb", 27017),
@@ -247,7 +247,7 @@ def test_mail_goes_to_its_server() -> None:
 
 def test_only_the_web_app_reaches_prometheus() -> None:
     objects = helm.render("dev", monitoring__prometheus="http://prometheus.monitoring:8888")
-    assert {a for a, b, p in possible(objects) if (b, p) == ("monitoring", 8888)} == {"web"}
+    assert {a for a, b, p in possible(objects) if (b, p) == ("monitoring", 8888)} == {"frontend"}
 
 
 def test_only_pods_whose_sockets_or_holds_count_are_read_by_the_operator() -> None:

@@ -11,7 +11,7 @@ from fakes import Database, Replica, Table
 from services.chat.domain import Contact, Conversation, Message, Party, User
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import NOBODY
-from services.kit.web.paging import Window
+from services.kit.http.paging import Window
 
 
 class Users(Replica[User]):

@@ -22,12 +22,12 @@ from services.chat.storage.rate_counters import MongoRateCounters
 from services.chat.storage.users import MongoUsers
 from services.contracts.errors import ConflictError, InvalidError
 from services.kit import database_context
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

@@ -45,9 +45,9 @@ from services.contracts.messages import (
 )
 from services.contracts.personal_data import Item
 from services.kit.erasure import Erasure
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
-from services.kit.web.paging import Window
 
 PEOPLE = {"club": "organization", "band": "organization", "anna": "member", "bruno": "member"}
 ALL = Window(100, 0)

@@ -41,7 +41,10 @@ def test_a_new_route_without_a_row_is_named() -> None:
 
 
 def test_no_row_speaks_of_a_route_that_is_gone() -> None:
-    found = {route.name for route in (*routes.everything(), *routes.of("web", routes.app("web")))}
+    found = {
+        route.name
+        for route in (*routes.everything(), *routes.of("frontend", routes.app("frontend")))
+    }
     assert [row.name for row in ROWS if row.route not in found] == []
 
 

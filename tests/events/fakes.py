@@ -16,9 +16,9 @@ from services.events.domain.feed import Entry, Muted, Taste
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.times import Stretch
+from services.kit.http.paging import Page, Window, cut
 from services.kit.runtime import write_budget
 from services.kit.storage.ports import Change
-from services.kit.web.paging import Page, Window, cut
 
 
 class Events:

@@ -22,9 +22,9 @@ from services.events.application.ports import TicketType
 from services.events.domain.event import Event, Location, Status, first_popularity
 from services.events.domain.search.criteria import Criteria, price, tags, texts
 from services.events.storage.events import INDEXES, MongoEvents
+from services.kit.http.paging import Window
 from services.kit.messaging.broker import Broker
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

@@ -62,12 +62,12 @@ from services.events.application.user_data import UserData
 from services.events.domain.event import Draft, Event, Location, Status
 from services.events.domain.search.criteria import Criteria
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
+from services.kit.http.cursors import Cursors
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import instant_text
-from services.kit.web.cursors import Cursors
-from services.kit.web.paging import Window
 
 DATE = datetime(2026, 5, 9, 21)  # noqa: DTZ001 - dates of events have no zone
 DRAFT = Draft(status=Status.DRAFT, title="Gran Notte")

@@ -142,7 +142,7 @@ async def a_stall(_: Stage, url: str) -> int:
 
 TOKENS = "kit/identity/verifier.py"
 KEYS = "kit/identity/signing_keys.py"
-BODIES = "kit/web/body_limits.py"
+BODIES = "kit/http/body_limits.py"
 GUARDS: dict[str, Guard] = {
     "audience": Guard(
         *("media", TOKENS, "if self._audience not in audience:", "if False:"),
@@ -172,7 +172,7 @@ GUARDS: dict[str, Guard] = {
     "size of a body": Guard(
         *(
             "users",
-            "kit/web/http.py",
+            "kit/http/app.py",
             "request_max_body_size=JSON_BYTES",
             "request_max_body_size=None",
         ),
@@ -180,19 +180,19 @@ GUARDS: dict[str, Guard] = {
         *(413, 400),
     ),
     "size of a text": Guard(
-        *("events", "kit/web/multipart.py", "if len(self._text) > MAX_TEXT_BYTES:", "if False:"),
+        *("events", "kit/http/multipart.py", "if len(self._text) > MAX_TEXT_BYTES:", "if False:"),
         long_text,
         *(413, 400),
     ),
     "size of a picture": Guard(
-        *("media", "kit/web/multipart.py"),
+        *("media", "kit/http/multipart.py"),
         "if self._max_file_bytes is not None and self._size > self._max_file_bytes:",
         "if False:",
         many_pictures,
         *(413, 403),
     ),
     "strangers before bodies": Guard(
-        *("events", "kit/web/http.py", "guards=[check_caller],", ""),
+        *("events", "kit/http/app.py", "guards=[check_caller],", ""),
         a_form_without_a_token,
         *(401, 413),
     ),
@@ -238,7 +238,7 @@ GUARDS: dict[str, Guard] = {
         *(403, 200),
     ),
     "many connections": Guard(
-        *("users", "kit/web/server.py", "backpressure=connections,", "backpressure=128,"),
+        *("users", "kit/http/server.py", "backpressure=connections,", "backpressure=128,"),
         a_crowd,
         *(200, 0),
     ),

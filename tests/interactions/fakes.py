@@ -11,7 +11,7 @@ from fakes import Database, Replica, Table
 from services.contracts.errors import ConflictError
 from services.interactions.application.ports import Scope, Tie
 from services.interactions.domain import Day, Event, Ratings, Review, User, counted
-from services.kit.web.paging import Window
+from services.kit.http.paging import Window
 
 EVERYTHING = Window(1_000, 0)
 

@@ -28,13 +28,13 @@ from services.interactions.application.user_data import UserData
 from services.interactions.domain import Event, User
 from services.interactions.storage.stores import INDEXES, stores
 from services.kit import database_context
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

@@ -43,10 +43,10 @@ from services.interactions.application.user_data import UserData
 from services.interactions.domain import Day, Event, User
 from services.interactions.http.parameters import days
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.multi_pass import MultiPass
-from services.kit.web.paging import Window
 
 PEOPLE = ("club", "band", "anna", "bruno")
 ALL = Window(100, 0)

@@ -14,16 +14,15 @@ from litestar.testing import TestClient
 from client import eventually
 from services.contracts.errors import UnauthenticatedError
 from services.events.http.calendars import CalendarController
+from services.kit.http.app import BEARER, Api, Caller, build_app
+from services.kit.http.error_responses import problem
 from services.kit.identity import session_check
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier
-from services.kit.live import session_audit
-from services.kit.live.session_audit import SessionAudit
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.health import Health
-from services.kit.web import http
-from services.kit.web.error_responses import problem
-from services.kit.web.http import BEARER, Api, Caller
+from services.notifications.realtime import session_audit
+from services.notifications.realtime.session_audit import SessionAudit
 from services.ticketing.http.tickets import OrderController, TicketController, UserController
 
 CALLER = Identity("s", "u1", frozenset(), "web", 7_200.0, "session", issued_at=1_000.0)
@@ -253,7 +252,7 @@ async def remove(caller: Caller) -> None:
 
 @pytest.fixture
 def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
-    app = http.build_app(
+    app = build_app(
         "changed",
         Api(
             summary="",

@@ -72,7 +72,7 @@ def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_p
     said, complaint = second.communicate(timeout=30)
     assert said.startswith("It is starting already")
     # Only now it finds that there is nothing to install from in this folder.
-    assert "requirements-dev.lock" in complaint
+    assert "requirements/dev.lock" in complaint
 
 
 def test_the_policy_that_a_killed_installation_leaves_forbids_no_daemon(tmp_path: Path) -> None:

@@ -19,7 +19,7 @@ import routes
 from local import fetch
 from local.configuration import ROOT
 from local.gateway import traefik
-from services.kit.web.server import HEADER_MILLISECONDS
+from services.kit.http.server import HEADER_MILLISECONDS
 
 HOST = "gateway.test"
 START_SECONDS = 60.0

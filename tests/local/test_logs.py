@@ -13,7 +13,7 @@ from local import logs
 
 SERVICE = (
     '{"event":"request","method":"GET","route":"/search","ms":1.5,"level":"info","service":"events",'
-    '"logger":"services.kit.web.middleware",'
+    '"logger":"services.kit.http.middleware",'
     '"time":"2026-11-27T21:04:05.678901Z","error":"two words"}'
 )
 MONGOD = (

@@ -54,4 +54,4 @@ def test_the_web_app_is_told_who_watches_and_nobody_else(tmp_path: Path) -> None
         for variable in variables_for(setup.resource.spec, service, address=str, namespace="")
         if variable.name.startswith("PROMETHEUS_")
     ]
-    assert told == [("web", "http://127.0.0.1:9090"), ("web", "")]
+    assert told == [("frontend", "http://127.0.0.1:9090"), ("frontend", "")]

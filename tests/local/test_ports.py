@@ -81,7 +81,7 @@ def test_stored_data_keep_their_ports_unless_others_are_asked_for() -> None:
 @pytest.mark.parametrize("offset", ["0", "1000"])
 def test_a_part_that_is_new_since_has_its_port_beside_the_kept_ones(offset: str) -> None:
     now = ports.load({"ETN_PORT_OFFSET": offset})
-    before = {name: port for name, port in now.items() if name != "web"}
+    before = {name: port for name, port in now.items() if name != "frontend"}
     assert ports.completed(before) == now
 
 

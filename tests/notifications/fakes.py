@@ -8,8 +8,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from fakes import Database, Replica, Table
-from services.kit.live.pushes import Push
-from services.kit.web.paging import Window
+from services.kit.http.paging import Window
 from services.notifications.domain import (
     Announcement,
     Event,
@@ -21,6 +20,7 @@ from services.notifications.domain import (
     PushedKind,
     Subscription,
 )
+from services.notifications.realtime.pushes import Push
 
 
 class Notifications:

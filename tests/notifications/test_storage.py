@@ -18,11 +18,10 @@ from fault_injection import run_overtaken
 from notifications.fakes import Sockets
 from services.contracts.messages import LikeCreated, LikeDeleted
 from services.kit import database_context
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.live.bookmarks import Bookmark
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 from services.notifications.application import announcements
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
@@ -39,6 +38,7 @@ from services.notifications.domain import (
     Subscription,
     notification,
 )
+from services.notifications.realtime.bookmarks import Bookmark
 from services.notifications.storage import notifications
 from services.notifications.storage.channels import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications

@@ -48,10 +48,10 @@ from services.contracts.messages import (
 )
 from services.contracts.personal_data import Item
 from services.kit.erasure import EVENT_ERASURE, Erasure
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.multi_pass import MultiPass
-from services.kit.web.paging import Window
 from services.notifications import messaging
 from services.notifications.application import announcements
 from services.notifications.application.announcements import AnnouncementUseCases

@@ -4,8 +4,8 @@ from litestar import Litestar
 from litestar.testing import AsyncTestClient
 
 from services.contracts.roles import MEMBER, ORGANIZATION, PLATFORM, SERVICE
+from services.kit.http.error_responses import exception_handler, plain_text
 from services.kit.identity.verifier import Identity
-from services.kit.web.error_responses import exception_handler, plain_text
 from services.sale_health.application import SaleNights
 from services.sale_health.http import router
 

@@ -14,8 +14,8 @@ from services.events.domain.event import Event, Location, Status, first_populari
 from services.events.domain.search import tokenizer
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import MongoEvents
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 FOLDER = Path(__file__).parent
 NOW = datetime(2026, 11, 24, 15, tzinfo=UTC)

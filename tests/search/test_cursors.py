@@ -19,10 +19,10 @@ from services.events.domain.event import Event, Location, Status, first_populari
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import text_query
+from services.kit.http.cursors import Cursors
+from services.kit.http.paging import Page, Window
 from services.kit.runtime.settings import load
 from services.kit.storage.mongo import Mongo
-from services.kit.web.cursors import Cursors
-from services.kit.web.paging import Page, Window
 
 pytestmark = pytest.mark.shared_database
 

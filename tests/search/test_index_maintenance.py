@@ -19,9 +19,9 @@ from services.events.storage.search.term_index import (
     RETENTION,
     TermIndex,
 )
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

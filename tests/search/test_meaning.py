@@ -13,11 +13,11 @@ from services.events.domain.event import Event, Location, Status, naive
 from services.events.domain.search.criteria import Criteria, city_lists, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.kit.caching.change_stream import ChangeStream
+from services.kit.http.cursors import Cursors
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
-from services.kit.web.cursors import Cursors
-from services.kit.web.paging import Window
 
 ORGANIZER = Identity("club", "club", frozenset({ORGANIZATION}), "web", 0.0)
 MEMBER = Identity("ada", "ada", frozenset(), "web", 0.0)

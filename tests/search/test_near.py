@@ -12,8 +12,8 @@ from services.events.domain.search.criteria import Criteria
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import distance_scan as distances
 from services.events.storage.search.places import Places
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

@@ -23,9 +23,9 @@ from services.events.storage.events import INDEXES, PROFILES, MongoEvents
 from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.search import buckets, term_pairs
 from services.events.storage.search.term_index import TermIndex
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
-from services.kit.web.paging import Window
 
 P = Status.PUBLISHED
 C = Status.COMPLETED

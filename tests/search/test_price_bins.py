@@ -8,8 +8,8 @@ from services.events.domain.search.criteria import Criteria
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search.maintenance import INITIAL_BACKOFF, Backfill
 from services.events.storage.search.price_bins import EDGES
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

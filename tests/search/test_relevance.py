@@ -13,8 +13,8 @@ from services.events.domain.search.criteria import Criteria, texts
 from services.events.domain.search.tokenizer import tokens
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import text_query
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 
 pytestmark = pytest.mark.shared_database
 

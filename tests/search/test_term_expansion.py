@@ -16,9 +16,9 @@ from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import buckets, term_index, text_query
+from services.kit.http.cursors import Cursors
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.cursors import Cursors
-from services.kit.web.paging import Window
 
 OTHERS = 60
 WORDS = 8

@@ -11,9 +11,9 @@ from in_process.backend import Backend
 from services.events.application.search import SearchEvents
 from services.events.domain.event import Event, Location, Status
 from services.events.domain.search.criteria import Criteria
+from services.kit.http.cursors import Cursors
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import utc_now
-from services.kit.web.cursors import Cursors
-from services.kit.web.paging import Window
 
 # A Friday; in Rome it is 23:00.
 FRIDAY = datetime(2026, 6, 5, 21, tzinfo=UTC)

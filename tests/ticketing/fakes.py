@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from fakes import Database, Remote, Replica, Table
 from services.contracts.errors import ConflictError, UnavailableError
 from services.contracts.messages import NOBODY
-from services.kit.web.paging import Window
+from services.kit.http.paging import Window
 from services.ticketing.application.ports import News, PriceRange
 from services.ticketing.application.tickets import Printed
 from services.ticketing.domain.events import Event

@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from client import eventually
 from in_process.backend import Backend
+from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 from services.ticketing.domain.orders import SOLD, Dispute, Payment, balances, refunded
 from services.ticketing.http.sales import harmless
 from services.ticketing.storage.orders import MongoOrders

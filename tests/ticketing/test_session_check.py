@@ -6,10 +6,10 @@ import httpx
 import pytest
 
 from kit.test_session_check import CALLER, Realm, Time, Verdict
+from services.kit.http.app import Api, build_app
+from services.kit.http.error_responses import status_object
 from services.kit.identity.session_check import SessionCheck
 from services.kit.runtime.health import Health
-from services.kit.web.error_responses import status_object
-from services.kit.web.http import Api, build_app
 from services.ticketing.http.addresses import ReturnAddress
 from services.ticketing.http.tickets import CheckoutController
 from ticketing.test_use_cases import URLS, Context

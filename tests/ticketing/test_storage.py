@@ -20,13 +20,13 @@ from fault_injection import run_overtaken
 from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
 from services.kit import database_context
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Window
 from services.ticketing.application.checkout import CheckoutUseCases, Item, Purchase
 from services.ticketing.application.payments import DUE_WORKERS
 from services.ticketing.application.ports import News, PriceRange

@@ -34,9 +34,9 @@ from services.contracts.messages import (
 )
 from services.contracts.personal_data import Item as ExportItem
 from services.kit.erasure import Erasure
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
-from services.kit.web.paging import Window
 from services.ticketing import messaging
 from services.ticketing.application.checkout import CheckoutUseCases, Item, Purchase
 from services.ticketing.application.events import EventUseCases

@@ -15,8 +15,8 @@ from services.contracts.errors import (
     UnauthenticatedError,
 )
 from services.contracts.personal_data import ExportLine, File, Section
+from services.kit.http.paging import Page, Window, cut
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Page, Window, cut
 from services.users.application.ports import (
     AlreadyRegisteredError,
     Claims,

@@ -16,12 +16,12 @@ from msgspec.structs import replace
 from client import PASSWORD, Client, Person
 from servers import Servers
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
+from services.kit.http.client_address import TrustedProxies
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
-from services.kit.web.client_address import TrustedProxies
 from services.users import domain, storage
 from services.users.application.ports import REGISTRATION, Device
 from services.users.application.throttle import ACCOUNT, ADDRESS, PAIR, Limit, Throttle

@@ -33,10 +33,10 @@ from services.contracts.errors import (
 from services.contracts.messages import UserCreated, UserErased, UserUpdated
 from services.contracts.personal_data import File
 from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.runtime.cancellation import cancel_and_wait
-from services.kit.web.paging import Window
 from services.users import domain, messaging
 from services.users.application import exports
 from services.users.application.exports import MAX_CONCURRENT, Exports

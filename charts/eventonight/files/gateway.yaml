@@ -425,19 +425,19 @@ dynamic:
         - typed
         - limit
         - prefix-payments
-      web:
+      frontend:
         rule: Host(`@HOST@`) && !PathPrefix(`/api/`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics|health)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
-        service: web
+        service: frontend
         entryPoints:
         - web
         middlewares:
         - typed
         - limit-uploads
-        - breaker-web
+        - breaker-frontend
         - retry
-      web-bodies:
+      frontend-bodies:
         rule: Host(`@HOST@`) && !PathPrefix(`/api/`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics|health)((/|%2F)|$)`) && HeaderRegexp(`Content-Length`, `[1-9]`)
-        service: web
+        service: frontend
         entryPoints:
         - web
         middlewares:
@@ -447,7 +447,7 @@ dynamic:
       icon:
         rule: Path(`/favicon.ico`) && (Host(`users.@HOST@`) || Host(`events.@HOST@`) || Host(`media.@HOST@`) || Host(`interactions.@HOST@`) || Host(`chat.@HOST@`) || Host(`ticketing.@HOST@`) || Host(`notifications.@HOST@`)
           || Host(`auth.@HOST@`) || Host(`mail.@HOST@`) || Host(`payments.@HOST@`))
-        service: web
+        service: frontend
         entryPoints:
         - web
         middlewares:
@@ -552,7 +552,7 @@ dynamic:
           expression: NetworkErrorRatio() > 0.30
           fallbackDuration: 2s
           recoveryDuration: 2s
-      breaker-web:
+      breaker-frontend:
         circuitBreaker:
           expression: NetworkErrorRatio() > 0.30
           fallbackDuration: 2s
@@ -635,10 +635,10 @@ dynamic:
             cookie:
               name: notifications_sticky
               httpOnly: true
-      web:
+      frontend:
         loadBalancer:
           servers:
-          - url: http://web:9070
+          - url: http://frontend:9070
           serversTransport: default
       auth:
         loadBalancer:

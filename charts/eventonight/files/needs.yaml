@@ -10,6 +10,10 @@ events:
 - mongodb
 - rabbitmq
 - ticketing
+frontend:
+- events
+- keycloak
+- users
 interactions:
 - keycloak
 - mongodb
@@ -40,7 +44,3 @@ users:
 - notifications
 - rabbitmq
 - ticketing
-web:
-- events
-- keycloak
-- users

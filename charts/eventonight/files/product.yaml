@@ -23,7 +23,7 @@ services:
   needs:
   - mail
   - sockets
-- name: web
+- name: frontend
   port: 9070
   needs:
   - host

@@ -110,7 +110,7 @@ flows:
 {{- end }}
 {{- end }}
 {{- if or $v.monitoring.enabled $v.monitoring.prometheus $v.monitoring.otlp $v.prometheus.enabled }}
-- {from: web, to: gateway, port: 8000}
+- {from: frontend, to: gateway, port: 8000}
 {{- end }}
 {{- if $v.monitoring.otlp }}
 {{- range $product.services }}
@@ -118,10 +118,10 @@ flows:
 {{- end }}
 {{- end }}
 {{- with $v.monitoring.prometheus }}
-- {from: web, to: outside, port: {{ include "etn.portOf" . }}}
+- {from: frontend, to: outside, port: {{ include "etn.portOf" . }}}
 {{- end }}
 {{- if $v.prometheus.enabled }}
-- {from: web, to: prometheus, port: 9090}
+- {from: frontend, to: prometheus, port: 9090}
 - {from: monitoring, to: prometheus, port: 9090}
 - {from: prometheus, to: operator, port: 8080}
 - {from: prometheus, to: alertmanager, port: 9093}

@@ -138,7 +138,7 @@ def tonight(cluster: Cluster) -> int:
 
     The web app's pods ask Prometheus, so that this is what their page shows.
     """
-    result = cluster.call(*EXEC, "deployment/web", "--", *SALE, seconds=EXEC_SECONDS)
+    result = cluster.call(*EXEC, "deployment/frontend", "--", *SALE, seconds=EXEC_SECONDS)
     found = json.loads(result)
     _print(render.of_tonight(found, **_screen()))
     return 0 if found["state"] == "green" else 1

@@ -9,8 +9,8 @@ from services.chat.application.ports import Ports
 from services.chat.domain import MEMBER, ORGANIZATION, Conversation, Message, Party
 from services.contracts import texts
 from services.contracts.errors import NotFoundError
+from services.kit.http.paging import Page, Window, cut
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Page, Window, cut
 
 # How many of somebody's conversations are searched, the last written first.
 MAX_SEARCHED = Window(5_000, 0)

@@ -17,9 +17,9 @@ from services.contracts.errors import (
     KeyReusedError,
 )
 from services.contracts.messages import MessageCreated
+from services.kit.http.paging import Page, Window, cut
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Page, Window, cut
 
 
 class _Draft(msgspec.Struct, frozen=True):

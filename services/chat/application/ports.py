@@ -10,9 +10,9 @@ from services.chat import domain
 from services.chat.domain import Contact, Conversation, Message, Party, User
 from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
 from services.contracts.messages import MessageDeleted, MessageUpdated
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Blocks, Outbox, Replica, Transaction
-from services.kit.web.paging import Window
 
 
 class Users(Replica[User], Protocol):

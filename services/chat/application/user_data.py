@@ -7,8 +7,8 @@ from services.contracts.messages import Kept
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.contracts.pictures import NAMES
 from services.kit.erasure import Erased
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Window
 
 PAGE = 500
 KEPT_REASON = "others wrote to them; these no longer name whom"

@@ -4,9 +4,9 @@ from services.chat.http.controllers import PairController, UserController
 from services.chat.http.parameters import CONVERSATIONS, MAX_LIMIT, MESSAGES
 from services.chat.http.pictures import PictureController
 from services.chat.http.schemas import EXAMPLE_ID
-from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
-from services.kit.web.error_responses import status_object
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described, idempotency_key, whole_number
+from services.kit.http.app import Api
+from services.kit.http.error_responses import status_object
 
 PARAMETERS: Parameters = {
     "user_id": described("The user's id.", EXAMPLE_ID, format="id of a user"),

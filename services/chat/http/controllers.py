@@ -28,8 +28,8 @@ from services.chat.http.schemas import (
     UnreadCount,
 )
 from services.contracts import texts
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, IdempotencyKey, check_names
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, IdempotencyKey, check_names
 
 Conversations = NamedDependency[ConversationUseCases]
 Messages = NamedDependency[MessageUseCases]

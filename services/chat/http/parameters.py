@@ -4,7 +4,7 @@ from typing import Annotated
 
 from litestar.params import FromQuery, QueryParameter
 
-from services.kit.web import paging
+from services.kit.http import paging
 
 MAX_LIMIT = 100
 CONVERSATIONS = 20

@@ -9,9 +9,9 @@ from services.chat.application.pictures import PictureUseCases
 from services.chat.http import schemas
 from services.chat.http.schemas import PictureForm, SentMessage
 from services.contracts.pictures import MAX_PICTURE_BYTES
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, check_names
-from services.kit.web.multipart import file_limit
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, check_names
+from services.kit.http.multipart import file_limit
 
 # More than a picture, so that one that is too large is refused by its field.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000

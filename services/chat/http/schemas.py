@@ -10,8 +10,8 @@ from msgspec import Meta
 from services.chat.application.conversations import Summary
 from services.chat.application.messages import Thread
 from services.chat.domain import MAX_CONTENT, Conversation, Message, Party
+from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text
-from services.kit.web.schemas import Input, PageView, View, about
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 Content = Annotated[str, about(f"At most {MAX_CONTENT} characters.", "Ci sono ancora tavoli?")]

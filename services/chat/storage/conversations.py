@@ -10,10 +10,10 @@ from services.chat.domain import Conversation, Message
 from services.chat.storage import messages
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import NOBODY
+from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 COLLECTION = "conversations"
 MAX_RECALLED = 10_000

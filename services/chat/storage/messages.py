@@ -10,12 +10,12 @@ from datetime import timedelta
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
 from services.chat.domain import Message
+from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 COLLECTION = "messages"
 REMOVED = "removed_messages"

@@ -12,11 +12,11 @@ from services.contracts.roles import ORGANIZATION
 from services.events.application.ports import Calendars, EventRepository, Profile, Tastes
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.search.criteria import Criteria
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica
-from services.kit.web.paging import Window
 
 # Programs read a calendar anew and drop what is missing: so what is over stays for a while.
 PAST = timedelta(days=30)

@@ -6,10 +6,10 @@ from services.contracts.errors import NotFoundError
 from services.events.application import outgoing_messages
 from services.events.application.ports import EventRepository, Tastes, UserEvents
 from services.events.domain.event import Event, Status
+from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
-from services.kit.web.paging import Page, Window
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -41,12 +41,12 @@ from services.events.application.ports import (
 )
 from services.events.domain import rescheduling, times
 from services.events.domain.event import Draft, Event, Status, first_popularity
+from services.kit.http.paging import Page
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Intents, Outbox, Replica, Transaction
-from services.kit.web.paging import Page
 
 MAX_LISTED = 1_000
 ENDED = frozenset({Status.CANCELLED, Status.COMPLETED})

@@ -20,9 +20,9 @@ from services.events.domain.distance import Position
 from services.events.domain.event import TAG_BY_NAME, Event
 from services.events.domain.feed import Code, Entry, Muted, Reason, Taste, is_coming, ranked
 from services.events.domain.search.criteria import Criteria
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Change
-from services.kit.web.paging import Window
 
 MAX_ENTRIES: Final = 300
 MAX_MUTED: Final = 500

@@ -13,9 +13,9 @@ from services.events.domain.event import Event, Status
 from services.events.domain.feed import Entry, Muted, Taste
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
+from services.kit.http.paging import Page, Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Change, Replica
-from services.kit.web.paging import Page, Window
 
 POSTER = "poster"
 

@@ -15,10 +15,10 @@ from services.events.domain.search import lists
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.search.relaxation import relaxations
+from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.time_zones import zone_at
-from services.kit.web.paging import Page, Window
 
 MAX_RELAXATIONS: Final = 8
 HELD: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})

@@ -8,9 +8,9 @@ from services.events.http.controllers import EventController
 from services.events.http.feed import FeedController
 from services.events.http.internal import details_of
 from services.events.http.search import SearchController
-from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
-from services.kit.web.error_responses import error_object
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described, idempotency_key, whole_number
+from services.kit.http.app import Api
+from services.kit.http.error_responses import error_object
 
 MOMENT = "A date and time without a zone, in UTC; a mere date is its whole day."
 LOCAL = "date-time without a zone"

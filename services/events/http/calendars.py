@@ -10,8 +10,8 @@ from services.contracts.errors import NotFoundError
 from services.events.application.calendars import CalendarContent, CalendarUseCases, Night
 from services.events.application.events import EventUseCases
 from services.events.http.schemas import CalendarView
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
 
 MEDIA_TYPE = "text/calendar"
 

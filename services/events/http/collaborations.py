@@ -9,11 +9,11 @@ from services.events.domain.event import Event
 from services.events.http.controllers import DEFAULT_LIMIT
 from services.events.http.search import MAX_PAGE_SIZE
 from services.kit.caching.response_cache import invalidating
+from services.kit.http import paging
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller
+from services.kit.http.schemas import PageView, View
 from services.kit.runtime.clock import local_text
-from services.kit.web import paging
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller
-from services.kit.web.schemas import PageView, View
 
 Collaborations = NamedDependency[CollaborationUseCases]
 

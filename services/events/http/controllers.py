@@ -25,11 +25,11 @@ from services.events.http.schemas import (
     TagCategory,
 )
 from services.kit.caching.response_cache import cacheable, invalidating
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, IdempotencyKey, Visitor
+from services.kit.http.multipart import file_limit, json_part
+from services.kit.http.schemas import Confirmation
 from services.kit.runtime.clock import utc_now
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, IdempotencyKey, Visitor
-from services.kit.web.multipart import file_limit, json_part
-from services.kit.web.schemas import Confirmation
 
 # A poster and the text of an event.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000

@@ -17,9 +17,9 @@ from services.events.http.schemas import (
     NamedView,
     ReasonView,
 )
-from services.kit.web import paging
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller
+from services.kit.http import paging
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller
 
 MAX_PAGE_SIZE = 20
 

@@ -9,8 +9,8 @@ from litestar.params import FromPath
 from services.contracts import new_event
 from services.contracts.messages import EventCreated
 from services.events.application.events import EventUseCases
-from services.kit.web.http import BEARER, Caller
-from services.kit.web.personal_data import check_service
+from services.kit.http.app import BEARER, Caller
+from services.kit.http.personal_data import check_service
 
 
 @get(new_event.PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)

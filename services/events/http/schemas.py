@@ -15,9 +15,9 @@ from services.contracts.pictures import address_now
 from services.events.domain import event as domain
 from services.events.domain import times
 from services.events.domain.event import Draft, Event, Location, Status
+from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text, local_text, parse_local
 from services.kit.runtime.time_zones import zone_at, zone_of
-from services.kit.web.schemas import Input, PageView, View, about
 
 # Some 2 kB each with its event, 30 at most.
 KEPT_VIEWS = 512

@@ -20,12 +20,12 @@ from services.events.http.controllers import DEFAULT_LIMIT, MediaAddress
 from services.events.http.public_responses import share_list
 from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
+from services.kit.http import paging
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import Visitor
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import local_text
 from services.kit.runtime.exchange_rates import units_per_dollar
-from services.kit.web import paging
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import Visitor
-from services.kit.web.paging import Window
 
 MAX_PAGE_SIZE = 20
 # Parameters with which a page is not shared. One that is missing here costs time, nothing else.

@@ -20,11 +20,11 @@ from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.pages import Search
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
+from services.kit.http.paging import Page, Window, cut
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
-from services.kit.web.paging import Page, Window, cut
 
 COLLECTION = "events"
 # Copies of the profiles of all users; events need those of organizations.

@@ -8,10 +8,10 @@ from services.events.domain.event import Event
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
 from services.events.storage.search.index_scan import DERIVED
+from services.kit.http.paging import Page, Window, cut
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
-from services.kit.web.paging import Page, Window, cut
 
 MAX_ENDED = 100
 

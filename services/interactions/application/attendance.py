@@ -9,9 +9,9 @@ from services.interactions import domain
 from services.interactions.application.people import People, is_self, known, named
 from services.interactions.application.ports import Ports
 from services.interactions.domain import Event
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
-from services.kit.web.paging import Window
 
 # Whom somebody follows, to find friends among the participants; and nights, to filter them.
 MAX_FOLLOWED = Window(1_000, 0)

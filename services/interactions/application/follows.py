@@ -8,8 +8,8 @@ from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import BlockCreated, BlockDeleted, FollowCreated, FollowDeleted
 from services.interactions.application.people import People, known, named
 from services.interactions.application.ports import Ports
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 
 BATCH = Window(100, 0)
 

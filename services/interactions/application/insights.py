@@ -9,8 +9,8 @@ from services.contracts.messages import NOBODY
 from services.interactions.application.people import known
 from services.interactions.application.ports import Ports
 from services.interactions.domain import Day, Event
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 
 NOTHING = Day()
 

@@ -8,8 +8,8 @@ from services.contracts.messages import LikeCreated, LikeDeleted
 from services.interactions import domain
 from services.interactions.application.people import People, is_self, known, named
 from services.interactions.application.ports import Ports
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 
 
 class LikeUseCases(Ports):

@@ -7,9 +7,9 @@ from typing import NamedTuple, Protocol
 
 from services.contracts.errors import ConflictError
 from services.interactions.domain import Day, Event, Ratings, Review, User
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
-from services.kit.web.paging import Window
 
 
 class Tie(NamedTuple):

@@ -15,8 +15,8 @@ from services.interactions import domain
 from services.interactions.application.people import known
 from services.interactions.application.ports import Ports, Scope
 from services.interactions.domain import Event, Ratings, Review
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 
 MAX_REVIEWS = Window(5_000, 0)
 

@@ -10,8 +10,8 @@ from services.contracts.personal_data import ExportLine, Item, Section
 from services.interactions.application.ports import Ports, Relation, Scope
 from services.interactions.domain import Review
 from services.kit.erasure import Erased
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Window
 
 PAGE = 500
 KEPT_REASON = "others wrote them about events; they no longer name who made these"

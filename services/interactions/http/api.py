@@ -4,9 +4,9 @@ from services.interactions.domain import RATINGS
 from services.interactions.http.controllers import EventController, OrganizationController
 from services.interactions.http.parameters import MAX_LIMIT, STATUSES
 from services.interactions.http.users import UserController
-from services.kit.web.api_docs.openapi import Parameters, described, whole_number
-from services.kit.web.error_responses import status_object
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described, whole_number
+from services.kit.http.app import Api
+from services.kit.http.error_responses import status_object
 
 PERSON = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 

@@ -24,8 +24,8 @@ from services.interactions.http.schemas import (
     Statistics,
 )
 from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, Visitor
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, Visitor
 
 
 class EventController(Controller):

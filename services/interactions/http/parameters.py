@@ -10,7 +10,7 @@ from litestar.params import FromQuery, QueryParameter
 from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
 from services.interactions import domain
-from services.kit.web import paging
+from services.kit.http import paging
 
 MAX_LIMIT = 100
 # Two years, also with a leap day.

@@ -20,9 +20,9 @@ from services.interactions.domain import (
     Ratings,
     Review,
 )
+from services.kit.http.paging import Window
+from services.kit.http.schemas import Input, View, about
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Window
-from services.kit.web.schemas import Input, View, about
 
 T = TypeVar("T")
 

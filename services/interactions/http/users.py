@@ -35,8 +35,8 @@ from services.interactions.http.schemas import (
     ReviewList,
     ReviewView,
 )
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, Visitor
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, Visitor
 
 
 class UserController(Controller):

@@ -10,9 +10,9 @@ from services.interactions.domain import DRAFT, Day, Event
 from services.interactions.storage import days
 from services.interactions.storage.days import DAYS, Change, day_id
 from services.interactions.storage.relations import EVENTS
+from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 # The counters of the collections whose rows name only the event; a review names its creator, too.
 COUNTERS = {"likes": "likes", "attendance": "participants"}

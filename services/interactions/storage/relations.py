@@ -14,9 +14,9 @@ from services.contracts.errors import ConflictError
 from services.interactions.application.ports import Tie
 from services.interactions.storage import days, targets
 from services.interactions.storage.days import DAYS, Change
+from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 EVENTS = "events"
 USERS = "users"

@@ -13,11 +13,11 @@ from services.interactions.domain import RATINGS, Ratings, Review, counted
 from services.interactions.storage import days, targets
 from services.interactions.storage.days import DAYS, Change
 from services.interactions.storage.relations import EVENTS, NEWEST, USERS
+from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 
 COLLECTION = "reviews"
 ANSWERED = "answer.userId"

@@ -1,9 +1,9 @@
 """The media API as a whole: its controller, the form of its errors, and its parameters."""
 
 from services.contracts.pictures import EXTENSIONS
-from services.kit.web.api_docs.openapi import Parameters, described
-from services.kit.web.error_responses import plain_text
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described
+from services.kit.http.app import Api
+from services.kit.http.error_responses import plain_text
 from services.media.domain import KINDS, WIDTHS
 from services.media.http.controllers import MediaController
 from services.media.http.poster_access import PosterAccessController

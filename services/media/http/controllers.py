@@ -13,14 +13,14 @@ from litestar.response import Stream
 
 from services.contracts.errors import UnavailableError
 from services.contracts.pictures import MAX_PICTURE_BYTES
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller
+from services.kit.http.error_responses import exception_handler, problem
+from services.kit.http.multipart import file_limit
+from services.kit.http.personal_data import check_service
+from services.kit.http.schemas import Confirmation
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import BEARER, Caller
-from services.kit.web.multipart import file_limit
-from services.kit.web.personal_data import check_service
-from services.kit.web.schemas import Confirmation
 from services.media import domain
 from services.media.application.pictures import PictureUseCases
 from services.media.application.ports import ObjectMetadata

@@ -5,9 +5,9 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
 from services.contracts.pictures import POSTER_RESTRICTION_PATH
-from services.kit.web.http import BEARER, AnyRequest, Caller
-from services.kit.web.personal_data import check_service
-from services.kit.web.schemas import Input
+from services.kit.http.app import BEARER, AnyRequest, Caller
+from services.kit.http.personal_data import check_service
+from services.kit.http.schemas import Input
 from services.media.application.poster_access import PosterAccess
 
 

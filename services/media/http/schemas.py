@@ -5,7 +5,7 @@ from typing import Annotated
 from litestar.datastructures import UploadFile
 from msgspec import Meta
 
-from services.kit.web.schemas import Input, View
+from services.kit.http.schemas import Input, View
 
 
 class Form(Input, frozen=True):

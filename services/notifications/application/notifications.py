@@ -8,8 +8,8 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import NotFoundError
+from services.kit.http.paging import Page, Window, counted
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Page, Window, counted
 from services.notifications.application.ports import Ports
 from services.notifications.domain import Notification, Preferences
 

@@ -9,10 +9,9 @@ import msgspec
 
 from services.contracts.contact import Contact
 from services.contracts.messages import NOBODY
-from services.kit.live.pushes import Push
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.kit.storage.ports import Blocks, Replica, Transaction
-from services.kit.web.paging import Window
 from services.notifications.application.wording import Words
 from services.notifications.domain import (
     CHAT,
@@ -31,6 +30,7 @@ from services.notifications.domain import (
     Subscription,
     notification,
 )
+from services.notifications.realtime.pushes import Push
 
 NEWER_EVENT = "notification-v2"
 

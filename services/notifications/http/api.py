@@ -1,8 +1,8 @@
 """The notifications API as a whole: its controllers, the form of its errors, and its parameters."""
 
-from services.kit.web.api_docs.openapi import Parameters, described, whole_number
-from services.kit.web.error_responses import error_object
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described, whole_number
+from services.kit.http.app import Api
+from services.kit.http.error_responses import error_object
 from services.notifications.http.controllers import (
     DEFAULT_LIMIT,
     MAX_LIMIT,

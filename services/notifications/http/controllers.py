@@ -7,11 +7,11 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter, URLEncodedBody
 
 from services.contracts.errors import InvalidError
+from services.kit.http import paging
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, AnyRequest, Caller
+from services.kit.http.error_responses import exception_handler, problem
 from services.kit.identity.verifier import TokenVerifier
-from services.kit.web import paging
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import BEARER, AnyRequest, Caller
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.http import schemas
 from services.notifications.http.schemas import (

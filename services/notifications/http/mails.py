@@ -8,8 +8,8 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath
 
 from services.contracts.errors import InvalidError, NotFoundError
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.cursors import Cursors
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.cursors import Cursors
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.wording import STOP, STOPPED, said
 

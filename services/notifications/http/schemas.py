@@ -7,9 +7,8 @@ from msgspec import Meta
 from msgspec.structs import asdict
 
 from services.contracts import texts
-from services.kit.live.pushes import Number
+from services.kit.http.schemas import Confirmation, Input, View, about
 from services.kit.runtime.clock import instant_text
-from services.kit.web.schemas import Confirmation, Input, View, about
 from services.notifications.application.notifications import Listed, Newer
 from services.notifications.domain import (
     ListedKind,
@@ -20,6 +19,7 @@ from services.notifications.domain import (
     QuietHours,
     Subscription,
 )
+from services.notifications.realtime.pushes import Number
 
 MAX_URL = 2_048
 MAX_LANGUAGE = 20

@@ -4,9 +4,9 @@ from litestar import Controller, delete, get, put
 from litestar.di import NamedDependency
 from litestar.params import FromQuery, JSONBody
 
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import BEARER, Caller
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller
+from services.kit.http.error_responses import exception_handler, problem
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.http.schemas import DeviceInput, PushKey
 

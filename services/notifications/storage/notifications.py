@@ -12,15 +12,13 @@ import msgspec
 from msgspec.structs import asdict, replace
 from pymongo import ASCENDING, DESCENDING, DeleteOne, IndexModel, ReplaceOne, UpdateOne
 
-from services.kit.live.bookmarks import Bookmark, Changes
-from services.kit.live.pushes import Push
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import MongoBlocks
 from services.kit.storage.tombstones import Tombstones
-from services.kit.web.paging import Window
 from services.notifications.application.ports import push
 from services.notifications.domain import (
     CHAT,
@@ -31,6 +29,8 @@ from services.notifications.domain import (
     Preferences,
     PushedKind,
 )
+from services.notifications.realtime.bookmarks import Bookmark, Changes
+from services.notifications.realtime.pushes import Push
 from services.notifications.storage import channels
 from services.notifications.storage.channels import READERS
 from services.notifications.storage.current_names import CurrentNames

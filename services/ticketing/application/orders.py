@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import NamedTuple, Protocol
 
 from services.contracts.errors import ForbiddenError, NotFoundError
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
-from services.kit.web.paging import Window
 from services.ticketing.application.ports import Events, Orders
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import Order

@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import Message, TicketTypeDeleted
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
-from services.kit.web.paging import Window
 from services.ticketing.application import outgoing_messages
 from services.ticketing.domain import orders
 from services.ticketing.domain.events import Event, User

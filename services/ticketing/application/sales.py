@@ -6,8 +6,8 @@ from typing import Protocol
 
 import msgspec
 
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain import buyer_limits
 from services.ticketing.domain.orders import Order, Ticket, TicketStatus

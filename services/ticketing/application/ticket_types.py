@@ -20,8 +20,8 @@ from services.contracts.errors import (
     UnavailableError,
 )
 from services.kit import worker_pool
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.ports import NewEvents, PaymentProvider, Ports, Rates
 from services.ticketing.domain import money, ticket_types

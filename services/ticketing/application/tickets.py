@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (

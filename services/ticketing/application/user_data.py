@@ -7,9 +7,9 @@ from msgspec.structs import replace
 from services.contracts.messages import Kept
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
+from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
-from services.kit.web.paging import Window
 from services.ticketing.application.ports import Ports
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import refunded

@@ -5,7 +5,7 @@ from urllib.parse import urlencode, urlsplit
 
 from services.contracts import texts
 from services.contracts.errors import InvalidError
-from services.kit.web.cursors import Cursors
+from services.kit.http.cursors import Cursors
 from services.ticketing.application.tickets import Keys
 from services.ticketing.domain.orders import Order
 

@@ -1,8 +1,8 @@
 """The ticketing API as a whole: its controllers, the form of its errors, and its parameters."""
 
-from services.kit.web.api_docs.openapi import Parameters, described, idempotency_key, whole_number
-from services.kit.web.error_responses import status_object
-from services.kit.web.http import Api
+from services.kit.http.api_docs.openapi import Parameters, described, idempotency_key, whole_number
+from services.kit.http.app import Api
+from services.kit.http.error_responses import status_object
 from services.ticketing.http.orders import (
     ORDER_STATUSES,
     OrderListController,

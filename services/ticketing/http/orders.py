@@ -8,11 +8,11 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, QueryParameter
 
 from services.contracts.orders import HAS_ORDERS_PATH, TICKETS_PDF_PATH
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, REVEALS_CREDENTIAL, AnyRequest, Caller, check_names
+from services.kit.http.paging import Window, counted
+from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import Identity
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, REVEALS_CREDENTIAL, AnyRequest, Caller, check_names
-from services.kit.web.paging import Window, counted
-from services.kit.web.personal_data import check_service
 from services.ticketing.application.orders import OrderFilter, OrderUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.domain.orders import OrderStatus

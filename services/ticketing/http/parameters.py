@@ -6,7 +6,7 @@ from litestar.params import FromQuery, QueryParameter
 
 from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
-from services.kit.web import paging
+from services.kit.http import paging
 from services.ticketing.domain import money
 
 MAX_LIMIT = 100

@@ -10,9 +10,9 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath
 from litestar.response import Stream
 
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, check_names
-from services.kit.web.paging import counted
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, check_names
+from services.kit.http.paging import counted
 from services.ticketing.application.sales import Attendee, SalesUseCases
 from services.ticketing.http import sales_schemas
 from services.ticketing.http.parameters import Name, Number, window

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Final
 
-from services.kit.web.schemas import PageView, View
+from services.kit.http.schemas import PageView, View
 from services.ticketing.application.sales import Attendee, Sales, Total
 from services.ticketing.domain.orders import TicketStatus
 from services.ticketing.domain.ticket_types import TicketType

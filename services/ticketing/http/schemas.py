@@ -8,8 +8,8 @@ from msgspec import UNSET, Meta, UnsetType
 
 from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
+from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text, utc
-from services.kit.web.schemas import Input, PageView, View, about
 from services.ticketing.application.checkout import Item, Purchase
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.ticket_types import PhaseTerms, Terms

@@ -14,11 +14,11 @@ from services.kit.caching.response_cache import (
     invalidating,
     mark_public,
 )
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, Visitor, check_names
+from services.kit.http.paging import counted
+from services.kit.http.personal_data import check_service
 from services.kit.runtime.clock import utc_now
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import BEARER, Caller, Visitor, check_names
-from services.kit.web.paging import counted
-from services.kit.web.personal_data import check_service
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.domain.events import Event

@@ -8,9 +8,8 @@ from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect
 
 from services.contracts.errors import InvalidError, RefusedError
-from services.kit.runtime import logs
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.http import (
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import (
     BEARER,
     DEFERS_SESSION_CHECK,
     REVEALS_CREDENTIAL,
@@ -20,7 +19,8 @@ from services.kit.web.http import (
     check_names,
     check_session,
 )
-from services.kit.web.paging import counted
+from services.kit.http.paging import counted
+from services.kit.runtime import logs
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.tickets import TicketUseCases

@@ -14,11 +14,11 @@ from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
 from services.contracts.messages import NOBODY
+from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 from services.ticketing.domain.orders import SOLD, Due, Order, Ticket
 from services.ticketing.domain.ticket_types import TicketType
 

@@ -7,10 +7,10 @@ from zoneinfo import ZoneInfo
 from pymongo.errors import OperationFailure
 
 from services.contracts.folding import matches_words
+from services.kit.http.paging import Window
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import PEOPLE
-from services.kit.web.paging import Window
 from services.ticketing.application.orders import OrderFilter
 from services.ticketing.application.sales import Attendee, Day, Total
 from services.ticketing.domain.orders import SOLD, Order

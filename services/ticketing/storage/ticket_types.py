@@ -13,12 +13,12 @@ from datetime import datetime
 
 from pymongo import ASCENDING, IndexModel, ReturnDocument
 
+from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.web.paging import Window
 from services.ticketing.application.ports import PriceRange
 from services.ticketing.domain.orders import StockChange, TicketStatus
 from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType

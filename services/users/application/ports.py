@@ -5,8 +5,8 @@ from typing import Protocol
 
 import msgspec
 
+from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
-from services.kit.web.paging import Page, Window
 from services.users.domain import Registration, User
 
 REGISTRATION = "registration"

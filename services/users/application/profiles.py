@@ -17,11 +17,11 @@ from services.contracts.errors import (
 from services.contracts.messages import UserProfile, UserUpdated
 from services.contracts.pictures import address_now
 from services.contracts.roles import MEMBER
+from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.ports import Intents, Outbox, Transaction
-from services.kit.web.paging import Page, Window
 from services.users import domain
 from services.users.application.ports import AVATAR, Accounts, Users
 from services.users.domain import User

@@ -6,10 +6,10 @@ from litestar import Controller, Request, get, post
 from litestar.di import NamedDependency, Provide
 from litestar.params import JSONBody
 
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.client_address import ClientAddress
+from services.kit.http.error_responses import exception_handler, problem
 from services.kit.identity.signing_keys import SigningKeys
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.client_address import ClientAddress
-from services.kit.web.error_responses import exception_handler, problem
 from services.users import domain
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.ports import Device

@@ -8,12 +8,12 @@ from litestar.params import FromPath, FromQuery, JSONBody, MultipartBody, QueryP
 
 from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.kit.caching.response_cache import Public, cacheable, invalidating, mark_public
-from services.kit.web import paging
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.client_address import ClientAddress, provide_client_address
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import BEARER, Caller, Visitor
-from services.kit.web.multipart import file_limit
+from services.kit.http import paging
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, Visitor
+from services.kit.http.client_address import ClientAddress, provide_client_address
+from services.kit.http.error_responses import exception_handler, problem
+from services.kit.http.multipart import file_limit
 from services.users import domain
 from services.users.application.account_deletion import AccountDeletion
 from services.users.application.passwords import PasswordUseCases

@@ -21,9 +21,9 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import AnyConnection, AnyRequest, cookie
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import AnyConnection, AnyRequest, cookie
+from services.kit.http.error_responses import exception_handler, problem
 from services.users.application.ports import Device, Tokens
 from services.users.application.profiles import AccountUseCases
 from services.users.application.sign_in import SignInUseCases

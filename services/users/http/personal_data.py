@@ -8,10 +8,10 @@ from litestar.response import Response, Stream
 
 from services.contracts import contact
 from services.contracts.contact import Contact
-from services.kit.web.api_docs.openapi import documented
-from services.kit.web.error_responses import exception_handler, problem
-from services.kit.web.http import BEARER, AnyRequest, Caller
-from services.kit.web.personal_data import check_service
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, AnyRequest, Caller
+from services.kit.http.error_responses import exception_handler, problem
+from services.kit.http.personal_data import check_service
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
 from services.users.application.receipts import Receipts

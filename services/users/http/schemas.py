@@ -8,8 +8,8 @@ from msgspec import Meta
 
 from services.contracts.languages import LANGUAGES
 from services.contracts.messages import Kept
+from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text
-from services.kit.web.schemas import Input, PageView, View, about
 from services.users.application.ports import Tokens
 from services.users.application.profiles import AccountUseCases
 from services.users.application.receipts import Receipt

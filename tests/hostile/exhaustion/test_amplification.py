@@ -48,7 +48,7 @@ async def test_a_port_that_cannot_be(product: Client) -> None:
 
 
 async def test_a_page_of_a_long_id(product: Client) -> None:
-    assert await check_cheap(product, "web", "GET", "/en/events/" + "!" * 22_000) == 404
+    assert await check_cheap(product, "frontend", "GET", "/en/events/" + "!" * 22_000) == 404
 
 
 async def test_a_cookie_of_escapes(product: Client) -> None:

@@ -9,8 +9,8 @@ import pytest
 
 from client import Client, eventually
 from hostile.raw_http import Answer, Endpoint, endpoints, second
-from services.kit.web import body_limits
-from services.kit.web.server import HEADER_MILLISECONDS
+from services.kit.http import body_limits
+from services.kit.http.server import HEADER_MILLISECONDS
 
 pytestmark = pytest.mark.hostile
 

@@ -151,6 +151,6 @@ def test_tonights_sale_is_told_as_the_web_apps_page_tells_it(file: Path, tmp_pat
     assert "sales     ·▁▅█  now 14, most 14" in lines[1]
     assert "nothing known" in lines[2]
     assert "critical: people cannot buy tickets" in done.stdout
-    assert "deployment/web -- python -m services tonight" in (tmp_path / "calls").read_text()
+    assert "deployment/frontend -- python -m services tonight" in (tmp_path / "calls").read_text()
     (tmp_path / "exec").write_text(json.dumps(SALE | {"state": "green", "alerts": []}))
     assert call(file, tmp_path, "status", "--tonight").returncode == 0

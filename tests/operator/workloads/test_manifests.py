@@ -111,7 +111,10 @@ def test_only_what_serves_pages_knows_whose_tiles_the_map_has() -> None:
         for one in deployment["spec"]["template"]["spec"]["containers"][0]["env"]
         if one["name"].startswith("MAP_")
     }
-    assert found == {("web", "MAP_TILES", tiles), ("web", "MAP_ATTRIBUTION", "© Everybody")}
+    assert found == {
+        ("frontend", "MAP_TILES", tiles),
+        ("frontend", "MAP_ATTRIBUTION", "© Everybody"),
+    }
 
 
 @pytest.mark.parametrize("monitoring", [{}, {"otlpURL": "http://collector:4318"}])
@@ -139,9 +142,9 @@ def test_only_what_serves_pages_knows_who_watches() -> None:
         if one["name"] in {"PROMETHEUS_URL", "PROMETHEUS_NAMESPACE", "CONSOLES"}
     }
     assert found == {
-        ("web", "PROMETHEUS_URL"): place,
-        ("web", "PROMETHEUS_NAMESPACE"): resource().metadata.namespace,
-        ("web", "CONSOLES"): "Grafana=https://grafana.example/d/1",
+        ("frontend", "PROMETHEUS_URL"): place,
+        ("frontend", "PROMETHEUS_NAMESPACE"): resource().metadata.namespace,
+        ("frontend", "CONSOLES"): "Grafana=https://grafana.example/d/1",
     }
 
 

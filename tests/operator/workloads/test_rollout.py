@@ -90,10 +90,10 @@ def test_a_rollout_tells_the_pods_own_reason(found: Document, words: str, *, stu
 def test_one_that_is_stuck_hides_no_other_and_older_pods_are_not_counted() -> None:
     status = {"replicas": 2, "updatedReplicas": 1, "availableReplicas": 1}
     rolling = {"metadata": {}, "spec": {"replicas": 1}, "status": status}
-    reasons = {"web": "ErrImagePull", "chat": "Unschedulable"}
+    reasons = {"frontend": "ErrImagePull", "chat": "Unschedulable"}
     health = rollout.health(rollout.of_deployment(one, rolling, 1, reasons[one]) for one in reasons)
-    assert health.message == "web: ErrImagePull; chat: Unschedulable"
-    assert health.parts == (("web", 0, 1), ("chat", 0, 1))
+    assert health.message == "frontend: ErrImagePull; chat: Unschedulable"
+    assert health.parts == (("frontend", 0, 1), ("chat", 0, 1))
 
 
 SET = {"kind": "ReplicaSet", "name": "users-1a"}

@@ -1,7 +1,7 @@
 /**
  * Answers that came with the page: what it shows first is in its first frame.
  *
- * They are those that strangers get, and a little old; see `FIRST_SEARCHES` in services/web.
+ * They are those that strangers get, and a little old; see `FIRST_SEARCHES` in services/frontend.
  */
 import { createQuerySerializer } from "openapi-fetch";
 import { mayBeSignedIn } from "@/users/session";

@@ -48,7 +48,7 @@ ATTRIBUTES = "attributes"
 # Tells which login at the mail server the realm was given: see `MailLogin`.
 MAIL_LOGIN = "eventonight.io/mail-login"
 MAIL_USER = "smtpServer.user"
-MAIL_PASSWORD = "smtpServer.password"
+MAIL_PASSWORD = "smtpServer.password"  # noqa: S105 - the name of a key
 MAIL_DIGEST = f"{ATTRIBUTES}.{MAIL_LOGIN}"
 NESTED = {
     "smtpServer": SMTP,

@@ -20,8 +20,8 @@ from services.events.storage.search.places import Places
 from services.events.storage.search.sort_keys import EARLIEST, SortKey
 from services.events.storage.search.term_index import TermIndex
 from services.events.storage.search.text_query import TextQuery
+from services.kit.http.paging import Page, Window
 from services.kit.storage.mongo import Collection, Document
-from services.kit.web.paging import Page, Window
 
 KEYS: Final = {"date": "date", "instant": "createdAt", "title": "titleKey", "price": "leastPrice"}
 BY_DATE = SortKey("date")
