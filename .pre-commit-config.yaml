@@ -1,4 +1,4 @@
-# The quick part of `make lint`; the tools are those of the environment, so versions cannot differ.
+# The fast checks of `make lint`. They use the tools in .venv, so the versions always match.
 repos:
   - repo: local
     hooks:

@@ -1,4 +1,5 @@
-# Every target says what it is for in one line: `make help`.
+# Run `make help` for a list of targets. Options are lower case and go on the command line
+# (`make logs follow=1`). Upper-case names are environment variables or constants of this file.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 PYTHON ?= python3
@@ -7,63 +8,72 @@ KIND_NAME ?= eventonight
 KUBECONFIG ?= $(CURDIR)/.cache/kind/$(KIND_NAME).kubeconfig
 E2E_CONTEXT ?= kind-$(KIND_NAME)
 BIN := $(VENV)/bin
-# Where byte code is not kept, each of the many processes would compile all packages again.
+# Without cached bytecode, every process of the stack would compile all packages again.
 export PYTHONDONTWRITEBYTECODE :=
-# For the shell: the web app that APP names, else that of `make up`, on whatever ports that runs.
-FIND_APP = APP=$(or $(APP),$$($(BIN)/python -m local address)) && export APP
+# A shell snippet that exports the URL of the web app: app=URL, or else the URL of `make up`.
+FIND_APP = APP=$(or $(app),$$($(BIN)/python -m local address)) && export APP
 # Large modules that a service imports not with its application, but as it starts to serve.
 IMPORTED_LATE := services.kit.http.server, httpcore, anyio._backends._asyncio
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
-up: ## start everything on this machine and fill in a demo (first time about 5 minutes) [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
-	@flock --nonblock Makefile true || echo 'It is starting already; waiting until that has installed and built.'
-	@flock --close Makefile $(MAKE) --silent venv web
-	@$(BIN)/python -m local up $(if $(NOSEED),--no-seed) $(if $(payments),--payments $(payments)) $(if $(monitoring),--monitoring) $(if $(tiles),--tiles '$(tiles)' --attribution '$(attribution)')
+# An ignored LONG=1 would silently run fewer tests.
+$(foreach option,LONG SMOKE SHORT RECORD APP,$(if $(filter command,$(origin $(option))),\
+	$(error $(option): options are lower case, see make help)))
 
-down: venv ## stop everything
+##@ Local stack
+
+up: ## start the stack with demo data [no_seed=1] [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
+	@flock --nonblock Makefile true || echo 'Another `make up` is running. Waiting for its build to finish.'
+	@flock --close Makefile $(MAKE) --silent venv web
+	@$(BIN)/python -m local up $(if $(no_seed),--no-seed) $(if $(payments),--payments $(payments)) $(if $(monitoring),--monitoring) $(if $(tiles),--tiles '$(tiles)' --attribution '$(attribution)')
+
+down: venv ## stop the stack and keep its data
 	@$(BIN)/python -m local down
 
-restart: venv ## end a part, one that hangs too, and wait until it runs anew: make restart part=redis
-	@$(BIN)/python -m local restart $(part)
+restart: venv ## restart one component, even if it hangs: component=NAME
+	@$(BIN)/python -m local restart $(component)
 
-reset: venv ## stop everything and forget what was stored
+reset: venv ## stop the stack and delete its data
 	@$(BIN)/python -m local reset
 
-status: venv ## show every part: state, port, memory; tonight=1: whether the sale goes well
+status: venv ## show the state, port and memory of each component [tonight=1: show the health of ticket sales]
 	@$(BIN)/python -m local status $(if $(tonight),--tonight)
 
-logs: venv ## show what parts say: make logs [part=users] [follow=1]
-	@$(BIN)/python -m local logs $(part) $(if $(follow),--follow)
+logs: venv ## show recent log lines [component=NAME] [follow=1]
+	@$(BIN)/python -m local logs $(component) $(if $(follow),--follow)
 
-diff: venv ## show what differs from manifests/local.yaml; writes nothing, fails if anything does
+diff: venv ## show drift from manifests/local.yaml without changing anything; fails if there is drift
 	@$(BIN)/python -m local diff
 
-dlq: venv ## look after messages that failed: make dlq [do=list|show|replay] [queue=...] [limit=N]
-	@$(BIN)/python -m local dlq $(or $(do),list) $(queue) $(if $(limit),--limit $(limit))
+dlq: venv ## inspect or replay dead letters [action=list|show|replay] [queue=NAME] [limit=N]
+	@$(BIN)/python -m local dlq $(or $(action),list) $(queue) $(if $(limit),--limit $(limit))
 
-statement: venv ## print what was sold for an event, and whether it adds up: make statement event=ID
+statement: venv ## print and verify the sales statement of an event: event=ID
 	@$(BIN)/python -m local statement $(event)
 
-reconcile: venv ## repair what differs from manifests/local.yaml
+reconcile: venv ## repair drift from manifests/local.yaml
 	@$(BIN)/python -m local reconcile
 
+##@ Development
+
 help: ## show this list
-	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | sort | expand -t 18
+	@awk -F ':.*## ' '/^##@/ { printf "\n%s\n", substr($$0, 5) } \
+		/^[a-z0-9-]+:.*## / { printf "  %-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 $(VENV)/.stamp: requirements/dev.lock requirements/uv.lock pyproject.toml
 	@$(PYTHON) -c 'import sys; sys.exit("Python 3.11 or newer is needed") if sys.version_info < (3, 11) else None'
-	@echo "installing the Python packages of requirements/dev.lock into $(VENV) (about a minute the first time)"
+	@echo "Installing Python packages from requirements/dev.lock into $(VENV) (about a minute the first time)"
 	@$(BIN)/python -m pip --version > /dev/null 2>&1 || $(PYTHON) -m venv --clear $(VENV)
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements/uv.lock
 	@$(BIN)/uv pip sync --quiet --python $(BIN)/python --require-hashes requirements/dev.lock
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --editable .
 	@# A service that compiles its libraries itself keeps some 13 MiB of that for as long as it runs.
-	-@$(BIN)/python -OO -X pycache_prefix=$(VENV)/bytecode -c 'import $(IMPORTED_LATE), services.catalogue; services.catalogue.dependencies()'
+	-@$(BIN)/python -c 'import $(IMPORTED_LATE), services.catalogue; services.catalogue.dependencies()'
 	@touch $@
 
 venv: $(VENV)/.stamp ## install the Python environment from the hashed lock
 
-lock: ## resolve the newest versions anew into the hashed locks (needs micromamba)
+lock: ## upgrade all dependencies and rewrite the lock files (needs micromamba)
 	@$(PYTHON) -m venv .cache/lock && .cache/lock/bin/pip install --quiet uv
 	@$(COMPILE) pyproject.toml --output-file requirements/runtime.lock
 	@$(COMPILE) pyproject.toml --group dev --output-file requirements/dev.lock
@@ -74,14 +84,14 @@ lock: ## resolve the newest versions anew into the hashed locks (needs micromamb
 	@scripts/lock-conda-forge > .cache/conda-forge.lock && mv .cache/conda-forge.lock local/conda-forge.lock
 
 web/node_modules/.stamp: web/package-lock.json web/package.json
-	@echo "installing the packages of web/package-lock.json (20 s the first time)"
+	@echo "Installing npm packages from web/package-lock.json (20 s the first time)"
 	@cd web && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
 
-# The page is written before the build has ended, so its age does not tell of one that was cut off.
+# Vite writes index.html before the build ends, so this marker file detects an interrupted build.
 UNFINISHED := .cache/web.unfinished
 .PHONY: $(UNFINISHED)
 services/frontend/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.stamp web/index.html web/vite.config.ts $(shell find web/src web/public web/build -path web/src/api/types -prune -o -type f -print)
-	@echo "building the web app"
+	@echo "Building the web app"
 	@mkdir -p .cache && touch $(UNFINISHED)
 	@cd web && npm run --silent build -- --logLevel warn && touch ../$@
 	@rm $(UNFINISHED)
@@ -90,7 +100,12 @@ services/frontend/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.
 services/ticketing/files/tibetan.ttf: web/node_modules/.stamp
 	@install -D -m 644 web/node_modules/@expo-google-fonts/noto-serif-tibetan/400Regular/*.ttf $@.new && mv $@.new $@
 
-web: services/frontend/files/index.html services/ticketing/files/tibetan.ttf ## build the web app that services/frontend serves
+# The Swagger UI files that every service serves under /docs.
+SWAGGER_UI := $(addprefix services/kit/http/api_docs/files/,swagger-ui.css swagger-ui-bundle.js favicon-32x32.png LICENSE NOTICE swagger-ui-bundle.js.LICENSE.txt)
+$(SWAGGER_UI): web/node_modules/.stamp
+	@mkdir -p $(@D) && cp web/node_modules/swagger-ui-dist/$(@F) $@.new && mv $@.new $@
+
+web: services/frontend/files/index.html services/ticketing/files/tibetan.ttf $(SWAGGER_UI) ## build the web app and the static files that the services need
 
 lint: lint-style lint-types lint-generated lint-web ## check style, import contracts, types and generated files
 
@@ -104,28 +119,30 @@ lint-types: venv ## check only the Python types
 	@$(BIN)/mypy --no-error-summary
 
 lint-generated: venv ## check only that generated files are up to date
-	@$(MAKE) --no-print-directory generated GENERATED=.cache/generated
+	@$(MAKE) --no-print-directory generated output=.cache/generated
 	@scripts/compare-generated .cache/generated
 
 lint-web: web/node_modules/.stamp ## check only the web app
 	@cd web && npm run --silent lint
 
-format: venv ## bring the code into the one format
+format: venv ## format the Python code and apply safe lint fixes
 	@$(BIN)/ruff format . && $(BIN)/ruff check --fix .
 
-generated: venv ## write docs/api, docs/metrics.md, the CRD, the rules of service levels and the messaging part of the resources anew
-	@scripts/generate $(or $(GENERATED),.)
+generated: venv ## regenerate the API documents, CRD, metrics reference, dashboards, SLO rules and chart files
+	@scripts/generate $(or $(output),.)
+
+##@ Tests
 
 # Test selection (see CONTRIBUTING.md). Only the command line sets these, never the environment.
-LONG :=
-SMOKE :=
-SHORT := $(SMOKE)
+long :=
+smoke :=
+short := $(smoke)
 service :=
 tests :=
 suites := lint test-coverage test-hostile test-faults test-browser test-cluster
 unexport PYTEST_ADDOPTS
-ifneq ($(filter-out 1,$(LONG) $(SMOKE) $(SHORT)),)
-$(error LONG, SMOKE and SHORT: expected 1 or no value)
+ifneq ($(filter-out 1,$(long) $(smoke) $(short)),)
+$(error long, smoke and short: expected 1 or no value)
 endif
 
 INTEGRATION := service or broker or journey
@@ -137,9 +154,9 @@ TESTS_OF_events := tests/search
 TEST_PATHS = $(or $(tests),$(if $(service),tests/$(service) $(TESTS_OF_$(service))))
 VITEST_PATH = $(wildcard web/tests/$(service))
 # $(call pytest,STAGE,MARKERS) runs the tests with these markers and writes the stage's report.
-pytest = $(PYTEST) -m "($(2))$(if $(LONG),, and not long)" $(TEST_PATHS) \
-	$(if $(LONG),-o faulthandler_timeout=3600) --junit-xml=$(REPORTS)/$(1).xml
-smoke = $(1)$(if $(SMOKE), and smoke)
+pytest = $(PYTEST) -m "($(2))$(if $(long),, and not long)" $(TEST_PATHS) \
+	$(if $(long),-o faulthandler_timeout=3600) --junit-xml=$(REPORTS)/$(1).xml
+with_smoke = $(1)$(if $(smoke), and smoke)
 
 test-tools: venv web
 	@$(BIN)/python -m local fetch
@@ -165,33 +182,33 @@ test: test-tools ## run lint, the unit tests and the integration tests; use this
 		test-integration lint test-unit
 	@scripts/test-summary $(REPORTS) vitest unit integration
 
-test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [LONG=1]
+test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [long=1]
 	@$(call pytest,system,$(SYSTEM))
 
-test-hostile: test-tools ## run only the attacks of test-system [LONG=1]
+test-hostile: test-tools ## run only the attacks of test-system [long=1]
 	@$(call pytest,hostile,hostile)
 
-test-faults: test-tools ## kill, freeze and fill components under load [SMOKE=1] [SHORT=1: less load, fewer kills]
-	@SHORT=$(SHORT) $(call pytest,faults,$(call smoke,faults))
+test-faults: test-tools ## kill, freeze and fill components under load [smoke=1] [short=1: less load, fewer kills]
+	@SHORT=$(short) $(call pytest,faults,$(call with_smoke,faults))
 
-test-browser: venv web ## run e2e-web against a temporary stack [SMOKE=1]
-	@scripts/with-stack make --no-print-directory e2e-web APP= RECORD=
+test-browser: venv web ## run e2e-web against a temporary stack [smoke=1]
+	@scripts/with-stack make --no-print-directory e2e-web app= record=
 
 test-charts: venv ## check the rendered charts (needs helm and kubeconform)
 	@$(BIN)/python -m local prometheus
 	@$(call pytest,charts,charts)
 
-test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [SMOKE=1] [LONG=1]
-	@$(call pytest,apiserver,$(call smoke,apiserver))
+test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [smoke=1] [long=1]
+	@$(call pytest,apiserver,$(call with_smoke,apiserver))
 
-test-kind: venv web ## run e2e against a temporary kind cluster [SMOKE=1] [LONG=1]
-	@MONITORING=$(if $(SMOKE),,1) scripts/with-cluster make --no-print-directory e2e
+test-kind: venv web ## run e2e against a temporary kind cluster [smoke=1] [long=1]
+	@MONITORING=$(if $(smoke),,1) scripts/with-cluster make --no-print-directory e2e
 
-test-cluster: ## run test-charts, test-apiserver and test-kind [SMOKE=1] [LONG=1]
-	@.ci/cluster
+test-cluster: ## run test-charts, test-apiserver and test-kind [smoke=1] [long=1]
+	@.ci/cluster smoke=$(smoke) long=$(long)
 
 test-coverage: PYTEST := $(BIN)/coverage run -m pytest
-test-coverage: LONG := 1
+test-coverage: long := 1
 test-coverage: test-tools test-vitest ## run the unit, integration and system tests, and fail if coverage is below fail_under
 	@$(BIN)/coverage erase
 	@$(call pytest,coverage,unit or $(INTEGRATION) or system)
@@ -200,7 +217,7 @@ test-coverage: test-tools test-vitest ## run the unit, integration and system te
 
 test-full: ## run every test, which takes hours [suites="test-faults test-browser": only those]
 	$(if $(strip $(suites)),,$(error suites is empty: name at least one test target))
-	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(suites) LONG=1
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(suites) long=1
 
 test-ids: venv web ## list the tests that .ci/run selects
 	@set -o pipefail; $(PYTEST) --collect-only --quiet tests e2e \
@@ -208,30 +225,36 @@ test-ids: venv web ## list the tests that .ci/run selects
 	@set -o pipefail; cd web && npx vitest list | sort
 	@cd web && npm run --silent e2e -- --list --reporter=list --grep @smoke
 
-plugin: ## make dist/kubectl-etn: one file for the PATH that needs Python 3.11 and kubectl only
+##@ Kubernetes
+
+plugin: ## build the kubectl plugin as a single file, dist/kubectl-etn
 	@$(PYTHON) scripts/plugin dist/kubectl-etn
 
 images: web ## build the image of the services, the web app and the operator
 	@scripts/kind images
 
-kind-up: web ## make a kind cluster with the whole product in it; again after a change to bring it in [monitoring=1]
+kind-up: web ## create a kind cluster and install the product, or deploy changes to it [monitoring=1]
 	@MONITORING=$(monitoring) scripts/kind up
 
-kind-down: ## delete that cluster
+kind-down: ## delete the kind cluster
 	@scripts/kind down
 
-e2e: venv ## test the cluster named by KUBECONFIG and E2E_CONTEXT, by default that of kind-up [SMOKE=1] [LONG=1]
-	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call smoke,e2e)) $(if $(filter e2e%,$(tests)),,e2e) --context $(E2E_CONTEXT)
+e2e: venv ## test the cluster named by KUBECONFIG and E2E_CONTEXT, by default that of kind-up [smoke=1] [long=1]
+	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call with_smoke,e2e)) $(if $(filter e2e%,$(tests)),,e2e) --context $(E2E_CONTEXT)
 
-e2e-web: venv web ## test the web app at APP=URL, by default that of make up, in a browser [SMOKE=1]
+##@ Browser tests against a running stack
+
+e2e-web: venv web ## run the Playwright tests, by default against make up [app=URL] [smoke=1] [tests=NAME]
 	@$(BIN)/python -m local browser
-	@$(FIND_APP) && cd web && npm run --silent e2e -- $(tests) $(if $(SMOKE),--grep @smoke)
+	@$(FIND_APP) && cd web && npm run --silent e2e -- $(tests) $(if $(smoke),--grep @smoke)
 	@scripts/test-summary $(REPORTS) browser
 
-web-screens: venv web ## draw the pictures anew that e2e-web compares the web app's pages with (RECORD=1: with new answers of the running demo, too)
+web-screens: venv web ## update the reference screenshots [record=1: also record the demo's API responses again]
 	@$(BIN)/python -m local browser
-	@$(FIND_APP) && cd web && RECORD=$(RECORD) npm run --silent e2e -- screens --update-snapshots=all
+	@$(FIND_APP) && cd web && RECORD=$(record) npm run --silent e2e -- screens --update-snapshots=all
 	@$(BIN)/python scripts/shrink-pictures web/e2e/screens/*.png
+
+##@ Measurements
 
 web/speed/node_modules/.stamp: web/speed/package-lock.json
 	@cd web/speed && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
@@ -249,7 +272,7 @@ bench: venv web ## measure performance ratios and fail on a regression [name="li
 	@.cache/mutmut/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement $<
 	@touch $@
 
-mutants: venv .cache/mutmut/.stamp ## tell how many small changes of the domain modules their tests notice (at most 30 minutes a context; name="chat ticketing": only those)
+mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, up to 30 minutes per service [name="chat ticketing"]
 	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
 .PHONY: up down restart reset status logs diff dlq statement reconcile help venv lock web

@@ -1,7 +1,7 @@
-# The daily loop on a cluster: `skaffold dev --cleanup=false` builds the image, installs both charts
-# and does it again whenever a file changes. `make kind-up` makes the cluster, `make kind-down` ends
-# it: Skaffold's own clean-up takes the operator away before it has finished the resource's deletion.
-# `-p standin` is for a machine that reaches no image registry.
+# `skaffold dev --cleanup=false` builds the image and installs both charts whenever a file changes.
+# Create the cluster with `make kind-up` and delete it with `make kind-down`. Skaffold's own cleanup
+# would remove the operator before it has finalized the EvenToNight resource.
+# Use `-p standin` on a machine without access to an image registry.
 apiVersion: skaffold/v4beta13
 kind: Config
 metadata:

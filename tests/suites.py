@@ -112,5 +112,11 @@ def _fail_if_skipped(report: Report) -> Report:
     return report
 
 
+def pytest_keyboard_interrupt(excinfo: pytest.ExceptionInfo[BaseException]) -> None:
+    """Fail a run that `pytest.exit(returncode=0)` stops before all tests have run."""
+    if isinstance(excinfo.value, pytest.exit.Exception) and excinfo.value.returncode == 0:
+        raise pytest.UsageError("pytest.exit must not end a run with exit code 0")
+
+
 def pytest_report_header() -> str:
     return f"seed: TEST_SEED={seed()} repeats this test order and these generated inputs"

@@ -21,9 +21,20 @@ ROOT = Path(__file__).parents[2]
     ids=["pass", "skip", "xfail", "skipped module"],
 )
 def test_run_passes_only_without_skips(tmp_path: Path, source: str, *, passes: bool) -> None:
+    result = run_pytest(tmp_path, source)
+    assert (result.returncode == 0) is passes, result.stdout
+    assert ("Tests must not skip" in result.stdout) is not passes
+
+
+def test_run_that_exits_early_with_code_zero_fails(tmp_path: Path) -> None:
+    result = run_pytest(tmp_path, "def test_other(): pytest.exit('done', returncode=0)")
+    assert result.returncode != 0
+
+
+def run_pytest(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:
     (tmp_path / "test_first.py").write_text("def test_first(): pass")
     (tmp_path / "test_other.py").write_text(f"import pytest\n{source}")
-    result = subprocess.run(
+    return subprocess.run(
         [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "-p", "suites"],
         cwd=tmp_path,
         env={"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT / "tests")},
@@ -32,8 +43,6 @@ def test_run_passes_only_without_skips(tmp_path: Path, source: str, *, passes: b
         timeout=60,
         check=False,
     )
-    assert (result.returncode == 0) is passes, result.stdout
-    assert ("Tests must not skip" in result.stdout) is not passes
 
 
 @pytest.mark.parametrize(
