@@ -1,6 +1,6 @@
-# `skaffold dev --cleanup=false` builds the image and installs both charts whenever a file changes.
-# Create the cluster with `make kind-up` and delete it with `make kind-down`. Skaffold's own cleanup
-# would remove the operator before it has finalized the EvenToNight resource.
+# Development loop on a cluster: `skaffold dev --cleanup=false` rebuilds the image and upgrades both
+# charts whenever a file changes. Create the cluster with `make kind-up` and delete it with `make
+# kind-down`. Skaffold's own cleanup would remove the operator before it has finalized the resource.
 # Use `-p standin` on a machine without access to an image registry.
 apiVersion: skaffold/v4beta13
 kind: Config

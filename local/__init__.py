@@ -1,1 +1,1 @@
-"""The whole product on one machine: the same real parts, as supervised processes."""
+"""Launcher for the local stack: all of EvenToNight as supervised processes on one machine."""

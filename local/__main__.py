@@ -1,47 +1,29 @@
-"""Command line of the one-machine stack: ``python -m local up`` and its kin."""
+"""Start, inspect and stop EvenToNight on this machine."""
 
 import argparse
 import asyncio
-import os
 import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from local import commands
+from local import commands, payment_provider
 from local.fetch import FetchError
-from local.payments import provider
-from local.payments import server as payments
+from local.lifecycle import StackNotRunningError
 from local.portal import server as portal
-from local.portal.mailbox import Mailbox
 from local.ports import PortsTakenError
-from local.running import NothingRunsError
+from simulators.mail import server as mail_server
+from simulators.mail.mailbox import Mailbox
 
-# argparse has no public name for what adds a command.
-Add = Callable[..., argparse.ArgumentParser]
+# The type of `add_parser`, whose class is private in argparse.
+AddParser = Callable[..., argparse.ArgumentParser]
 
 
-def serve_portal(given: argparse.Namespace) -> int:
-    """Serve the pages of this machine and of caught mail."""
-    mailbox = Mailbox(Path(given.state) / "mail")
-    app = portal.build(mailbox, given.host, given.services.split(","))
-    work = portal.serve(app, mailbox, bind=given.bind, port=given.port, smtp_port=given.smtp)
+def serve_portal(args: argparse.Namespace) -> int:
+    """Run the developer portal and the mail catcher."""
+    mailbox = Mailbox(Path(args.state) / "mail")
+    app = portal.build(mailbox, args.host, args.services.split(","))
+    work = mail_server.serve(app, mailbox, bind=args.bind, port=args.port, smtp_port=args.smtp)
     asyncio.run(work)
-    return 0
-
-
-def serve_payments(given: argparse.Namespace) -> int:
-    """Serve the simulated payment provider; its keys are in the environment."""
-    keys = os.environ.get("PAYMENTS_SECRET_KEY", ""), os.environ.get("PAYMENTS_WEBHOOK_SECRET", "")
-    asyncio.run(
-        payments.serve(
-            Path(given.state),
-            bind=given.bind,
-            port=given.port,
-            address=given.address,
-            shop=given.shop,
-            keys=keys,
-        )
-    )
     return 0
 
 
@@ -49,87 +31,80 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m local", description=__doc__)
     add = parser.add_subparsers(dest="command", required=True).add_parser
     simple: dict[str, tuple[str, Callable[[argparse.Namespace], int]]] = {
-        "fetch": ("install what is missing on this machine", commands.fetch_parts),
-        "browser": ("install the browser of the web app's tests", commands.fetch_browser),
-        "prometheus": ("install what alerts are tested with", commands.fetch_prometheus),
-        "address": ("print the address of the web app that runs", commands.address),
+        "fetch": ("install missing server programs", commands.fetch_programs),
+        "browser": ("install Chromium for the browser tests", commands.fetch_browser),
+        "prometheus": ("install Prometheus and Alertmanager", commands.fetch_prometheus),
+        "address": ("print the URL of the running web app", commands.address),
         "down": ("stop the stack", commands.down),
-        "reset": ("stop the stack and forget everything it stored", commands.reset),
-        "diff": ("show what provisioning would change", commands.show_diff),
-        "reconcile": ("repair what differs", commands.reconcile),
-        "supervise": ("keep the stack running (started by up)", commands.supervise),
+        "reset": ("stop the stack and delete its data", commands.reset),
+        "diff": ("show drift from manifests/local.yaml", commands.show_diff),
+        "reconcile": ("repair drift from manifests/local.yaml", commands.reconcile),
+        "supervise": ("run the supervisor (used by `up`)", commands.supervise),
     }
-    for name, (words, handler) in simple.items():
-        add(name, help=words).set_defaults(handler=handler)
-    again = add("restart", help="end a part and wait until it runs anew")
-    again.add_argument("part", nargs="?", default="")
-    again.set_defaults(handler=commands.restart)
+    for name, (help_text, handler) in simple.items():
+        add(name, help=help_text).set_defaults(handler=handler)
+    restart = add("restart", help="restart a component and wait until it is ready")
+    restart.add_argument("component", nargs="?", default="")
+    restart.set_defaults(handler=commands.restart)
     _add_up(add)
     _add_reports(add)
-    _add_servers(add)
+    _add_portal(add)
     return parser
 
 
-def _add_up(add: Add) -> None:
-    up = add("up", help="bring the stack up")
-    up.add_argument("--no-seed", action="store_true", help="leave the demo content out")
+def _add_up(add: AddParser) -> None:
+    up = add("up", help="start the stack")
+    up.add_argument("--no-seed", action="store_true", help="do not load the demo data")
     up.add_argument(
         "--payments",
-        choices=provider.PROVIDERS,
-        help="who takes the money (the simulation)",
+        choices=payment_provider.PROVIDERS,
+        help="payment provider (default: simulated)",
     )
-    up.add_argument("--tiles", default="", help="address of the map's tiles, with {z}, {x} and {y}")
-    up.add_argument("--attribution", default="", help="whom the map names as their source")
-    up.add_argument("--monitoring", action="store_true", help="watch it by Prometheus, with alerts")
+    up.add_argument("--tiles", default="", help="URL template of map tiles, with {z}, {x} and {y}")
+    up.add_argument("--attribution", default="", help="attribution text for the map tiles")
+    up.add_argument("--monitoring", action="store_true", help="run Prometheus and Alertmanager")
     up.set_defaults(handler=commands.up)
 
 
-def _add_reports(add: Add) -> None:
-    """Add what shows how a running stack fares."""
-    status = add("status", help="show every part")
+def _add_reports(add: AddParser) -> None:
+    status = add("status", help="show the state of each component")
     status.add_argument(
         "--tonight",
         dest="handler",
         action="store_const",
         const=commands.show_sale,
         default=commands.status,
-        help="show how tonight's sale goes instead",
+        help="show the health of ticket sales instead",
     )
-    logs = add("logs", help="show what parts say")
-    logs.add_argument("part", nargs="?", default="")
+    logs = add("logs", help="show component logs")
+    logs.add_argument("component", nargs="?", default="")
     logs.add_argument("--follow", action="store_true")
     logs.set_defaults(handler=commands.logs)
-    letters = add("dlq", help="list, show or replay dead letters")
-    letters.add_argument(
-        "words", nargs=argparse.REMAINDER, help="list|show|replay [queue] [--limit N]"
+    dlq = add("dlq", help="list, show or replay dead letters")
+    dlq.add_argument(
+        "arguments", nargs=argparse.REMAINDER, help="list|show|replay [queue] [--limit N]"
     )
-    letters.set_defaults(handler=commands.dead_letters)
-    accounts = add("statement", help="print an event's places and money")
-    accounts.add_argument("event")
-    accounts.set_defaults(handler=commands.statement)
+    dlq.set_defaults(handler=commands.dead_letters)
+    statement = add("statement", help="print an event's sales statement")
+    statement.add_argument("event")
+    statement.set_defaults(handler=commands.statement)
 
 
-def _add_servers(add: Add) -> None:
-    """Add the parts of the stack that are this package's own."""
-    page = add("portal", help="serve caught mail, and what runs here (started by up)")
+def _add_portal(add: AddParser) -> None:
+    parser = add("portal", help="run the developer portal (used by `up`)")
     for option, kind in (("state", str), ("port", int), ("smtp", int), ("host", str)):
-        page.add_argument(f"--{option}", type=kind, required=True)
-    page.add_argument("--services", required=True)
-    page.add_argument("--bind", default="127.0.0.1", help="address to listen on")
-    page.set_defaults(handler=serve_portal)
-    provider = add("payments", help="serve the simulated provider (started by up)")
-    for option, kind in (("state", str), ("port", int), ("address", str), ("shop", str)):
-        provider.add_argument(f"--{option}", type=kind, required=True)
-    provider.add_argument("--bind", default="127.0.0.1", help="address to listen on")
-    provider.set_defaults(handler=serve_payments)
+        parser.add_argument(f"--{option}", type=kind, required=True)
+    parser.add_argument("--services", required=True)
+    parser.add_argument("--bind", default="127.0.0.1", help="address to listen on")
+    parser.set_defaults(handler=serve_portal)
 
 
 def main() -> int:
     """Run the command line and return its exit status."""
-    given = _parser().parse_args()
+    args = _parser().parse_args()
     try:
-        status: int = given.handler(given)
-    except (FetchError, NothingRunsError, PortsTakenError, ValueError) as error:
+        status: int = args.handler(args)
+    except (FetchError, StackNotRunningError, PortsTakenError, ValueError) as error:
         sys.stderr.write(f"{error}\n")
         return 1
     return status

@@ -1,4 +1,4 @@
-"""What a person types: up, down, restart, reset, status, logs, diff, reconcile."""
+"""Handlers of the `python -m local` subcommands. Each returns the exit status."""
 
 import argparse
 import asyncio
@@ -17,174 +17,176 @@ from rich.table import Table
 
 from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
-from local import environment, fetch, map_source, ports, processes, running
+from local import environment, fetch, lifecycle, map_source, payment_provider, ports, processes
 from local import logs as log_files
+from local.components import prometheus
 from local.configuration import ROOT, STATE, StackConfig
-from local.monitoring import prometheus
-from local.payments import provider
-from local.portal import tonight
-from local.running import CLEAR_SECONDS, DOWN_SECONDS
+from local.lifecycle import CLEAR_SECONDS, DOWN_SECONDS
+from local.portal import sale_health
 from local.stack import ENDED, Stack, infrastructure, provision, read_at_start, services, state_file
 
 UP_SECONDS = 1800.0
 RESTART_SECONDS = 180.0
 SEED_SECONDS = 300
-# Not the browser's: the demo would use up the mails that new accounts of one address get.
+# Seed from a separate IP address, so demo accounts do not use up the browser's sign-up email quota.
 SEED_SOURCE = "127.0.0.2"
-LETTERS_SECONDS = 120
+COMMAND_TIMEOUT_SECONDS = 120
 POLL_SECONDS = 0.2
-TRIES = 2
+PROBE_ATTEMPTS = 2
 MONITORING = ("prometheus", "alertmanager")
 MEGABYTE = 1_048_576
 
-# Names of bindings have brackets, which are markup otherwise.
+# Rich would read the square brackets in binding names as markup.
 console = Console(highlight=False, markup=False, soft_wrap=True)
 
 
-def up(given: argparse.Namespace) -> int:
-    """Bring the stack up; already up, change nothing."""
+def up(args: argparse.Namespace) -> int:
+    """Start the stack, unless it is already running."""
     started = time.monotonic()
-    with running.alone(STATE, seconds=UP_SECONDS, say=console.print):
-        _await_end(running.setup())
-        if running.supervisor():
-            _check_same_choices(given)
+    with lifecycle.startup_lock(STATE, seconds=UP_SECONDS, report=console.print):
+        _wait_until_stopped(lifecycle.current_config())
+        if lifecycle.supervisor():
+            _check_same_choices(args)
         else:
-            provider.choose(STATE, given.payments or provider.SIMULATED)
-            map_source.choose(STATE, given.tiles, given.attribution)
-            prometheus.choose(STATE, wanted=given.monitoring)
-        setup = running.to_start()
+            payment_provider.save_option(STATE, args.payments or payment_provider.SIMULATED)
+            map_source.save_option(STATE, args.tiles, args.attribution)
+            prometheus.save_option(STATE, enabled=args.monitoring)
+        config = lifecycle.startup_config()
         try:
-            if not _is_up(setup) and not _start(setup, started):
+            if not _is_up(config) and not _start(config, started):
                 return 1
-            return _seed_and_greet(setup, given)
+            return _seed_and_print_urls(config, args)
         except KeyboardInterrupt:
-            console.print("\nStopping what was started ...")
-            running.stop(setup.site)
+            console.print("\nStopping the stack ...")
+            lifecycle.stop(config.paths)
             return 130
 
 
-def _check_same_choices(given: argparse.Namespace) -> None:
-    """Refuse what only a start would heed: who asks for the simulation must not pay at Stripe."""
+def _check_same_choices(args: argparse.Namespace) -> None:
+    """Reject options that differ from the running stack's, since they only apply at startup."""
     in_use = {
-        "payments": provider.name(STATE),
-        "monitoring": prometheus.is_wanted(STATE),
-        "tiles": map_source.chosen(STATE).get("map", {}).get("tiles"),
+        "payments": payment_provider.name(STATE),
+        "monitoring": prometheus.is_enabled(STATE),
+        "tiles": map_source.spec_overrides(STATE).get("map", {}).get("tiles"),
     }
     for name, value in in_use.items():
-        if getattr(given, name) and getattr(given, name) != value:
+        if getattr(args, name) and getattr(args, name) != value:
             raise ValueError(
-                f"{name}: it runs with {value or 'none'}; `make down` first, which keeps the data"
+                f"{name}: the stack is running with {value or 'none'}. "
+                "Run `make down` first, which preserves the data."
             )
 
 
-def _await_end(setup: StackConfig) -> None:
-    """Wait for a stack that is just ending: the next one may have other ports."""
+def _wait_until_stopped(config: StackConfig) -> None:
+    """Wait for a stopping stack to exit, because the next one may use different ports."""
     deadline = time.monotonic() + DOWN_SECONDS
-    while _state(setup).get("phase") == "stopping" and running.supervisor():
+    while _state(config).get("phase") == "stopping" and lifecycle.supervisor():
         if time.monotonic() > deadline:
-            raise ValueError("what is stopping does not come to an end; see `make status`")
+            raise ValueError("timed out waiting for the stack to stop; see `make status`")
         time.sleep(POLL_SECONDS)
 
 
-def _is_up(setup: StackConfig) -> bool:
-    if _state(setup).get("phase") == "running" and running.supervisor():
+def _is_up(config: StackConfig) -> bool:
+    if _state(config).get("phase") == "running" and lifecycle.supervisor():
         console.print("Everything is running already.")
-        if unready := asyncio.run(_unready(setup, _state(setup)["parts"])):
+        if unready := asyncio.run(_unready(config, _state(config)["components"])):
             console.print(
-                f"Not ready: {', '.join(unready)}. For what hangs: make restart part=NAME"
+                f"Not ready: {', '.join(unready)}. To restart one: make restart component=NAME"
             )
         return True
     return False
 
 
-def _start(setup: StackConfig, started: float) -> bool:
-    """Start the supervisor, unless an earlier `up` that died has, and follow it until all runs."""
-    if running.supervisor():
-        console.print("It is starting already; following that.")
-        return _print_progress(setup, lambda: bool(running.supervisor()), started)
+def _start(config: StackConfig, started: float) -> bool:
+    """Start the supervisor if necessary and print progress. Return whether the stack came up."""
+    if lifecycle.supervisor():
+        console.print("The stack is starting already. Showing its progress.")
+        return _print_progress(config, lambda: bool(lifecycle.supervisor()), started)
     _fetch_missing()
-    if prometheus.is_wanted(setup.site.state):
+    if prometheus.is_enabled(config.paths.state):
         fetch.install_packages(prometheus.PACKAGES, console.print)
-    running.end_orphans(setup.site)
-    _await_ports(setup)
-    setup.site.bootstrap_secrets()
-    daemon = _start_daemon(setup)
-    return _print_progress(setup, lambda: daemon.poll() is None, started)
+    lifecycle.kill_orphans(config.paths)
+    _await_ports(config)
+    config.paths.bootstrap_secrets()
+    daemon = _start_daemon(config)
+    return _print_progress(config, lambda: daemon.poll() is None, started)
 
 
-def fetch_parts(_: argparse.Namespace) -> int:
-    """Install what is missing on this machine, and say so."""
+def fetch_programs(_: argparse.Namespace) -> int:
+    """Install the server programs that are missing on this machine."""
     _fetch_missing()
     return 0
 
 
 def fetch_browser(_: argparse.Namespace) -> int:
-    """Install the browser that the web app is tested with, if there is none."""
+    """Install Chromium for the browser tests, if it is missing."""
     fetch.install_packages([fetch.BROWSER], console.print)
     return 0
 
 
 def fetch_prometheus(_: argparse.Namespace) -> int:
-    """Install Prometheus and Alertmanager with their tools, if there are none."""
+    """Install Prometheus, Alertmanager, promtool and amtool, if they are missing."""
     fetch.install_packages(prometheus.PACKAGES, console.print)
     return 0
 
 
 def down(_: argparse.Namespace) -> int:
-    """Stop the stack and leave nothing running."""
-    with running.stopped(STATE, seconds=UP_SECONDS, say=console.print):
+    """Stop all processes of the stack."""
+    with lifecycle.stopped(STATE, seconds=UP_SECONDS, report=console.print):
         console.print("Everything is stopped.")
     return 0
 
 
-def restart(given: argparse.Namespace) -> int:
-    """End a part, and wait until the supervisor has it running again.
+def restart(args: argparse.Namespace) -> int:
+    """Terminate a component and wait until the supervisor has restarted it.
 
     Raises:
-        ValueError: there is no such part, it has no process now, or it does not come back.
+        ValueError: The component is unknown, is already restarting, or does not become ready.
     """
-    setup = _provisioned()
-    name = given.part
-    rows = _state(setup)["parts"]
+    config = _provisioned()
+    name = args.component
+    rows = _state(config)["components"]
     if name not in rows:
-        raise ValueError(f"part: expected one of {', '.join(rows)}")
+        raise ValueError(f"component: expected one of {', '.join(rows)}")
     pid = rows[name]["pid"]
     if rows[name]["state"] not in {"starting", "running"}:
-        raise ValueError(f"{name} is being started again already; see: make logs part={name}")
-    processes.end(pid)
+        raise ValueError(f"{name} is already restarting; see: make logs component={name}")
+    processes.terminate(pid)
     deadline = time.monotonic() + RESTART_SECONDS
     while time.monotonic() < deadline:
-        row = _state(setup).get("parts", {}).get(name, {})
+        row = _state(config).get("components", {}).get(name, {})
         if row.get("state") == "running" and row["pid"] != pid:
-            console.print(f"{name} runs anew.")
+            console.print(f"{name} restarted.")
             return 0
         time.sleep(POLL_SECONDS)
-    raise ValueError(f"{name} is not ready after {RESTART_SECONDS:g} s; see: make logs part={name}")
+    raise ValueError(
+        f"{name} is not ready after {RESTART_SECONDS:g} s; see: make logs component={name}"
+    )
 
 
 def reset(_: argparse.Namespace) -> int:
-    """Stop the stack and forget everything it stored; downloads stay."""
-    with running.stopped(STATE, seconds=UP_SECONDS, say=console.print) as site:
-        shutil.rmtree(site.state, ignore_errors=True)
-        shutil.rmtree(site.postgres_folder.parent, ignore_errors=True)
-    console.print("Everything is forgotten; downloads stay in", str(fetch.cache()))
+    """Stop the stack and delete its data. Downloaded programs stay in the cache."""
+    with lifecycle.stopped(STATE, seconds=UP_SECONDS, report=console.print) as paths:
+        shutil.rmtree(paths.state, ignore_errors=True)
+        shutil.rmtree(paths.postgres_folder.parent, ignore_errors=True)
+    console.print("All data deleted. Downloaded programs remain in", str(fetch.cache()))
     return 0
 
 
 def address(_: argparse.Namespace) -> int:
-    """Print the address of the web app that runs, for scripts."""
-    console.print(f"http://{running.needed().site.host}", highlight=False)
+    """Print the URL of the running web app, for use in scripts."""
+    console.print(f"http://{lifecycle.require_running().paths.host}", highlight=False)
     return 0
 
 
 def status(_: argparse.Namespace) -> int:
-    """Show every part; the exit status is 0 only while all are running."""
-    setup = running.needed()
-    state = _state(setup)
-    rows = state.get("parts", {})
-    for name in asyncio.run(_unready(setup, rows)):
+    """Print a table of components. Return 0 only if all of them are running and ready."""
+    config = lifecycle.require_running()
+    state = _state(config)
+    rows = state.get("components", {})
+    for name in asyncio.run(_unready(config, rows)):
         rows[name]["state"] = "not ready"
-    table = Table("part", "state", "pid", "port", "up for", "memory", "note", box=None)
+    table = Table("component", "state", "pid", "port", "up for", "memory", "note", box=None)
     for name, row in rows.items():
         table.add_row(
             name,
@@ -197,161 +199,182 @@ def status(_: argparse.Namespace) -> int:
         )
     console.print(table)
     phase = state.get("phase", "starting")
-    console.print(f"stack: {phase}, at http://{setup.site.host}")
+    console.print(f"stack: {phase}, at http://{config.paths.host}")
     healthy = all(row["state"] == "running" for row in rows.values())
     return 0 if healthy and phase == "running" else 1
 
 
 def show_sale(_: argparse.Namespace) -> int:
-    """Show how tonight's sale goes; the exit status is 0 only while all is well."""
-    found = tonight.look(environment.of_service(_provisioned(), "frontend"))
-    console.print(render.of_tonight(found, width=console.width))
-    return 0 if found["state"] == "green" else 1
+    """Print the health of ticket sales. Return 0 only if the state is green."""
+    report = sale_health.fetch_report(environment.of_service(_provisioned(), "frontend"))
+    console.print(render.of_tonight(report, width=console.width))
+    return 0 if report["state"] == "green" else 1
 
 
-async def _unready(setup: StackConfig, rows: dict[str, Any]) -> list[str]:
-    """Return which of the parts that run do not answer now, or cannot work."""
-    parts = infrastructure(setup) if rows else []
-    if len(rows) > len(parts):  # services have no secrets to read before they are provisioned
-        parts += services(setup)
-    asked = [one for one in parts if rows.get(one.name, {}).get("state") == "running"]
-    # On a busy machine, this process itself can take all the time that a part has to answer in.
-    for _ in range(TRIES):
-        answers = await asyncio.gather(*(one.ready() for one in asked), return_exceptions=True)
-        asked = [one for one, answer in zip(asked, answers, strict=True) if answer is not None]
-    return [one.name for one in asked]
+async def _unready(config: StackConfig, rows: dict[str, Any]) -> list[str]:
+    """Return the names of running components that fail their readiness probe."""
+    components = infrastructure(config) if rows else []
+    if len(rows) > len(components):  # The services' secrets exist only after provisioning.
+        components += services(config)
+    unready = [
+        component
+        for component in components
+        if rows.get(component.name, {}).get("state") == "running"
+    ]
+    # On a busy machine this process can cause a probe timeout itself, so retry.
+    for _ in range(PROBE_ATTEMPTS):
+        errors = await asyncio.gather(
+            *(component.ready() for component in unready), return_exceptions=True
+        )
+        unready = [
+            component for component, error in zip(unready, errors, strict=True) if error is not None
+        ]
+    return [component.name for component in unready]
 
 
-def logs(given: argparse.Namespace) -> int:
-    """Show the last lines of one part's log or of all, and go on if they are to be followed."""
-    folder = running.setup().site.folder("logs")
+def logs(args: argparse.Namespace) -> int:
+    """Print the end of one component's log, or of all logs, and optionally follow them."""
+    folder = lifecycle.current_config().paths.folder("logs")
     files = sorted(folder.glob("*.log"))
     if not files:
-        raise running.NothingRunsError("There are no logs yet. Start with: make up")
-    if given.part:
+        raise lifecycle.StackNotRunningError("There are no logs yet. Start with: make up")
+    if args.component:
         known = {path.stem: path for path in files}
-        if given.part not in known:
-            raise ValueError(f"no part {given.part!r}; there are: {', '.join(known)}")
-        files = [known[given.part]]
-    if given.follow:
-        running.needed()
-    log_files.show(files, follow=given.follow, out=sys.stdout)
+        if args.component not in known:
+            raise ValueError(
+                f"unknown component {args.component!r}; choose from: {', '.join(known)}"
+            )
+        files = [known[args.component]]
+    if args.follow:
+        lifecycle.require_running()
+    log_files.show(files, follow=args.follow, out=sys.stdout)
     return 0
 
 
 def show_diff(_: argparse.Namespace) -> int:
-    """Show what provisioning would change; writes nothing. The exit status is 1 if anything would.
+    """Print the changes that provisioning would make. Return 1 if there are any.
 
     Raises:
-        NothingRunsError: there is nothing to compare with.
+        StackNotRunningError: The stack is not running.
     """
-    setup = _provisioned()
-    site = setup.site
-    outcomes = asyncio.run(operator.dry_run(setup.resource, site.secrets, site.inventory))
-    lines = [str(action) for one in outcomes for action in one.left]
-    lines += _outdated(setup)
-    faults = [f"{one.system}: {one.reason} {one.message}" for one in outcomes if one.message]
+    config = _provisioned()
+    paths = config.paths
+    outcomes = asyncio.run(operator.dry_run(config.resource, paths.secrets, paths.inventory))
+    lines = [str(action) for outcome in outcomes for action in outcome.left]
+    lines += _outdated(config)
+    faults = [
+        f"{outcome.system}: {outcome.reason} {outcome.message}"
+        for outcome in outcomes
+        if outcome.message
+    ]
     console.print("\n".join([*faults, *lines]) or "Nothing differs.")
     return 1 if faults or lines else 0
 
 
-def _outdated(setup: StackConfig) -> list[str]:
-    """Return what tells of parts of the resource that changed since the stack was started."""
-    before = _state(setup).get("startedWith", {})
+def _outdated(config: StackConfig) -> list[str]:
+    """Return a message for each spec section that has changed and needs a stack restart."""
+    before = _state(config).get("startedWith", {})
     return [
         f"{name}: changed since the start, takes effect after: make down, make up"
-        for name, part in read_at_start(setup).items()
-        if before.get(name) != part
+        for name, section in read_at_start(config).items()
+        if before.get(name) != section
     ]
 
 
-def dead_letters(given: argparse.Namespace) -> int:
-    """Look after the messages that failed, as the broker's administrator."""
-    setup = _provisioned()
-    keys = setup.site.secret("rabbitmq-admin")
-    vhost = setup.resource.spec.messaging.vhost
-    place = f"127.0.0.1:{setup.site.ports['rabbitmq']}/{vhost}"
-    address = f"amqp://{keys['username']}:{keys['password']}@{place}"
-    words = [sys.executable, "-m", "services", "dlq", *given.words]
+def dead_letters(args: argparse.Namespace) -> int:
+    """Run the dead-letter queue command with the RabbitMQ administrator's credentials."""
+    config = _provisioned()
+    credentials = config.paths.secret("rabbitmq-admin")
+    vhost = config.resource.spec.messaging.vhost
+    location = f"127.0.0.1:{config.paths.ports['rabbitmq']}/{vhost}"
+    address = f"amqp://{credentials['username']}:{credentials['password']}@{location}"
+    command = [sys.executable, "-m", "services", "dlq", *args.arguments]
     variables = {**os.environ, "AMQP_URL": address}
-    done = subprocess.run(words, cwd=ROOT, env=variables, timeout=LETTERS_SECONDS, check=False)
-    return done.returncode
+    result = subprocess.run(
+        command, cwd=ROOT, env=variables, timeout=COMMAND_TIMEOUT_SECONDS, check=False
+    )
+    return result.returncode
 
 
-def statement(given: argparse.Namespace) -> int:
-    """Print what was sold for an event, and whether it adds up."""
-    setup = _provisioned()
-    variables = {**os.environ, "MONGO_URL": environment.of_service(setup, "ticketing")["MONGO_URL"]}
-    words = [sys.executable, "-m", "services", "statement", given.event]
+def statement(args: argparse.Namespace) -> int:
+    """Print an event's sales statement and its consistency checks."""
+    config = _provisioned()
+    variables = {
+        **os.environ,
+        "MONGO_URL": environment.of_service(config, "ticketing")["MONGO_URL"],
+    }
+    command = [sys.executable, "-m", "services", "statement", args.event]
     return subprocess.run(
-        words, cwd=ROOT, env=variables, timeout=LETTERS_SECONDS, check=False
+        command, cwd=ROOT, env=variables, timeout=COMMAND_TIMEOUT_SECONDS, check=False
     ).returncode
 
 
 def _provisioned() -> StackConfig:
-    """Return the setup of a stack that is past its own provisioning.
+    """Return the configuration of the running, provisioned stack.
 
     Raises:
-        NothingRunsError: none runs, or it is only just starting.
+        StackNotRunningError: The stack is not running or is still starting.
     """
-    setup = running.needed()
-    phase = _state(setup).get("phase", "starting")
+    config = lifecycle.require_running()
+    phase = _state(config).get("phase", "starting")
     if phase in {"starting", "provisioning"}:
-        raise running.NothingRunsError(f"The stack is still {phase}; see: make status")
-    return setup
+        raise lifecycle.StackNotRunningError(f"The stack is still {phase}; see: make status")
+    return config
 
 
 def reconcile(_: argparse.Namespace) -> int:
-    """Bring everything back to what the resource says.
+    """Reconcile MongoDB, RabbitMQ and Keycloak with the manifest.
 
     Raises:
-        NothingRunsError: there is nothing to repair.
+        StackNotRunningError: The stack is not running.
     """
-    setup = _provisioned()
-    outcomes = asyncio.run(provision(setup, console.print))
-    for one in outcomes:
-        for action in one.done:
+    config = _provisioned()
+    outcomes = asyncio.run(provision(config, console.print))
+    for outcome in outcomes:
+        for action in outcome.done:
             console.print(f"done: {action}")
-        for action in one.left:
+        for action in outcome.left:
             console.print(f"left: {action}")
-        if one.message:
-            console.print(f"{one.system}: {one.reason} {one.message}")
-    outdated = _outdated(setup)
+        if outcome.message:
+            console.print(f"{outcome.system}: {outcome.reason} {outcome.message}")
+    outdated = _outdated(config)
     for line in outdated:
         console.print(f"left: {line}")
-    if not outdated and not any(one.done or one.left or one.message for one in outcomes):
+    if not outdated and not any(
+        outcome.done or outcome.left or outcome.message for outcome in outcomes
+    ):
         console.print("Nothing to repair.")
-    return 0 if not outdated and all(one.ready for one in outcomes) else 1
+    return 0 if not outdated and all(outcome.ready for outcome in outcomes) else 1
 
 
 def supervise(_: argparse.Namespace) -> int:
-    """Keep the stack running until SIGTERM."""
-    setup = running.to_start()
+    """Run the supervisor until SIGTERM or SIGINT."""
+    config = lifecycle.startup_config()
 
     async def main() -> None:
         stop = asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, stop.set)
-        await Stack(setup).run(stop)
+        await Stack(config).run(stop)
 
-    with running.announced(setup):
+    with lifecycle.register_supervisor(config):
         asyncio.run(main())
     return 0
 
 
 def _fetch_missing() -> None:
-    wanted = fetch.missing()
-    if wanted:
-        console.print("To be fetched once, kept in", str(fetch.cache()))
-        for words in wanted:
-            console.print(f"  {words}")
-        console.print("That takes some 2 to 5 minutes on a usual line.")
-    fetch.fetch_all(lambda words: console.print(f"  {words}"))
+    missing = fetch.missing()
+    if missing:
+        console.print("Downloading these programs into", str(fetch.cache()))
+        for line in missing:
+            console.print(f"  {line}")
+        console.print("This usually takes 2 to 5 minutes and is needed only once.")
+    fetch.fetch_all(lambda line: console.print(f"  {line}"))
 
 
-def _start_daemon(setup: StackConfig) -> subprocess.Popen[bytes]:
-    state_file(setup).unlink(missing_ok=True)
-    log = (setup.site.folder("logs") / "supervisor.log").open("ab")
+def _start_daemon(config: StackConfig) -> subprocess.Popen[bytes]:
+    state_file(config).unlink(missing_ok=True)
+    log = (config.paths.folder("logs") / "supervisor.log").open("ab")
     with log:
         return subprocess.Popen(
             [sys.executable, "-m", "local", "supervise"],
@@ -363,17 +386,17 @@ def _start_daemon(setup: StackConfig) -> subprocess.Popen[bytes]:
         )
 
 
-def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: float) -> bool:
-    """Print progress until the stack runs; ``False`` if it does not."""
+def _print_progress(config: StackConfig, alive: Callable[[], bool], started: float) -> bool:
+    """Print startup progress. Return whether the stack reached the `running` phase."""
     console.print("Starting (a first start takes about 2 minutes, mostly Keycloak's tables).")
     seen: set[str] = set()
     # The previous `up` has reported this stall, and the user has chosen to wait for the recovery.
-    was_stalled = _state(setup).get("phase") == "stalled"
+    was_stalled = _state(config).get("phase") == "stalled"
     deadline = time.monotonic() + UP_SECONDS
     while time.monotonic() < deadline:
-        # Asked first, so that the last thing that was written is still read.
+        # Check liveness before reading the state, so the supervisor's final state is not missed.
         ended = not alive()
-        state = _state(setup)
+        state = _state(config)
         for line in _progress_lines(state):
             if line not in seen:
                 seen.add(line)
@@ -381,7 +404,7 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
         if state.get("phase") == "running":
             return True
         if ended:
-            console.print(_why_ended(setup, state))
+            console.print(_exit_message(config, state))
             return False
         if state.get("phase") == "stalled" and not was_stalled:
             break
@@ -389,75 +412,74 @@ def _print_progress(setup: StackConfig, alive: Callable[[], bool], started: floa
     console.print(
         "The stack is not up yet. The healthy components keep running, and the start continues "
         "when the others become healthy.\n"
-        "Use `make status`, `make restart part=NAME` and `make up` to continue, or `make down`."
+        "Use `make status`, `make restart component=NAME` and `make up` to continue, or `make down`."
     )
     return False
 
 
-def _why_ended(setup: StackConfig, state: dict[str, Any]) -> str:
+def _exit_message(config: StackConfig, state: dict[str, Any]) -> str:
     if state.get("phase") == "stopped":
         return "The stack was stopped before it was up, by `make down` or a signal."
-    return f"The stack did not start; see {setup.site.state / 'logs'}"
+    return f"The stack did not start; see {config.paths.state / 'logs'}"
 
 
 def _progress_lines(state: dict[str, Any]) -> list[str]:
-    parts = [
+    components = [
         f"{name} is running"
-        for name, row in state.get("parts", {}).items()
+        for name, row in state.get("components", {}).items()
         if row["state"] == "running"
     ]
     troubles = [
         f"{name}: {row['note']}"
-        for name, row in state.get("parts", {}).items()
+        for name, row in state.get("components", {}).items()
         if row["state"] in {"failing", "restarting"}
     ]
     phase = [state["phase"]] if "phase" in state else []
-    return [*parts, *troubles, *state.get("notes", []), *phase]
+    return [*components, *troubles, *state.get("notes", []), *phase]
 
 
-def _seed_and_greet(setup: StackConfig, given: argparse.Namespace) -> int:
-    marker = setup.site.state / "seeded"
-    base = f"http://{setup.site.host}"
-    if not given.no_seed and not marker.exists():
-        console.print("Filling in demo people and events ...")
-        variables = {**os.environ, **environment.of_service(setup, "users")}
-        for words in (
+def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
+    marker = config.paths.state / "seeded"
+    base = f"http://{config.paths.host}"
+    if not args.no_seed and not marker.exists():
+        console.print("Loading demo users and events ...")
+        variables = {**os.environ, **environment.of_service(config, "users")}
+        for arguments in (
             ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
-            tonight.GRANT,
+            sale_health.GRANT_PLATFORM_ROLE,
         ):
-            command = [sys.executable, "-m", *words]
-            done = subprocess.run(
+            command = [sys.executable, "-m", *arguments]
+            result = subprocess.run(
                 command, cwd=ROOT, env=variables, timeout=SEED_SECONDS, check=False
             )
-            if done.returncode != 0:
-                return done.returncode
+            if result.returncode != 0:
+                return result.returncode
         marker.touch()
     console.print(f"\nEvenToNight runs at {base}")
     console.print(f"  demo accounts, API docs  {base}/dev")
-    console.print(f"  caught mail              http://mail.{setup.site.host}/")
-    if prometheus.is_wanted(setup.site.state):
+    console.print(f"  caught mail              http://mail.{config.paths.host}/")
+    if prometheus.is_enabled(config.paths.state):
         for name in MONITORING:
-            console.print(f"  {name:<24} http://localhost:{setup.site.ports[name]}/")
+            console.print(f"  {name:<24} http://localhost:{config.paths.ports[name]}/")
     console.print("  make status, make logs, make down")
     return 0
 
 
-def _await_ports(setup: StackConfig) -> None:
-    """Check that the ports are free; what a start that died left behind gets time to end.
+def _await_ports(config: StackConfig) -> None:
+    """Check that the stack's ports are free, waiting briefly if the previous stack crashed.
 
-    A process that is being ended holds its sockets for a while after the kernel has forgotten whose
-    it was, so that it is no stray any more.
+    A killed process can still hold its sockets after it has stopped appearing as an orphan.
 
     Raises:
-        PortsTakenError: something else listens.
+        PortsTakenError: Another process is listening on a required port.
     """
-    unused = () if prometheus.is_wanted(setup.site.state) else MONITORING
-    needed = {name: port for name, port in setup.site.ports.items() if name not in unused}
-    died = _state(setup).get("phase", "stopped") not in ENDED
+    unused = () if prometheus.is_enabled(config.paths.state) else MONITORING
+    needed = {name: port for name, port in config.paths.ports.items() if name not in unused}
+    died = _state(config).get("phase", "stopped") not in ENDED
     deadline = time.monotonic() + (CLEAR_SECONDS if died else 0.0)
     while True:
         try:
-            ports.check_free(needed, stored=running.has_run(setup.site.state))
+            ports.check_free(needed, has_data=lifecycle.has_run(config.paths.state))
         except ports.PortsTakenError:
             if time.monotonic() > deadline:
                 raise
@@ -466,12 +488,12 @@ def _await_ports(setup: StackConfig) -> None:
             return
 
 
-def _state(setup: StackConfig) -> dict[str, Any]:
+def _state(config: StackConfig) -> dict[str, Any]:
     try:
-        found: dict[str, Any] = json.loads(state_file(setup).read_text())
+        state: dict[str, Any] = json.loads(state_file(config).read_text())
     except (OSError, ValueError):
         return {}
-    return found
+    return state
 
 
 def _age(since: float) -> str:

@@ -1,19 +1,19 @@
-"""What each service process is told, as the operator's library tells it to pods."""
+"""Environment variables of local services, built by the same code as for Kubernetes pods."""
 
 import os
 
 from eventonight_operator.engine import environment
 from eventonight_operator.spec import ServiceSpec
+from local.components.managed_process import LOOPBACK
 from local.configuration import StackConfig
-from local.parts.managed_process import LOOPBACK
 
 
-def of_service(setup: StackConfig, name: str) -> dict[str, str]:
-    """Return the environment of a service; what is said of tracing to us is handed on."""
-    # Nothing has a namespace here, which Prometheus is asked for, too.
-    spec = setup.resource.spec
+def of_service(config: StackConfig, name: str) -> dict[str, str]:
+    """Return a service's environment variables, including this process's `OTEL_*` variables."""
+    # Local metrics have no namespace label, so Prometheus queries must use an empty one.
+    spec = config.resource.spec
     variables = environment.variables_for(spec, name, address=_address, namespace="")
-    resolved = environment.resolve(variables, setup.site.secret)
+    resolved = environment.resolve(variables, config.paths.secret)
     return resolved | {key: text for key, text in os.environ.items() if key.startswith("OTEL_")}
 
 

@@ -1,4 +1,4 @@
-"""What parts say, for people: of JSON a time, a level, words and the rest as key=value."""
+"""Print and follow component logs, formatting JSON lines for a terminal."""
 
 import contextlib
 import json
@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 LAST_LINES = 50
-# Enough for that many lines of any part; more of a file is never read to show its end.
+# Bytes read from the end of a log file to find its last lines.
 TAIL_BYTES = 200_000
 POLL_SECONDS = 0.3
 _LEVELS = {"F": "critical", "E": "error", "W": "warning", "I": "info"}
@@ -17,38 +17,40 @@ Line = dict[str, Any]
 
 
 def readable(text: str) -> str:
-    """Return a line of a log as people read it; what is no JSON object stays as it is."""
+    """Format a JSON log line as time, level, message and fields. Return other lines unchanged."""
     try:
         line = json.loads(text)
     except ValueError:
         return text
     if not isinstance(line, dict):
         return text
-    return _of_mongod(line) if "$date" in str(line.get("t")) else _of_service(line)
+    return (
+        _format_mongod_line(line) if "$date" in str(line.get("t")) else _format_service_line(line)
+    )
 
 
-def _of_service(line: Line) -> str:
+def _format_service_line(line: Line) -> str:
     trace = line.pop("exception", "")
-    words = _row(
+    message = _row(
         str(line.pop("time", "")),
         str(line.pop("level", "")),
         str(line.pop("event", "")),
         {key: value for key, value in line.items() if key not in {"service", "logger"}},
     )
-    return f"{words}\n{trace}" if trace else words
+    return f"{message}\n{trace}" if trace else message
 
 
-def _of_mongod(line: Line) -> str:
+def _format_mongod_line(line: Line) -> str:
     level = _LEVELS.get(str(line.get("s")), "debug")
     attributes = line.get("attr")
-    found = attributes if isinstance(attributes, dict) else {}
-    return _row(str(line["t"]["$date"]), level, str(line.get("msg", "")), found)
+    fields = attributes if isinstance(attributes, dict) else {}
+    return _row(str(line["t"]["$date"]), level, str(line.get("msg", "")), fields)
 
 
-def _row(moment: str, level: str, words: str, rest: Mapping[str, Any]) -> str:
-    clock = moment.partition("T")[2][:12].rstrip("Z+") or moment
-    pairs = " ".join(f"{key}={_value(value)}" for key, value in rest.items())
-    return f"{clock:12} {level:8} {words}  {pairs}".rstrip()
+def _row(timestamp: str, level: str, message: str, fields: Mapping[str, Any]) -> str:
+    clock = timestamp.partition("T")[2][:12].rstrip("Z+") or timestamp
+    pairs = " ".join(f"{key}={_value(value)}" for key, value in fields.items())
+    return f"{clock:12} {level:8} {message}  {pairs}".rstrip()
 
 
 def _value(value: object) -> str:
@@ -58,30 +60,30 @@ def _value(value: object) -> str:
 
 
 def show(files: Sequence[Path], *, follow: bool, out: TextIO) -> None:
-    """Write the last lines of logs, and what is added from then on if they are to be followed.
+    """Print the last lines of log files.
 
     Args:
-        files: one log per part, named like the part.
-        follow: go on until interrupted.
-        out: where to.
+        files: Log files, each named after its component.
+        follow: Whether to continue printing new lines until interrupted.
+        out: Output stream.
     """
     with contextlib.suppress(KeyboardInterrupt, BrokenPipeError):
-        ends = [_Follower(path) for path in files]
-        _write(ends, out, several=len(files) > 1)
+        followers = [_Follower(path) for path in files]
+        _write(followers, out, several=len(files) > 1)
         while follow:
             time.sleep(POLL_SECONDS)
-            _write(ends, out, several=len(files) > 1)
+            _write(followers, out, several=len(files) > 1)
 
 
-def _write(ends: Sequence["_Follower"], out: TextIO, *, several: bool) -> None:
-    for end in ends:
-        mark = f"{end.name:12} " if several else ""
-        out.writelines(f"{mark}{readable(text)}\n" for text in end.lines())
+def _write(followers: Sequence["_Follower"], out: TextIO, *, several: bool) -> None:
+    for follower in followers:
+        prefix = f"{follower.name:12} " if several else ""
+        out.writelines(f"{prefix}{readable(text)}\n" for text in follower.lines())
     out.flush()
 
 
 class _Follower:
-    """The end of one file, from its last lines on."""
+    """Incremental reader of a log file, like `tail -f`."""
 
     def __init__(self, path: Path) -> None:
         self.name = path.stem
@@ -89,7 +91,7 @@ class _Follower:
         self._offset: int | None = None
 
     def lines(self) -> Iterator[str]:
-        """Return the whole lines that were added since the last call."""
+        """Yield the complete lines appended to the log since the previous call."""
         size = self._path.stat().st_size
         if self._offset is None:
             yield from self._read(max(size - TAIL_BYTES, 0))[-LAST_LINES:]

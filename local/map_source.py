@@ -1,6 +1,6 @@
-"""Whose tiles the web app's map shows on this machine: what `make up tiles=...` says, else none.
+"""The `make up tiles=...` option, which selects the tile server of the web app's map.
 
-The choice is kept beside the data, so that other commands know it, until the next `make up`.
+The option is saved in the state directory, where other commands read it, until the next `make up`.
 """
 
 import json
@@ -10,24 +10,24 @@ from typing import Any
 import msgspec
 
 from eventonight_operator.spec import MapSource
-from local.parts.atomic_write import write_atomically
+from local.state.atomic_write import write_atomically
 
 
 def _file(state: Path) -> Path:
     return state / "map.json"
 
 
-def chosen(state: Path) -> dict[str, Any]:
-    """Return the part of the resource that was chosen, nothing for a map without tiles."""
+def spec_overrides(state: Path) -> dict[str, Any]:
+    """Return the `map` section of the spec, or an empty dict if no tile server is set."""
     path = _file(state)
     return {"map": json.loads(path.read_text())} if path.exists() else {}
 
 
-def choose(state: Path, tiles: str, attribution: str) -> None:
-    """Keep a choice.
+def save_option(state: Path, tiles: str, attribution: str) -> None:
+    """Save the tile server option. An empty `tiles` clears it.
 
     Raises:
-        ValueError: the resource would not take it, and no command could read that any more.
+        ValueError: The values are not valid for `spec.map`.
     """
     if tiles:
         choice = {"tiles": tiles, "attribution": attribution}

@@ -1,4 +1,4 @@
-"""Every port of the one-machine stack, and the variables that move them."""
+"""Ports of the local stack and the environment variables that override them."""
 
 import fcntl
 import os
@@ -45,7 +45,7 @@ DEFAULTS: dict[str, int] = {
     "rabbitmq_metrics": 15692,
 }
 
-# What these store names them by their port.
+# These servers store their own port in their data, so it cannot change once data exists.
 DATABASES = ("mongod", "rabbitmq")
 HIGHEST = 65_535
 OFFSET = "ETN_PORT_OFFSET"
@@ -55,36 +55,36 @@ WEED_GRPC_OFFSET = 10_000
 LOWEST_BLOCK = 12_000
 HIGHEST_BLOCK = 22_000
 BLOCK = 40
-# These keep every port below those of outgoing connections.
+# These offsets leave every port below the kernel's ephemeral range.
 OFFSETS = range(200, 5_000, 10)
 Ports = Mapping[str, int]
 _locks: dict[int, IO[str]] = {}
 
 
 class PortsTakenError(Exception):
-    """Names each port that something else listens on, and the variable that moves it."""
+    """Required ports are in use. The message lists them with a remedy for each."""
 
 
 def variable(name: str) -> str:
-    """Return the environment variable of a port."""
+    """Return the name of the environment variable that overrides a port."""
     return f"ETN_PORT_{name.upper()}"
 
 
-def load(environ: Mapping[str, str] = os.environ, kept: Ports | None = None) -> dict[str, int]:
-    """Return the ports: defaults, all moved by the offset, single ones by their own variables.
+def load(environ: Mapping[str, str] = os.environ, saved: Ports | None = None) -> dict[str, int]:
+    """Return the stack's ports, applying `ETN_PORT_OFFSET` and the per-port variables.
 
     Args:
-        environ: names them.
-        kept: those that the stored data were made on. They are the defaults then, and databases
-            stay on theirs, as each knows itself by its address.
+        environ: Environment variables.
+        saved: Ports of the previous run, used as defaults. MongoDB and RabbitMQ must stay on
+            theirs.
 
     Raises:
-        ValueError: names the variable that is wrong, or the two ports that are the same.
+        ValueError: A variable is invalid, two ports are equal, or a database port has changed.
     """
     offset = _offset(environ)
     defaults = {name: default + offset for name, default in DEFAULTS.items()}
-    if kept and not environ.get(OFFSET):
-        defaults |= kept
+    if saved and not environ.get(OFFSET):
+        defaults |= saved
     ports = {}
     for name, default in defaults.items():
         text = environ.get(variable(name), "") or str(default)
@@ -92,23 +92,23 @@ def load(environ: Mapping[str, str] = os.environ, kept: Ports | None = None) -> 
             raise ValueError(f"{variable(name)}: expected a port from 1 to 65535, got {text!r}")
         ports[name] = int(text)
     _check_distinct(ports)
-    _check_unmoved(ports, kept or {})
+    _check_unmoved(ports, saved or {})
     return ports
 
 
-def completed(kept: Ports) -> Ports:
-    """Return ports that were kept, with those of parts that are new since, moved as all others."""
-    offsets = {port - DEFAULTS[name] for name, port in kept.items() if name in DEFAULTS}
+def with_missing_ports(saved: Ports) -> Ports:
+    """Add ports for components that are missing from the saved ports, at the same offset."""
+    offsets = {port - DEFAULTS[name] for name, port in saved.items() if name in DEFAULTS}
     offset = offsets.pop() if len(offsets) == 1 else 0
-    return {name: port + offset for name, port in DEFAULTS.items()} | dict(kept)
+    return {name: port + offset for name, port in DEFAULTS.items()} | dict(saved)
 
 
-def _check_unmoved(ports: Ports, kept: Ports) -> None:
+def _check_unmoved(ports: Ports, saved: Ports) -> None:
     for name in DATABASES:
-        if name in kept and kept[name] != ports[name]:
+        if name in saved and saved[name] != ports[name]:
             raise ValueError(
-                f"the data here were made with {name} on port {kept[name]}, not {ports[name]}:"
-                f" leave out {OFFSET} and {variable(name)}, or forget the data with `make reset`"
+                f"the existing data was created with {name} on port {saved[name]}, not {ports[name]}:"
+                f" unset {OFFSET} and {variable(name)}, or delete the data with `make reset`"
             )
 
 
@@ -129,13 +129,13 @@ def _check_distinct(ports: Ports) -> None:
 
 
 def free_ports() -> dict[str, int]:
-    """Return ports that are this process' own until it ends, for tests.
+    """Reserve a set of ports for tests until this process exits.
 
-    They come as a locked block below the range that the kernel gives to outgoing connections:
-    a port that is merely free now may be taken by one before its server starts.
+    The ports are a file-locked block below the ephemeral range. An ephemeral port could be taken by
+    an outgoing connection before its server starts.
 
     Raises:
-        RuntimeError: every block is taken.
+        RuntimeError: All blocks are in use.
     """
     blocks = list(range(LOWEST_BLOCK, HIGHEST_BLOCK, BLOCK))
     random.shuffle(blocks)
@@ -147,12 +147,12 @@ def free_ports() -> dict[str, int]:
 
 
 def free_offset() -> int:
-    """Return an offset that moves every port to one of this process' own, for tests.
+    """Reserve a value of `ETN_PORT_OFFSET` for tests.
 
-    The blocks that they fall into are locked: `free_ports` gives those to nobody else.
+    The blocks containing the shifted ports are locked, so `free_ports` does not return them.
 
     Raises:
-        RuntimeError: no offset is free.
+        RuntimeError: No offset is free.
     """
     for offset in random.sample(OFFSETS, len(OFFSETS)):
         moved = [port + offset for port in DEFAULTS.values()]
@@ -162,27 +162,27 @@ def free_offset() -> int:
 
 
 def release_offset(offset: int) -> None:
-    """Give back what `free_offset` locked: hardly more than a dozen offsets fit at once."""
+    """Release an offset reserved by `free_offset`. Only about a dozen can be held at a time."""
     for block in _blocks_of(port + offset for port in DEFAULTS.values()):
         _locks.pop(block).close()
 
 
 def _blocks_of(ports: Iterable[int]) -> set[int]:
-    """Return the first port of each block that may have one of these, also as a gRPC port."""
+    """Return the first port of each block that overlaps these ports, including gRPC ports."""
     own = (port - WEED_GRPC_OFFSET if port >= HIGHEST_BLOCK else port for port in ports)
     return {port - port % BLOCK for port in own if port >= LOWEST_BLOCK}
 
 
 def _in_block(first: int) -> dict[str, int]:
     ports = {name: first + index for index, name in enumerate(DEFAULTS)}
-    # SeaweedFS' masters expect the gRPC port of each part this far above its own.
+    # SeaweedFS expects each gRPC port at a fixed offset from the HTTP port.
     for name in ("s3", "s3_master", "s3_volume", "s3_filer"):
         ports[f"{name}_grpc"] = ports[name] + WEED_GRPC_OFFSET
     return ports
 
 
 def _lock(*blocks: int) -> bool:
-    """Take all blocks or none for this process; the locks go with it, however it ends."""
+    """Lock all of the port blocks or none, and return whether they were locked."""
     folder = Path(tempfile.gettempdir())
     files = [(folder / f"eventonight-ports-{first}.lock").open("w") for first in blocks]
     try:
@@ -197,7 +197,7 @@ def _lock(*blocks: int) -> bool:
 
 
 def is_free(port: int) -> bool:
-    """Tell whether nobody listens on a loopback port."""
+    """Return whether a loopback port can be bound."""
     with socket.socket() as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
@@ -207,28 +207,28 @@ def is_free(port: int) -> bool:
     return True
 
 
-def check_free(ports: Ports, *, stored: bool = False) -> None:
-    """Check that every port can be listened on.
+def check_free(ports: Ports, *, has_data: bool = False) -> None:
+    """Check that all ports are free.
 
     Args:
-        ports: what to look at.
-        stored: whether there are data, whose databases stay on their ports.
+        ports: Ports by name.
+        has_data: Whether the stack has data, in which case database ports cannot change.
 
     Raises:
-        PortsTakenError: names all that are taken, and what to do.
+        PortsTakenError: At least one port is in use.
     """
     taken = [
-        f"port {port} ({name}) is taken; {_way_out(name, stored=stored)}"
+        f"port {port} ({name}) is taken; {_remedy(name, has_data=has_data)}"
         for name, port in ports.items()
         if not is_free(port)
     ]
-    if taken and not stored:
-        taken.append(f"or move all ports at once: {OFFSET}={SUGGESTED_OFFSET} make up")
+    if taken and not has_data:
+        taken.append(f"or shift all ports: {OFFSET}={SUGGESTED_OFFSET} make up")
     if taken:
         raise PortsTakenError("\n".join(taken))
 
 
-def _way_out(name: str, *, stored: bool) -> str:
-    if stored and name in DATABASES:
-        return "end what listens there, as the data here were made on it"
+def _remedy(name: str, *, has_data: bool) -> str:
+    if has_data and name in DATABASES:
+        return "stop the process using it, because the existing data requires this port"
     return f"move it with {variable(name)}=<port>"

@@ -1,4 +1,4 @@
-"""The whole stack in its order: infrastructure, provisioning, services, gateway."""
+"""Start the local stack in order: infrastructure, provisioning, then services and gateway."""
 
 import asyncio
 import json
@@ -11,54 +11,50 @@ from typing import Any
 
 import msgspec
 
+from deploy_config import traefik
 from eventonight_operator.reconcile import Outcome, reconcile
 from eventonight_operator.status import losses
 from local import environment, fetch
+from local.components import broker, databases, keycloak, object_store, probes, prometheus
+from local.components.managed_process import LOOPBACK, ManagedProcess
 from local.configuration import ROOT, StackConfig
-from local.gateway import traefik
-from local.monitoring import prometheus
-from local.parts import broker, databases, keycloak, object_store, probes
-from local.parts.atomic_write import write_atomically
-from local.parts.managed_process import LOOPBACK, ManagedProcess
-from local.parts.stack_paths import PRIVATE
-from local.supervisor import PartFailedError, Supervisor
+from local.state.atomic_write import write_atomically
+from local.state.stack_paths import PRIVATE
+from local.supervisor import ComponentFailedError, Supervisor
 
 BUCKET_SECONDS = 30
 REWRITE_SECONDS = 1.0
-# The parts of the resource that are brought about in what runs.
+# Spec sections that `make reconcile` can apply without restarting the stack.
 PROVISIONED = frozenset({"messaging", "identity", "mongodb"})
-# The phases of a stack whose parts have all ended, as told to or by itself.
+# Phases in which all components have exited.
 ENDED = frozenset({"stopped", "failed"})
-# A distribution has no byte code for -OO, and only root could store it beside the standard library.
-# `make venv` fills this folder.
-OPTIMIZED_PYTHON = (sys.executable, "-OO", "-X", f"pycache_prefix={sys.prefix}/bytecode")
 
 
 class Stack:
-    """One running stack, whose state is kept in a file for others to read.
+    """A running stack, which publishes its state in `state.json` for other commands.
 
     Args:
-        setup: what to run and where.
+        config: The resource to run, with its directories and ports.
     """
 
-    def __init__(self, setup: StackConfig) -> None:
-        self.setup = setup
-        site = setup.site
-        site.folder().chmod(PRIVATE)  # configurations have passwords, caught mails their links
-        site.bootstrap_secrets()
+    def __init__(self, config: StackConfig) -> None:
+        self.config = config
+        paths = config.paths
+        paths.folder().chmod(PRIVATE)  # The state directory contains passwords and reset links.
+        paths.bootstrap_secrets()
         self.supervisor = Supervisor(
-            infrastructure(setup),
-            logs=site.folder("logs"),
-            mark=str(site.state),
+            infrastructure(config),
+            logs=paths.folder("logs"),
+            mark=str(paths.state),
             changed=self._write_state,
         )
         self.phase = "starting"
         self.notes: list[str] = []
-        self._started_with = read_at_start(setup)
+        self._started_with = read_at_start(config)
         self._rewrite: asyncio.TimerHandle | None = None
 
     async def run(self, stop: asyncio.Event) -> None:
-        """Bring everything up, keep it up until told to stop, bring it down."""
+        """Start all components, supervise them until `stop` is set, then shut them down."""
         end = "failed"
         try:
             if await self._until_stopped(stop):
@@ -69,7 +65,7 @@ class Stack:
             self._enter(end)
 
     async def _until_stopped(self, stop: asyncio.Event) -> bool:
-        """Return ``False`` if provisioning failed."""
+        """Start the stack and wait for `stop`. Return False if provisioning failed."""
         bringing_up = asyncio.create_task(self._up())
         stopping = asyncio.create_task(stop.wait())
         await asyncio.wait({bringing_up, stopping}, return_when=asyncio.FIRST_COMPLETED)
@@ -79,7 +75,7 @@ class Stack:
             return True
         try:
             await bringing_up
-        except PartFailedError as error:
+        except ComponentFailedError as error:
             self._note(f"failed: {error}")
             stopping.cancel()
             return False
@@ -88,27 +84,27 @@ class Stack:
         return True
 
     async def _up(self) -> None:
-        await self._start(list(self.supervisor.parts))
+        await self._start(list(self.supervisor.components))
         self._enter("provisioning")
-        for outcome in await provision(self.setup, self._note):
-            self._note(_words(outcome))
+        for outcome in await provision(self.config, self._note):
+            self._note(_summary(outcome))
             if not outcome.ready:
-                raise PartFailedError(f"{outcome.system}: {outcome.reason} {outcome.message}")
-        await make_bucket(self.setup)
+                raise ComponentFailedError(f"{outcome.system}: {outcome.reason} {outcome.message}")
+        await create_bucket(self.config)
         self._enter("starting services")
-        servers = tuple(self.supervisor.parts)
+        servers = tuple(self.supervisor.components)
         names = []
-        for part in services(self.setup):
-            # So they stop first, too: their last requests still find the servers.
-            self.supervisor.add(replace(part, after=(*servers, *part.after)))
-            names.append(part.name)
+        for component in services(self.config):
+            # Depending on the servers also makes services stop first and finish their requests.
+            self.supervisor.add(replace(component, after=(*servers, *component.after)))
+            names.append(component.name)
         await self._start(names)
 
     async def _start(self, names: list[str]) -> None:
         """Start components. If one is stuck, report it and keep the others running."""
         try:
             await self.supervisor.start(names)
-        except PartFailedError as error:
+        except ComponentFailedError as error:
             self._note(f"failed: {error}")
             self._enter("stalled")
             await self.supervisor.wait_until_healthy(names)
@@ -117,12 +113,12 @@ class Stack:
         self.phase = phase
         self._write_state()
 
-    def _note(self, words: str) -> None:
-        self.notes.append(words)
+    def _note(self, message: str) -> None:
+        self.notes.append(message)
         self._write_state()
 
     def _write_state(self) -> None:
-        """Tell others how it stands; on a full disk later, as parts are still to be supervised."""
+        """Write `state.json`. On failure, such as a full disk, retry later instead of crashing."""
         if self._rewrite is not None:
             self._rewrite.cancel()
         state = {
@@ -130,33 +126,33 @@ class Stack:
             "notes": self.notes,
             "written": time.time(),
             "startedWith": self._started_with,
-            "parts": {
-                name: {**vars(status), "port": self.supervisor.parts[name].port}
+            "components": {
+                name: {**vars(status), "port": self.supervisor.components[name].port}
                 for name, status in self.supervisor.states.items()
             },
         }
         try:
-            write_atomically(state_file(self.setup), json.dumps(state))
+            write_atomically(state_file(self.config), json.dumps(state))
         except OSError:
             loop = asyncio.get_running_loop()
             self._rewrite = loop.call_later(REWRITE_SECONDS, self._write_state)
 
 
-def read_at_start(setup: StackConfig) -> dict[str, Any]:
-    """Return the parts of the resource that processes read as they start, and never again."""
-    spec: dict[str, Any] = msgspec.to_builtins(setup.resource.spec)
-    return {name: part for name, part in spec.items() if name not in PROVISIONED}
+def read_at_start(config: StackConfig) -> dict[str, Any]:
+    """Return the spec sections that processes read only at startup."""
+    spec: dict[str, Any] = msgspec.to_builtins(config.resource.spec)
+    return {name: section for name, section in spec.items() if name not in PROVISIONED}
 
 
-def state_file(setup: StackConfig) -> Path:
-    """Return the file that a stack's state is kept in."""
-    return setup.site.folder() / "state.json"
+def state_file(config: StackConfig) -> Path:
+    """Return the path of the stack's `state.json`."""
+    return config.paths.folder() / "state.json"
 
 
-def infrastructure(setup: StackConfig) -> list[ManagedProcess]:
-    """Return the parts that services stand on."""
-    site = setup.site
-    made = (
+def infrastructure(config: StackConfig) -> list[ManagedProcess]:
+    """Return the components that must run before provisioning: servers and simulators."""
+    paths = config.paths
+    factories = (
         databases.mongod,
         databases.redis,
         broker.epmd,
@@ -165,16 +161,18 @@ def infrastructure(setup: StackConfig) -> list[ManagedProcess]:
         keycloak.keycloak,
         object_store.s3,
     )
-    pages = [portal(setup)]
-    shops = [service for service in setup.resource.spec.services if "payments" in service.needs]
-    if shops and setup.resource.spec.payments.provider == "simulated":
-        pages.append(payments(setup, shops[0].port))
-    return [*(make(site) for make in made), *pages]
+    simulators = [portal(config)]
+    payment_clients = [
+        service for service in config.resource.spec.services if "payments" in service.needs
+    ]
+    if payment_clients and config.resource.spec.payments.provider == "simulated":
+        simulators.append(payments(config, payment_clients[0].port))
+    return [*(factory(paths) for factory in factories), *simulators]
 
 
-def portal(setup: StackConfig) -> ManagedProcess:
-    """The page about this machine, that of caught mail, and the catcher behind it."""
-    ports = setup.site.ports
+def portal(config: StackConfig) -> ManagedProcess:
+    """Define the process that runs the developer portal and the mail catcher."""
+    ports = config.paths.ports
     return ManagedProcess(
         name="portal",
         command=(
@@ -183,36 +181,40 @@ def portal(setup: StackConfig) -> ManagedProcess:
             "local",
             "portal",
             "--state",
-            str(setup.site.state),
+            str(config.paths.state),
             "--port",
             str(ports["portal"]),
             "--smtp",
             str(ports["smtp"]),
             "--host",
-            setup.site.host,
+            config.paths.host,
             "--services",
-            ",".join(one.name for one in setup.resource.spec.services if "host" not in one.needs),
+            ",".join(
+                service.name
+                for service in config.resource.spec.services
+                if "host" not in service.needs
+            ),
         ),
-        # It shows what the frontend service tells of tonight's sale.
-        environment=environment.of_service(setup, "frontend"),
+        # The portal builds the sale health report with the frontend service's settings.
+        environment=environment.of_service(config, "frontend"),
         ready=probes.http(f"http://{LOOPBACK}:{ports['portal']}/health"),
         port=ports["portal"],
-        home=ROOT,
+        cwd=ROOT,
     )
 
 
-def payments(setup: StackConfig, shop_port: int) -> ManagedProcess:
-    """The simulated payment provider; its webhooks go to the shop's port."""
-    ports = setup.site.ports
-    keys = setup.site.secret("payments")
+def payments(config: StackConfig, webhook_port: int) -> ManagedProcess:
+    """Define the payment simulator, which sends its webhooks to `webhook_port`."""
+    ports = config.paths.ports
+    keys = config.paths.secret("payments")
     return ManagedProcess(
         name="payments",
         command=(
-            *(sys.executable, "-m", "local", "payments"),
-            *("--state", str(setup.site.folder("payments-data"))),
+            *(sys.executable, "-m", "simulators", "payments"),
+            *("--state", str(config.paths.folder("payments-data"))),
             *("--port", str(ports["payments"])),
-            *("--address", f"http://payments.{setup.site.host}"),
-            *("--shop", f"http://{LOOPBACK}:{shop_port}/webhooks/stripe"),
+            *("--public-url", f"http://payments.{config.paths.host}"),
+            *("--webhook-url", f"http://{LOOPBACK}:{webhook_port}/webhooks/stripe"),
         ),
         environment={
             "PAYMENTS_SECRET_KEY": keys["secretKey"],
@@ -220,88 +222,90 @@ def payments(setup: StackConfig, shop_port: int) -> ManagedProcess:
         },
         ready=probes.http(f"http://{LOOPBACK}:{ports['payments']}/health"),
         port=ports["payments"],
-        home=ROOT,
+        cwd=ROOT,
     )
 
 
-def services(setup: StackConfig) -> list[ManagedProcess]:
-    """Return the product's services, the gateway before them, and who watches all."""
-    found = [
+def services(config: StackConfig) -> list[ManagedProcess]:
+    """Return the application services, the gateway and the optional monitoring components."""
+    processes = [
         ManagedProcess(
-            name=one.name,
-            command=(*OPTIMIZED_PYTHON, "-m", "services", "run", one.name),
-            environment=environment.of_service(setup, one.name),
-            ready=probes.http(f"http://{LOOPBACK}:{one.port}/health/ready"),
-            port=one.port,
-            home=ROOT,
+            name=service.name,
+            command=(sys.executable, "-m", "services", "run", service.name),
+            environment=environment.of_service(config, service.name),
+            ready=probes.http(f"http://{LOOPBACK}:{service.port}/health/ready"),
+            port=service.port,
+            cwd=ROOT,
         )
-        for one in setup.resource.spec.services
+        for service in config.resource.spec.services
     ]
-    watchers = prometheus.parts(setup.site, [one.name for one in found])
-    return [*found, gateway_part(setup), *watchers]
+    monitoring = prometheus.components(config.paths, [service.name for service in processes])
+    return [*processes, gateway(config), *monitoring]
 
 
-def gateway_part(setup: StackConfig) -> ManagedProcess:
-    """Traefik with the generated configuration."""
-    site = setup.site
-    wanted = setup.resource.spec
-    path = site.state / "gateway.yaml"
-    provider = wanted.payments.url
+def gateway(config: StackConfig) -> ManagedProcess:
+    """Define Traefik with the generated gateway configuration."""
+    paths = config.paths
+    spec = config.resource.spec
+    path = paths.state / "gateway.yaml"
+    provider = spec.payments.url
     document = traefik.dynamic(
-        hosts=[site.host, LOOPBACK],
+        hosts=[paths.host, LOOPBACK],
         services={
-            one.name: traefik.Service(f"http://{LOOPBACK}:{one.port}", one.needs)
-            for one in wanted.services
+            service.name: traefik.Service(f"http://{LOOPBACK}:{service.port}", service.needs)
+            for service in spec.services
         },
         extra_hosts={
-            "auth": traefik.ExtraHost(f"http://{LOOPBACK}:{site.ports['keycloak']}"),
+            "auth": traefik.ExtraHost(f"http://{LOOPBACK}:{paths.ports['keycloak']}"),
             "mail": traefik.ExtraHost(
-                f"http://{LOOPBACK}:{site.ports['portal']}", "/mail", path="/dev"
+                f"http://{LOOPBACK}:{paths.ports['portal']}", "/mail", path="/dev"
             ),
             **({"payments": traefik.ExtraHost(provider, "/pay")} if provider else {}),
         },
-        requests_per_second=wanted.gateway.requests_per_second,
-        burst=wanted.gateway.burst,
-        identity=traefik.Identity(wanted.identity.realm.name, wanted.gateway.identity_admin),
+        requests_per_second=spec.gateway.requests_per_second,
+        burst=spec.gateway.burst,
+        identity=traefik.Identity(spec.identity.realm.name, spec.gateway.identity_admin),
     )
-    port = site.ports["gateway"]
+    port = paths.ports["gateway"]
     return ManagedProcess(
         name="gateway",
         command=(
-            *(sys.executable, "-m", "local.gateway.listening", traefik.ENTRY_POINT),
+            *(sys.executable, "-m", "local.socket_activation", traefik.ENTRY_POINT),
             *(f"{LOOPBACK}:{port}", traefik.READY_PATH),
             str(fetch.program("traefik")),
             f"--providers.file.filename={path}",
             *traefik.static_arguments(listen=f"{LOOPBACK}:{port}"),
-            *prometheus.gateway_arguments(site),
+            *prometheus.gateway_arguments(paths),
         ),
         ready=probes.http(f"http://{LOOPBACK}:{port}{traefik.READY_PATH}"),
         prepare=lambda: _write(path, document),
         port=port,
-        home=ROOT,
+        cwd=ROOT,
     )
 
 
-async def provision(setup: StackConfig, warn: Callable[[str], None]) -> list[Outcome]:
-    """Bring databases, broker and realm to what the resource says; warn of data that were gone."""
-    site = setup.site
-    own = await site.inventory.entries()
-    outcomes = await reconcile(setup.resource, site.secrets, inventory=site.inventory)
-    anew = [step for one in outcomes for step in one.done if losses.makes_anew(step, own)]
-    if anew:
-        lost = losses.noted(anew, time.strftime("%X"), "")
-        warn(f"DATA LOST: {lost}. The other parts do not fill it again; make reset starts afresh.")
+async def provision(config: StackConfig, warn: Callable[[str], None]) -> list[Outcome]:
+    """Reconcile MongoDB, RabbitMQ and Keycloak, and warn if stateful objects were re-created."""
+    paths = config.paths
+    managed = await paths.inventory.entries()
+    outcomes = await reconcile(config.resource, paths.secrets, inventory=paths.inventory)
+    recreated = [
+        step for outcome in outcomes for step in outcome.done if losses.makes_anew(step, managed)
+    ]
+    if recreated:
+        lost = losses.noted(recreated, time.strftime("%X"), "")
+        warn(f"DATA LOST: {lost}. It is not restored automatically. To start over: make reset")
     return outcomes
 
 
-async def make_bucket(setup: StackConfig) -> None:
-    """Make the object store's bucket unless it is there.
+async def create_bucket(config: StackConfig) -> None:
+    """Create the S3 bucket if it does not exist.
 
     Raises:
-        PartFailedError: the object store refuses.
+        ComponentFailedError: The bucket could not be created.
     """
-    ports = setup.site.ports
-    bucket = setup.resource.spec.object_store.bucket
+    ports = config.paths.ports
+    bucket = config.resource.spec.object_store.bucket
     masters = f"{LOOPBACK}:{ports['s3_master']}.{ports['s3_master_grpc']}"
     filer = f"{LOOPBACK}:{ports['s3_filer']}.{ports['s3_filer_grpc']}"
     process = await asyncio.create_subprocess_exec(
@@ -314,14 +318,14 @@ async def make_bucket(setup: StackConfig) -> None:
         stderr=asyncio.subprocess.STDOUT,
     )
     async with asyncio.timeout(BUCKET_SECONDS):
-        said, _ = await process.communicate(
+        output, _ = await process.communicate(
             f"s3.bucket.create -name {bucket}\ns3.bucket.list\n".encode()
         )
-    if bucket not in said.decode(errors="replace").rpartition("s3.bucket.list")[2]:
-        raise PartFailedError(f"s3: the bucket {bucket} could not be made: {said[-300:]!r}")
+    if bucket not in output.decode(errors="replace").rpartition("s3.bucket.list")[2]:
+        raise ComponentFailedError(f"s3: could not create bucket {bucket}: {output[-300:]!r}")
 
 
-def _words(outcome: Outcome) -> str:
+def _summary(outcome: Outcome) -> str:
     if not outcome.done:
         return f"{outcome.system}: nothing to do"
     return f"{outcome.system}: {len(outcome.done)} changes"

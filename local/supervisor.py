@@ -1,4 +1,4 @@
-"""Starts parts in order, waits for their own word that they are healthy, and keeps them so."""
+"""A process supervisor: starts components in dependency order and restarts them on exit."""
 
 import asyncio
 import contextlib
@@ -12,8 +12,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.parts.managed_process import ManagedProcess
-from local.parts.probes import NotReadyError
+from local.components.managed_process import ManagedProcess
+from local.components.probes import NotReadyError
 
 STATE_VARIABLE = "EVENTONIGHT_STATE"
 INITIAL_BACKOFF = 0.5
@@ -30,13 +30,13 @@ PR_SET_PDEATHSIG = 1
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
-class PartFailedError(Exception):
-    """A part did not become healthy; the message ends with its last log lines."""
+class ComponentFailedError(Exception):
+    """A component did not become healthy, or provisioning failed."""
 
 
 @dataclass
 class ProcessState:
-    """How a part is doing."""
+    """The runtime state of a component, as shown by `make status`."""
 
     state: str = "waiting"
     pid: int = 0
@@ -46,43 +46,49 @@ class ProcessState:
 
 
 class Supervisor:
-    """Runs parts until told to stop.
+    """Runs components and restarts them with exponential backoff.
 
     Args:
-        parts: in any order; `after` decides.
-        logs: folder of one log file per part.
-        mark: put into each process' environment, so that orphans can be found.
-        changed: called whenever a part's standing changes.
+        components: Components in any order. Their `after` fields set the start order.
+        logs: Directory for one log file per component.
+        mark: Value set in each process's environment, used to find orphans.
+        changed: Called whenever a component's state changes.
     """
 
     def __init__(
-        self, parts: Sequence[ManagedProcess], *, logs: Path, mark: str, changed: Callable[[], None]
+        self,
+        components: Sequence[ManagedProcess],
+        *,
+        logs: Path,
+        mark: str,
+        changed: Callable[[], None],
     ) -> None:
-        self.parts = {part.name: part for part in parts}
-        self.states = {part.name: ProcessState() for part in parts}
+        self.components = {component.name: component for component in components}
+        self.states = {component.name: ProcessState() for component in components}
         self._logs = logs
         self._mark = mark
         self._changed = changed
         self._processes: dict[str, asyncio.subprocess.Process] = {}
-        self._healthy = {part.name: asyncio.Event() for part in parts}
-        self._keepers: dict[str, asyncio.Task[None]] = {}
+        self._healthy = {component.name: asyncio.Event() for component in components}
+        self._tasks: dict[str, asyncio.Task[None]] = {}
 
-    def add(self, part: ManagedProcess) -> None:
-        """Take one more part under supervision."""
-        self.parts[part.name] = part
-        self.states[part.name] = ProcessState()
-        self._healthy[part.name] = asyncio.Event()
+    def add(self, component: ManagedProcess) -> None:
+        """Register a component without starting it."""
+        self.components[component.name] = component
+        self.states[component.name] = ProcessState()
+        self._healthy[component.name] = asyncio.Event()
 
     async def start(self, names: Sequence[str]) -> None:
-        """Start parts that are not started yet and return once all are healthy.
+        """Start the named components if necessary and wait until all are healthy.
 
         Raises:
-            PartFailedError: one keeps crashing, or made no progress during its start timeout.
+            ComponentFailedError: A component crashes repeatedly, or made no progress during its
+                start timeout.
         """
         for name in names:
-            if name in self._keepers:
+            if name in self._tasks:
                 continue
-            self._keepers[name] = asyncio.create_task(self._keep(self.parts[name]))
+            self._tasks[name] = asyncio.create_task(self._run_with_restarts(self.components[name]))
         waits = [asyncio.create_task(self._wait_healthy(name)) for name in names]
         try:
             await asyncio.gather(*waits)
@@ -96,149 +102,151 @@ class Supervisor:
             await self._healthy[name].wait()
 
     async def _wait_healthy(self, name: str) -> None:
-        part = self.parts[name]
-        for needed in part.after:
+        component = self.components[name]
+        for needed in component.after:
             await self._healthy[needed].wait()
         status = self.states[name]
-        deadline = time.monotonic() + part.start_timeout
+        deadline = time.monotonic() + component.start_timeout
         cpu_before = _cpu_seconds(status.pid)
         extensions = 0
         while not self._healthy[name].is_set():
             if time.monotonic() > deadline and extensions < MAX_START_EXTENSIONS:
                 cpu_now = _cpu_seconds(status.pid)
-                if cpu_now - cpu_before > PROGRESS_CPU_SHARE * part.start_timeout:
-                    deadline += part.start_timeout
+                if cpu_now - cpu_before > PROGRESS_CPU_SHARE * component.start_timeout:
+                    deadline += component.start_timeout
                     cpu_before = cpu_now
                     extensions += 1
             if time.monotonic() > deadline or status.restarts >= MAX_RESTARTS:
-                raise PartFailedError(
-                    f"{name} does not become healthy ({status.note})\n{self.tail(name)}"
+                raise ComponentFailedError(
+                    f"{name} did not become healthy ({status.note})\n{self.tail(name)}"
                 )
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(POLL_SECONDS):
                     await self._healthy[name].wait()
 
-    async def _keep(self, part: ManagedProcess) -> None:
-        for needed in part.after:
+    async def _run_with_restarts(self, component: ManagedProcess) -> None:
+        for needed in component.after:
             await self._healthy[needed].wait()
-        pause = INITIAL_BACKOFF
+        backoff = INITIAL_BACKOFF
         while True:
             started = time.monotonic()
             try:
-                process = await self._launch(part)
+                process = await self._launch(component)
             except (OSError, subprocess.SubprocessError, NotReadyError) as error:
-                self.states[part.name].restarts += 1
-                self._note(part, "failing", str(error)[-300:])
-                await asyncio.sleep(pause)
-                pause = min(pause * 2, MAX_BACKOFF)
+                self.states[component.name].restarts += 1
+                self._set_state(component, "failing", str(error)[-300:])
+                await asyncio.sleep(backoff)
+                backoff = min(backoff * 2, MAX_BACKOFF)
                 continue
-            watcher = asyncio.create_task(self._watch(part))
+            watcher = asyncio.create_task(self._probe_until_ready(component))
             code = await process.wait()
             watcher.cancel()
-            self._healthy[part.name].clear()
+            self._healthy[component.name].clear()
             if time.monotonic() - started > STEADY_SECONDS:
-                pause = INITIAL_BACKOFF
-            self.states[part.name].restarts += 1
-            self._note(part, "restarting", f"ended with {_ending(code)}")
+                backoff = INITIAL_BACKOFF
+            self.states[component.name].restarts += 1
+            self._set_state(component, "restarting", f"exited with {_describe_exit(code)}")
             _signal_group(process.pid, signal.SIGKILL)
-            await asyncio.sleep(pause)
-            pause = min(pause * 2, MAX_BACKOFF)
+            await asyncio.sleep(backoff)
+            backoff = min(backoff * 2, MAX_BACKOFF)
 
-    async def _launch(self, part: ManagedProcess) -> asyncio.subprocess.Process:
-        await asyncio.to_thread(part.prepare)
+    async def _launch(self, component: ManagedProcess) -> asyncio.subprocess.Process:
+        await asyncio.to_thread(component.prepare)
         environment = {
             "PATH": os.environ.get("PATH", os.defpath),
             "HOME": str(Path.home()),
             "LANG": "C.UTF-8",
             STATE_VARIABLE: self._mark,
             **{name: text for name, text in os.environ.items() if name in INHERITED_VARIABLES},
-            **part.environment,
+            **component.environment,
         }
-        uid, gid = uid_gid(part.user) if part.user else (None, None)
-        with (self._logs / f"{part.name}.log").open("ab") as log:
+        uid, gid = uid_gid(component.user) if component.user else (None, None)
+        with (self._logs / f"{component.name}.log").open("ab") as log:
             process = await asyncio.create_subprocess_exec(
-                *part.command,
+                *component.command,
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 env=environment,
-                cwd=part.home,
+                cwd=component.cwd,
                 user=uid,
                 group=gid,
-                extra_groups=[] if part.user else None,
+                extra_groups=[] if component.user else None,
                 start_new_session=True,
                 preexec_fn=_die_with_parent,
             )
-        self._processes[part.name] = process
-        status = self.states[part.name]
+        self._processes[component.name] = process
+        status = self.states[component.name]
         status.pid = process.pid
         status.since = time.time()
-        self._note(part, "starting", status.note if status.restarts else "")
+        self._set_state(component, "starting", status.note if status.restarts else "")
         return process
 
-    async def _watch(self, part: ManagedProcess) -> None:
+    async def _probe_until_ready(self, component: ManagedProcess) -> None:
         while True:
             try:
-                await part.ready()
-            except Exception as error:  # noqa: BLE001 - whatever the probe meets, it is not healthy yet
-                self.states[part.name].note = f"{type(error).__name__}: {error}"[:160]
+                await component.ready()
+            except Exception as error:  # noqa: BLE001 - any probe error means "not ready"
+                self.states[component.name].note = f"{type(error).__name__}: {error}"[:160]
                 await asyncio.sleep(POLL_SECONDS)
             else:
-                self._note(part, "running", _restarts(self.states[part.name].restarts))
-                self._healthy[part.name].set()
+                self._set_state(
+                    component, "running", _restarts(self.states[component.name].restarts)
+                )
+                self._healthy[component.name].set()
                 return
 
-    def _note(self, part: ManagedProcess, state: str, note: str) -> None:
-        self.states[part.name].state = state
-        self.states[part.name].note = note
+    def _set_state(self, component: ManagedProcess, state: str, note: str) -> None:
+        self.states[component.name].state = state
+        self.states[component.name].note = note
         self._changed()
 
     def tail(self, name: str, lines: int = 15) -> str:
-        """Return the last lines of a part's log."""
+        """Return the last lines of a component's log."""
         path = self._logs / f"{name}.log"
         if not path.exists():
             return ""
         return "\n".join(path.read_text(errors="replace").splitlines()[-lines:])
 
     async def stop(self, order: Sequence[str] | None = None) -> None:
-        """Stop all parts: those that others need come last; within each part's stop timeout."""
-        for keeper in self._keepers.values():
-            keeper.cancel()
-        await asyncio.gather(*self._keepers.values(), return_exceptions=True)
+        """Stop all components in reverse dependency order, or in `order` if given."""
+        for task in self._tasks.values():
+            task.cancel()
+        await asyncio.gather(*self._tasks.values(), return_exceptions=True)
         running = dict(self._processes)
-        for layer in _layers(self.parts, order):
+        for layer in _shutdown_layers(self.components, order):
             await asyncio.gather(
-                *(self._end(name, running[name]) for name in layer if name in running)
+                *(self._terminate(name, running[name]) for name in layer if name in running)
             )
 
-    async def _end(self, name: str, process: asyncio.subprocess.Process) -> None:
+    async def _terminate(self, name: str, process: asyncio.subprocess.Process) -> None:
         if process.returncode is None:
             with contextlib.suppress(ProcessLookupError):
                 process.send_signal(signal.SIGTERM)
             try:
-                async with asyncio.timeout(self.parts[name].stop_timeout):
+                async with asyncio.timeout(self.components[name].stop_timeout):
                     await process.wait()
             except TimeoutError:
                 self.states[name].note = "had to be killed"
         _signal_group(process.pid, signal.SIGKILL)
         await process.wait()
-        self._note(self.parts[name], "stopped", self.states[name].note)
+        self._set_state(self.components[name], "stopped", self.states[name].note)
 
 
 def orphans(mark: str) -> list[int]:
-    """Return the processes that carry a stack's mark, whoever is their parent now."""
-    found = []
+    """Return the PIDs of all other processes that have the stack's mark in their environment."""
+    pids = []
     needle = f"{STATE_VARIABLE}={mark}".encode()
     for entry in Path("/proc").iterdir():
         if not entry.name.isdecimal() or int(entry.name) == os.getpid():
             continue
         try:
-            words = (entry / "environ").read_bytes().split(b"\0")
+            variables = (entry / "environ").read_bytes().split(b"\0")
         except OSError:
             continue
-        if needle in words:
-            found.append(int(entry.name))
-    return found
+        if needle in variables:
+            pids.append(int(entry.name))
+    return pids
 
 
 def _cpu_seconds(process_group: int) -> float:
@@ -252,16 +260,18 @@ def _cpu_seconds(process_group: int) -> float:
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
-def _layers(parts: Mapping[str, ManagedProcess], order: Sequence[str] | None) -> list[list[str]]:
+def _shutdown_layers(
+    components: Mapping[str, ManagedProcess], order: Sequence[str] | None
+) -> list[list[str]]:
     if order is not None:
         return [[name] for name in order]
     layers: list[list[str]] = []
-    left = dict(parts)
-    while left:
-        needed = {name for part in left.values() for name in part.after}
-        layer = [name for name in left if name not in needed] or list(left)
+    remaining = dict(components)
+    while remaining:
+        needed = {name for component in remaining.values() for name in component.after}
+        layer = [name for name in remaining if name not in needed] or list(remaining)
         layers.append(layer)
-        left = {name: part for name, part in left.items() if name not in layer}
+        remaining = {name: component for name, component in remaining.items() if name not in layer}
     return layers
 
 
@@ -274,12 +284,12 @@ def _restarts(count: int) -> str:
     return f"restarted {count} time{'s' if count > 1 else ''}" if count else ""
 
 
-def _ending(code: int) -> str:
+def _describe_exit(code: int) -> str:
     return f"signal {signal.Signals(-code).name}" if code < 0 else f"exit status {code}"
 
 
 def _die_with_parent() -> None:
-    """Ask the kernel to end this process when the supervisor ends, however that happens."""
+    """Have the kernel kill this process when the supervisor exits."""
     _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 

@@ -1,5 +1,5 @@
-# A sample for Kubernetes: three members of everything that keeps data, services that scale.
-# The chart eventonight makes such a resource from its values; `make generated` writes the marked lists.
+# Example high-availability resource with replicated data stores and autoscaled services.
+# The eventonight chart renders a similar resource. `make generated` writes the marked block.
 apiVersion: eventonight.io/v1alpha1
 kind: EvenToNight
 metadata:
@@ -30,7 +30,7 @@ spec:
       url: amqp://rabbitmq:5672
       adminSecretRef: {name: rabbitmq-admin}
     vhost: eventonight
-    # generated, from here:
+    # BEGIN generated
     exchanges:
     - name: eventonight
       type: topic
@@ -405,7 +405,7 @@ spec:
         read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
       secretRef:
         name: notifications-rabbitmq
-    # generated, to here
+    # END generated
   identity:
     keycloak:
       url: http://keycloak:8080

@@ -1,4 +1,4 @@
-# One node, which is enough for values-dev.yaml. The gateway's node port answers on this machine.
+# A single-node kind cluster for values-dev.yaml, with the gateway's node port mapped to localhost.
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 nodes:

@@ -1,6 +1,6 @@
-# The one-machine stack: everything `make up` starts and provisions is described here.
-# Each service runs as one process here: `replicas` counts in a cluster only.
-# `make generated` writes the marked lists from what the services declare.
+# Configuration of the local stack that `make up` starts and provisions.
+# Each service runs as one process, so `replicas` is ignored.
+# `make generated` writes the marked block from the services' declarations.
 apiVersion: eventonight.io/v1alpha1
 kind: EvenToNight
 metadata:
@@ -26,7 +26,7 @@ spec:
       url: amqp://127.0.0.1:5672
       adminSecretRef: {name: rabbitmq-admin}
     vhost: eventonight
-    # generated, from here:
+    # BEGIN generated
     exchanges:
     - name: eventonight
       type: topic
@@ -401,7 +401,7 @@ spec:
         read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
       secretRef:
         name: notifications-rabbitmq
-    # generated, to here
+    # END generated
   identity:
     keycloak:
       url: http://127.0.0.1:8082

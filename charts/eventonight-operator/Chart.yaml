@@ -1,6 +1,6 @@
 apiVersion: v2
 name: eventonight-operator
-description: Keeps EvenToNight installations as their resource says
+description: Kubernetes operator that reconciles EvenToNight resources
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,23 +1,23 @@
-# The operator keeps the EvenToNight resources of the namespace it is installed in.
+# The operator manages the EvenToNight resources in the namespace where it is installed.
 
-# Two replicas: one leads, the other takes over within 20 s.
+# One replica is the leader. If it fails, another takes over within 20 s.
 replicas: 2
 
 image:
   repository: eventonight
-  tag: ""  # the chart's appVersion
+  tag: ""  # defaults to the chart's appVersion
   pullPolicy: IfNotPresent
   pullSecrets: []
 
 crd:
-  # Made and upgraded with the first release of this chart in the cluster, used by all others, and
-  # kept when it is uninstalled. False where this release may not look at definitions at all.
+  # The first release of this chart in a cluster installs and upgrades the CRD. Uninstalling leaves
+  # the CRD in place. Set to false if you have no permission to read CRDs.
   install: true
 
 clusterRole:
-  # Lets the operator look at EvenToNights of other namespaces and at the uid of kube-system. False where
-  # this release may not allow it: then what an earlier resource left is refused until somebody says that
-  # its owner is gone.
+  # Lets the operator read EvenToNight resources in other namespaces and the UID of kube-system.
+  # Without it, objects left by an earlier resource are adopted only after you set the
+  # eventonight.io/owner-gone annotation.
   create: true
 
 logLevel: info  # debug, info, warning or error
@@ -31,17 +31,17 @@ podDisruptionBudget:
   minAvailable: 1
 
 networkPolicy:
-  # Lets in only probes and whoever reads metrics; lets out whatever it has to reach.
+  # Restricts ingress to probes and metric scrapers. Egress is not restricted.
   enabled: true
-  metricsFrom:  # peers of a NetworkPolicy; none: no pod at all
+  metricsFrom:  # NetworkPolicy peers that may scrape metrics; an empty list allows none
   - namespaceSelector:
       matchLabels: {kubernetes.io/metadata.name: monitoring}
-  - podSelector:  # with prometheus.enabled of the chart eventonight
+  - podSelector:  # the Prometheus bundled with the eventonight chart
       matchLabels: {app.kubernetes.io/name: prometheus, app.kubernetes.io/part-of: eventonight}
 
 externalMetrics:
-  # Lets services be scaled by `autoscaling.metrics`: the operator serves external.metrics.k8s.io. A cluster has
-  # one server of it: leave this off where KEDA or a Prometheus adapter is that one, and in every release but one.
+  # Serve external.metrics.k8s.io, which `autoscaling.metrics` requires. A cluster can have only one
+  # provider, so enable this in one release at most, and not alongside KEDA or prometheus-adapter.
   enabled: false
 
 serviceMonitor:

@@ -1,9 +1,8 @@
 apiVersion: v2
 name: eventonight
 description: >-
-  EvenToNight, a nightlife platform: the EvenToNight resource that its operator reconciles, the
-  gateway, and MongoDB, RabbitMQ, Keycloak, Redis and an S3 server, each of which can be an
-  external one instead.
+  EvenToNight, a nightlife platform. Installs the EvenToNight resource, the gateway, MongoDB,
+  RabbitMQ, Keycloak, Redis and an S3 server. Each server can be replaced by an external one.
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,11 +1,11 @@
-# One small machine: 2 cores, 8 GiB, one node, one of everything; data do not survive its disk.
-# The gateway answers on node port 30080, which manifests/kind.yaml puts on localhost.
+# Development profile for one node with 2 cores and 8 GiB. Nothing is replicated.
+# The gateway uses node port 30080, which manifests/kind.yaml maps to localhost.
 host: localhost:30080
 images:
   product: eventonight:dev
 deletionPolicy: Delete
 allowSingleMember: true
-# Further members, where somebody asks for some, have no other node to go to.
+# Allow additional MongoDB or RabbitMQ members to share the single node.
 memberAntiAffinity: Preferred
 
 mail:
@@ -46,7 +46,7 @@ rabbitmq:
 
 keycloak:
   replicas: 1
-  # The quick compiler only, to start sooner. Where it stays up, sign-ins are cheaper without that flag.
+  # TieredStopAtLevel=1 speeds up startup but makes sign-ins use more CPU.
   heap: -Xms128m -Xmx400m -XX:TieredStopAtLevel=1
   resources:
     requests: {cpu: 100m, memory: 512Mi}
@@ -84,7 +84,7 @@ gateway:
     requests: {cpu: 50m, memory: 48Mi}
     limits: {memory: 192Mi}
 
-# With `make kind-up monitoring=1`.
+# Used by `make kind-up monitoring=1`.
 prometheus:
   storage: {size: 2Gi}
   resources:

@@ -1,8 +1,8 @@
-# Three nodes or more: three members of MongoDB and RabbitMQ, each on a node of its own, and two
-# replicas of every service, of Keycloak and of the gateway. This chart runs three parts once, and
-# while the node of one is away its work stands still: Keycloak's PostgreSQL (nobody signs in), the S3
-# server (no pictures) and the landing page with its mail catcher. External ones (`postgres.external`,
-# `s3.external`, `mail.host`) are rid of that.
+# High-availability profile for three or more nodes. MongoDB and RabbitMQ have three members on
+# separate nodes. The services, Keycloak and the gateway have two replicas each.
+#
+# Three single points of failure remain: PostgreSQL (sign-in), the S3 server (images) and the mail
+# catcher. Replace them using `postgres.external`, `s3.external` and `mail.host`.
 memberAntiAffinity: Required
 
 serviceDefaults:
@@ -26,7 +26,8 @@ rabbitmq:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 2Gi}
 
-# By it, replicas of notifications tell each other at once; without it, within seconds.
+# Redis delivers real-time updates between notifications replicas immediately, instead of in
+# seconds.
 redis:
   enabled: true
 
@@ -35,7 +36,7 @@ keycloak:
 
 gateway:
   replicas: 2
-  # While the other is away, one has the sockets of both pods of notifications.
+  # Sized so that one gateway replica can hold the sockets of both notifications pods.
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1536Mi}

@@ -1,4 +1,4 @@
-# Images built on the machine itself, for one that reaches no image registry.
+# Locally built images, for a machine without access to an image registry.
 images:
   mongodb: offline/mongo:6.0
   rabbitmq: offline/rabbitmq:3.10

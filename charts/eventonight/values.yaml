@@ -1,20 +1,20 @@
-# Every value with its default. values-dev.yaml is for one small machine, values-ha.yaml for three
-# nodes or more. The operator (chart eventonight-operator) has to be installed in the namespace
-# first. One release per namespace: parts are called by plain names such as `mongodb`.
+# Default values. See values-dev.yaml for one small node and values-ha.yaml for three or more.
+# Install the eventonight-operator chart in the same namespace first. Only one release fits in a
+# namespace, because objects have fixed names such as `mongodb`.
 
-# The host that people type, with its port where that is not the scheme's own. Services answer at
-# <service>.<host> and <host>/api/<service>, Keycloak at auth.<host>.
+# Public host name, with the port unless it is the scheme's default. Services are exposed at
+# <service>.<host> and <host>/api/<service>, and Keycloak at auth.<host>.
 host: eventonight.example
 scheme: http
 
-# What the cluster's DNS calls itself.
+# The cluster's DNS domain.
 clusterDomain: cluster.local
 
-# No image's entrypoint is used, so any image with the program on its PATH does.
+# The chart overrides all entrypoints, so any image with the program on its PATH works.
 images:
-  product: eventonight:0.1.0 # services, landing page, demo
+  product: eventonight:0.1.0 # services, simulators and the seed job
   mongodb: mongo:7.0
-  rabbitmq: rabbitmq:4.1-management # the plain image turns off the counts that the operator reads
+  rabbitmq: rabbitmq:4.1-management # the plain image disables the statistics that the operator reads
   keycloak: quay.io/keycloak/keycloak:26.7.3
   postgres: postgres:15
   redis: redis:7.4
@@ -26,21 +26,21 @@ images:
 imagePullPolicy: IfNotPresent
 imagePullSecrets: [] # [{name: ...}]
 
-# The resource's own switches.
-deletionPolicy: Retain # or Delete: what the operator made in broker, realm and databases goes, too
+# Policies of the EvenToNight resource; see docs/crd.md.
+deletionPolicy: Retain # Delete also removes the queues, realm and databases that the operator created
 driftPolicy: Enforce # or Report
 adoptionPolicy: IfMatching # or Never, Always
-allowSingleMember: false # databases of one member, which survive nothing
+allowSingleMember: false # allow a MongoDB replica set without redundancy
 
-# Pods of every service that says nothing else by name under `services`. `kubectl scale etn/...`
-# changes these replicas, too.
+# Defaults for all services, overridden under `services`. `kubectl scale etn/...` also changes this
+# replica count.
 serviceDefaults:
   replicas: 1
   resources:
     requests: {cpu: 100m, memory: 160Mi}
     limits: {memory: 384Mi}
 
-# By service name: image, replicas or autoscaling {minReplicas, maxReplicas,
+# Overrides by service name: image, replicas or autoscaling {minReplicas, maxReplicas,
 # targetCPUUtilizationPercentage, metrics}, podDisruptionBudget {minAvailable}, resources; see
 # `kubectl explain etn.spec.services`.
 # services:
@@ -49,27 +49,26 @@ serviceDefaults:
 #   interactions: # needs externalMetrics.enabled of the operator's chart
 #     autoscaling: {minReplicas: 1, maxReplicas: 4, metrics: [{name: queueDepth, target: 1000}]}
 services:
-  # Pictures are decoded in processes of its own, two at once at most.
+  # Sized for two worker processes that decode images concurrently.
   media:
     resources:
       requests: {cpu: 100m, memory: 192Mi}
       limits: {memory: 2Gi}
 
-# What the realm is like, on top of the product's roles and clients; see `kubectl explain
-# etn.spec.identity.realm`.
+# Keycloak realm settings; see `kubectl explain etn.spec.identity.realm`.
 realm: {}
 
-# Where Keycloak sends its mail through. Without a host, the landing page's mail catcher keeps it.
+# SMTP server for outgoing email. If `host` is empty, all email goes to the mail catcher.
 mail:
   host: ""
   port: 25
-  encryption: None # StartTLS, usual at port 587, or TLS, at 465; a login needs one of them
+  encryption: None # or StartTLS (usually port 587) or TLS (465); authentication requires encryption
   sender: hello@eventonight.example
-  # Whether everybody may read what was caught, at mail.<host>, and so set any account's password.
+  # Expose the mail catcher at mail.<host>. Any visitor can then reset any account's password.
   showCaught: false
 
-# Existing Secrets to use in place of those that the chart makes once, at random, and keeps over
-# upgrades and uninstallation. External parts need theirs named here.
+# Names of existing Secrets, with the keys they must contain. By default the chart generates random
+# credentials, which survive upgrades and uninstalls. External servers require existing Secrets.
 secrets:
   mongodbAdmin: "" # username, password
   mongodbKeyfile: "" # key
@@ -78,58 +77,58 @@ secrets:
   keycloakAdmin: "" # username, password
   keycloakDatabase: "" # username, password
   s3: "" # accessKey, secretKey
-  redis: "" # username, password; an external Redis may ask for none
-  payments: "" # secretKey, webhookSecret; Stripe's are needed with payments.provider stripe
+  redis: "" # username, password; optional for an external Redis
+  payments: "" # secretKey, webhookSecret; required if payments.provider is stripe
   wallet: "" # tls.crt, tls.key of an Apple pass type; without it tickets are PDF only
-  mail: "" # username, password at mail.host; without it nobody logs in there
+  mail: "" # username, password; if unset, SMTP is used without authentication
 
 mongodb:
   enabled: true
   members: 3 # 1, 3, 5 or 7; the operator adds and removes one at a time
-  cacheGB: 0.25 # WiredTiger's share of the memory limit
+  cacheGB: 0.25 # WiredTiger cache size; must be below the memory limit
   oplogMB: 1024
   storage: {size: 20Gi, class: ""}
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 1Gi}
-  # With enabled false: what the replica set calls itself, and every member of it as host:port.
+  # Used if `enabled` is false: the replica set's name and all its members as host:port.
   external:
     replicaSet: "" # rs0
     hosts: []
-    # Encrypted, and only to members whose certificates are of their names. caSecret is an existing
-    # Secret with ca.crt, the authorities that vouch for them; without it, those of the image do.
+    # Connect with TLS and verify host names. `caSecret` is an existing Secret with ca.crt. Without
+    # it, the image's CA certificates are used.
     tls: false
     caSecret: ""
 
 rabbitmq:
   enabled: true
-  nodes: 3 # 1, 3, 5 or 7; for fewer than there are, see docs/scale.md
-  memoryMB: 512 # publishers are held back above it
-  diskFreeMB: 500 # or below that
+  nodes: 3 # 1, 3, 5 or 7; to scale down, see docs/scale.md
+  memoryMB: 512 # publishers are blocked when memory use exceeds this
+  diskFreeMB: 500 # publishers are blocked when free disk space falls below this
   storage: {size: 10Gi, class: ""}
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 1Gi}
-  # With enabled false.
+  # Used if `enabled` is false.
   external:
     managementURL: "" # http(s)://host:port
     url: "" # amqp(s)://host:port
-    caSecret: "" # existing Secret with ca.crt, for certificates that no public authority signed
+    caSecret: "" # existing Secret with the ca.crt of a private CA
 
 keycloak:
   enabled: true
   replicas: 2
-  # Whether images.keycloak is built from keycloak.Dockerfile. A pod of any other image builds
-  # Keycloak for PostgreSQL before it starts, which takes a core 15 s.
+  # Set to true if images.keycloak was built from keycloak.Dockerfile. Otherwise each pod builds
+  # Keycloak for PostgreSQL at startup, which takes about 15 s of CPU time.
   prebuilt: false
   heap: -Xms256m -Xmx512m
   resources:
     requests: {cpu: 500m, memory: 768Mi}
     limits: {memory: 1280Mi}
-  # With enabled false. It has to take <scheme>://auth.<host> for its own address.
+  # Used if `enabled` is false. Keycloak's hostname must be set to <scheme>://auth.<host>.
   external:
     url: ""
-    caSecret: "" # as in rabbitmq.external
+    caSecret: "" # existing Secret with the ca.crt of a private CA
 
 # Keycloak's database.
 postgres:
@@ -138,47 +137,48 @@ postgres:
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 512Mi}
-  # With enabled false.
+  # Used if `enabled` is false.
   external:
     host: ""
     port: 5432
     database: keycloak
-    # Encrypted, and only to a server whose certificate is of its name: one that Java's own list of
-    # authorities vouches for, or those of ca.crt in an existing Secret.
+    # Connect with TLS and verify the host name. `caSecret` is an existing Secret with ca.crt.
+    # Without it, Java's default trust store is used.
     tls: false
     caSecret: ""
 
-# A cache and a meeting point, never a store: it may be lost at any time. With several replicas of
-# notifications, what happens reaches everybody at once by it, and within seconds otherwise. Where
-# there is one, here or elsewhere, every service is told of it and may reach it.
+# Optional cache and pub/sub channel, whose data may be lost at any time. With several notifications
+# replicas, Redis delivers real-time updates immediately instead of within seconds. If Redis is
+# configured, every service receives its URL and may connect to it.
 redis:
   enabled: false
   memoryMB: 128
   resources:
     requests: {cpu: 50m, memory: 32Mi}
     limits: {memory: 256Mi}
-  # With enabled false.
+  # Used if `enabled` is false.
   external:
     url: "" # redis(s)://host:port/database; user and password are in secrets.redis
-    caSecret: "" # as in rabbitmq.external, of rediss://
+    caSecret: "" # existing Secret with the ca.crt of a private CA, for rediss://
 
-# Who takes the money for tickets: stripe; simulated, which says so on its page and on every ticket, as
-# no money moves; or none, where tickets are good at once and unpaid. Stripe has to be told to send its
-# events to <scheme>://ticketing.<host>/webhooks/stripe.
+# Payment provider:
+#   stripe     Configure Stripe to send webhooks to <scheme>://ticketing.<host>/webhooks/stripe.
+#   simulated  No money is charged. The checkout page and the tickets are marked as simulated.
+#   none       Tickets are issued immediately, without payment.
 payments:
   provider: simulated
-  # Of the simulation.
+  # Resources of the payment simulator.
   resources:
     requests: {cpu: 20m, memory: 80Mi}
     limits: {memory: 256Mi}
 
-# The web app's map. It has coasts and the nights' places, and asks nobody; with the address of a tile, like
-# https://tiles.example/{z}/{x}/{y}.png (256 pixels), it shows those, and browsers may ask that host, too.
+# By default the web app's map shows only coastlines and venues, and makes no external requests. To
+# show 256-pixel tiles, set a URL template such as https://tiles.example/{z}/{x}/{y}.png.
 map:
   tiles: ""
-  attribution: "" # whom it names as their source; most want that
+  attribution: "" # credit shown on the map, which most tile providers require
 
-# Pictures.
+# Object storage for uploaded images.
 s3:
   enabled: true
   bucket: eventonight-media
@@ -186,32 +186,32 @@ s3:
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 768Mi}
-  # With enabled false. The bucket has to be there.
+  # Used if `enabled` is false. The bucket must already exist.
   external:
     endpoint: "" # http(s)://host:port
-    caSecret: "" # as in rabbitmq.external
+    caSecret: "" # existing Secret with the ca.crt of a private CA
 
 gateway:
   replicas: 2
-  # Per client address and route of a service; five times that for pictures.
+  # Rate limit per client IP address and service route. Images get five times this limit.
   requestsPerSecond: 100
   burst: 200 # not below requestsPerSecond
-  # Whether auth.<host> has Keycloak's administration (/admin and the realm master), too.
+  # Expose Keycloak's admin console and master realm at auth.<host>.
   identityAdmin: false
-  # Addresses of the proxies in front, whose X-Forwarded-For is believed. With any, the limits
-  # count the last address in it.
+  # IP addresses or CIDRs of proxies whose X-Forwarded-For header is trusted. If set, rate limits
+  # apply to the last IP address in that header.
   trustedProxies: []
   service:
     type: ClusterIP # or NodePort, LoadBalancer
     port: 80
     nodePort: null
-    externalTrafficPolicy: null # Local keeps the client's address
+    externalTrafficPolicy: null # Local preserves the client's IP address
     annotations: {}
   resources:
     requests: {cpu: 100m, memory: 64Mi}
-    limits: {memory: 768Mi} # 120 KB for each open socket: 5,000 of them
+    limits: {memory: 768Mi} # enough for 5,000 open sockets at 120 KB each
 
-# Catches mail where no server is named.
+# The mail catcher, which receives all email unless mail.host is set.
 portal:
   resources:
     requests: {cpu: 20m, memory: 96Mi}
@@ -232,36 +232,37 @@ cloudflared:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 256Mi}
 
-# Brings demo people and events in, once.
+# Run a Job that loads demo users and events.
 seed:
   enabled: false
 
 networkPolicies:
   enabled: true
-  # Further ways out, by part: lists of NetworkPolicy egress rules.
+  # Additional NetworkPolicy egress rules, by component name.
   egress: {}
 
 monitoring:
-  # PodMonitors and alerts, for the Prometheus operator, whose CRDs the cluster needs. The operator's own
-  # chart has a switch like it, serviceMonitor.enabled: what is told of the operator needs that, too.
+  # Create PodMonitors and a PrometheusRule. Requires the Prometheus Operator's CRDs. For operator
+  # metrics and alerts, also set serviceMonitor.enabled in the operator's chart.
   enabled: false
   rules: true # alerts
   dashboards: true # ConfigMaps with the label that Grafana's sidecar looks for
-  # Where people read docs/alerts: what its address has before docs/, such as https://git.example/etn/blob/main/
+  # Base URL for runbook links, to which docs/alerts/... is appended. Example:
+  # https://git.example/etn/blob/main/
   runbooks: ""
-  interval: 15s # with a longer one, alerts come later than two minutes after a fault
-  labels: {} # that the Prometheus in charge selects by
-  # Address of that Prometheus inside the cluster, http://prometheus-operated.monitoring:9090, say. The web app's
-  # page about tonight's sale asks it, and `kubectl etn status --tonight`; it leads on to the consoles: {Grafana: https://...}.
+  interval: 15s # scrape interval; a longer one can delay alerts beyond two minutes
+  labels: {} # labels by which your Prometheus selects monitors and rules
+  # In-cluster URL of your Prometheus, such as http://prometheus-operated.monitoring:9090. Used by
+  # the sale health page and by `kubectl etn status --tonight`.
   prometheus: ""
-  consoles: {}
-  otlp: "" # where services send traces, by OTLP over HTTP: http://collector.monitoring:4318, say
-  # Who may read measures, as a NetworkPolicy peer's namespaceSelector.
+  consoles: {} # links shown on the sale health page, such as {Grafana: https://...}
+  otlp: "" # OTLP/HTTP endpoint for traces, such as http://collector.monitoring:4318
+  # Namespaces that the NetworkPolicies allow to scrape metrics.
   namespaceSelector:
     matchLabels: {kubernetes.io/metadata.name: monitoring}
 
-# A Prometheus and an Alertmanager of the installation's own, for a cluster that has none; they need no CRDs.
-# Rules, runbooks, interval and dashboards are those of `monitoring`, whose own switch can stay off.
+# Bundled Prometheus and Alertmanager, which need no CRDs. They use the `rules`, `runbooks`,
+# `interval` and `dashboards` settings of `monitoring`, even if monitoring.enabled is false.
 prometheus:
   enabled: false
   retention: 15d
@@ -270,21 +271,21 @@ prometheus:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1Gi}
 
-# Whom it tells when an alert begins and ends: per alert at most every 15 seconds, and again after four hours.
+# Receivers of firing and resolved alerts. Notifications for an alert are sent at most every 15
+# seconds and repeated after four hours.
 alertmanager:
-  mailTo: [] # addresses; sent through `mail`
-  webhook: "" # http(s)://..., gets Alertmanager's JSON
-  storage: {size: 1Gi, class: ""} # silences
+  mailTo: [] # email addresses; uses the SMTP settings in `mail`
+  webhook: "" # URL that receives Alertmanager's webhook payload
+  storage: {size: 1Gi, class: ""} # stores silences
   resources:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 128Mi}
 
-# How pods of one part are spread over nodes: ScheduleAnyway or DoNotSchedule. Services always take the first.
+# Topology spread policy: ScheduleAnyway or DoNotSchedule. The services always use ScheduleAnyway.
 spread: ScheduleAnyway
-# Whether members of MongoDB and RabbitMQ must be on nodes of their own (Required, so that as many
-# nodes as members are needed), or should be where that is possible (Preferred).
+# Anti-affinity of MongoDB and RabbitMQ members: Required (one node per member) or Preferred.
 memberAntiAffinity: Required
-# Of all pods, those of the services too.
+# Applied to all pods, including the services.
 nodeSelector: {}
 tolerations: []
 

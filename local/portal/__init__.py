@@ -1,1 +1,1 @@
-"""Pages about what runs on this machine, and the mails that were caught."""
+"""The developer portal at `/dev`: demo accounts, API links, sale health and runbooks."""

@@ -1,5 +1,5 @@
-# A fresh installation that nobody uses, for six hours: what it tells has to have every metric that alerts ask
-# for, or their silence would say nothing.
+# Six hours of an idle installation must raise no alert. The input has to include every metric that an alert
+# uses, or the test would pass trivially.
 rule_files: [../../charts/eventonight/files/rules/*.yaml]
 evaluation_interval: 5m
 tests:

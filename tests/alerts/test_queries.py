@@ -1,7 +1,7 @@
-"""Every query of the dashboards and of tonight's page finds something in a product that is used.
+"""Every dashboard and sale health query returns data from a stack with realistic traffic.
 
-No operator runs on one machine. What it tells is told here with its own metrics, so that queries
-about it find names and labels as they are; so is a failed request, which a sound product has not.
+The local stack has no operator and no failing requests, so this test process exports those metrics
+itself.
 """
 
 import dataclasses
@@ -20,38 +20,38 @@ from eventonight_operator.engine import metrics
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.runtime import timestamps
 from eventonight_operator.spec.status import Condition
-from local.monitoring import prometheus
-from local.parts.managed_process import ManagedProcess
-from local.parts.stack_paths import StackPaths
+from local.components import prometheus
+from local.components.managed_process import ManagedProcess
+from local.state.stack_paths import StackPaths
 from local.supervisor import Supervisor
 from servers import free_port
 from services import catalogue
+from services.frontend.application.sale_health import SaleHealthCheck
+from services.frontend.domain.sale_health import QUERIES
+from services.frontend.gateways.prometheus import HttpPrometheus
 from services.kit.runtime.metrics import REQUESTS
-from services.sale_health.application import SaleNights
-from services.sale_health.domain import QUERIES
-from services.sale_health.gateways import HttpPrometheus
 
 DASHBOARDS = Path(__file__).parents[2] / "charts/eventonight/files/dashboards"
-# What Grafana puts in; a rate needs two looks.
-CHOSEN = {"$__rate_interval": "30s", "$namespace": ".*", "$service": "ticketing"}
+# Values for Grafana's variables. The rate interval must span at least two scrapes.
+VARIABLES = {"$__rate_interval": "30s", "$namespace": ".*", "$service": "ticketing"}
 INTERVAL = "4s"
 TIMEOUT_SECONDS = 150
-# It answers whatever is asked before it; with `and`, both sides have to.
+# An `or` fallback always returns data. The test replaces it with `and`, so both sides must match.
 FALLBACK = re.compile(r"\bor (?=vector\(0\)|0 \*)")
 ALWAYS = {"groups": [{"name": "test", "rules": [{"alert": "Always", "expr": "vector(1)"}]}]}
 
 
 def queries() -> Iterator[tuple[str, str]]:
-    """Yield each query with its name."""
+    """Yield the name and PromQL of each dashboard and sale health query."""
     for path in sorted(DASHBOARDS.glob("*.json")):
         for panel in json.loads(path.read_text())["panels"]:
             for target in panel["targets"]:
                 query = target["expr"]
-                for variable, value in CHOSEN.items():
+                for variable, value in VARIABLES.items():
                     query = query.replace(variable, value)
                 yield f"{path.stem}, {panel['title']}: {target['legendFormat']}", query
     for name, query in QUERIES.items():
-        yield f"tonight's page, {name}", query.replace("@", 'namespace=""')
+        yield f"sale health, {name}", query.replace("@", 'namespace=""')
 
 
 class OperatorMetrics:
@@ -77,8 +77,8 @@ class OperatorMetrics:
         return self._metrics
 
 
-def be_the_operator() -> int:
-    """Tell what an operator tells, and of a request that failed; return the port."""
+def export_operator_metrics() -> int:
+    """Export sample operator metrics and one failed request, and return the metrics port."""
     for system in ("mongodb", "rabbitmq", "keycloak", "workloads"):
         metrics.PASSES.labels(system, "unchanged").inc()
         metrics.DURATION.labels(system).observe(0.2)
@@ -101,42 +101,42 @@ def be_the_operator() -> int:
     return port
 
 
-def watching_the_operator(part: ManagedProcess, folder: Path, port: int) -> ManagedProcess:
-    """Return Prometheus that looks at the operator's metrics in this process, too."""
+def with_operator_target(component: ManagedProcess, folder: Path, port: int) -> ManagedProcess:
+    """Extend the Prometheus component to also scrape this process's operator metrics."""
 
     def prepare() -> None:
-        part.prepare()
+        component.prepare()
         path = folder / "prometheus/prometheus.json"
-        told = json.loads(path.read_text())
+        config = json.loads(path.read_text())
         (folder / "prometheus/rules/always.yaml").write_text(json.dumps(ALWAYS))
         job = {"job_name": "operator", "static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
-        told["scrape_configs"].append(job)
-        path.write_text(json.dumps(told))
+        config["scrape_configs"].append(job)
+        path.write_text(json.dumps(config))
 
-    return dataclasses.replace(part, prepare=prepare)
+    return dataclasses.replace(component, prepare=prepare)
 
 
 @pytest.fixture
 async def prometheus_url(
     product: Client, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[str]:
-    """The address of a Prometheus that watches the product."""
+    """Start a Prometheus that scrapes the stack, and yield its URL."""
     monkeypatch.setattr(prometheus, "INTERVAL", INTERVAL)
-    running = product.servers.setup.site
-    site = StackPaths(state=tmp_path, ports=running.ports, host=running.host)
-    prometheus.choose(tmp_path, wanted=True)
-    *_, part = prometheus.parts(site, catalogue.SERVICES)
-    part = watching_the_operator(part, tmp_path, be_the_operator())
+    running = product.servers.setup.paths
+    paths = StackPaths(state=tmp_path, ports=running.ports, host=running.host)
+    prometheus.save_option(tmp_path, enabled=True)
+    *_, component = prometheus.components(paths, catalogue.SERVICES)
+    component = with_operator_target(component, tmp_path, export_operator_metrics())
     supervisor = Supervisor(
-        [part], logs=site.folder("logs"), mark=str(tmp_path), changed=lambda: None
+        [component], logs=paths.folder("logs"), mark=str(tmp_path), changed=lambda: None
     )
-    await supervisor.start([part.name])
-    yield f"http://127.0.0.1:{part.port}"
+    await supervisor.start([component.name])
+    yield f"http://127.0.0.1:{component.port}"
     await supervisor.stop()
 
 
-async def have_a_night(product: Client) -> None:
-    """Do what people do: buy, hesitate, come in, give back, guess a password."""
+async def generate_traffic(product: Client) -> None:
+    """Generate purchases, an unpaid checkout, a check-in, a refund and a failed sign-in."""
     club = await product.register("organization")
     guest = await product.register()
     type_id = await product.sell(club, await product.create_event(club))
@@ -150,31 +150,33 @@ async def have_a_night(product: Client) -> None:
     assert (await product.users("POST", "/login", json=wrong)).status_code == 401
 
 
-async def test_every_query_finds_something(product: Client, prometheus_url: str) -> None:
-    await have_a_night(product)
+async def test_dashboard_and_sale_health_queries_return_data(
+    product: Client, prometheus_url: str
+) -> None:
+    await generate_traffic(product)
     empty = {name: FALLBACK.sub("and on () ", query) for name, query in queries()}
     assert len(empty) > len(QUERIES)
 
     async def all_found() -> bool:
         for name, query in list(empty.items()):
-            asked = {"query": query}
-            answer = await product.http.get(f"{prometheus_url}/api/v1/query", params=asked)
-            assert answer.status_code == 200, f"{name}: {answer.text}"
-            if answer.json()["data"]["result"]:
+            params = {"query": query}
+            response = await product.http.get(f"{prometheus_url}/api/v1/query", params=params)
+            assert response.status_code == 200, f"{name}: {response.text}"
+            if response.json()["data"]["result"]:
                 del empty[name]
         return not empty
 
     try:
         await eventually(all_found, seconds=TIMEOUT_SECONDS, every=1)
     except AssertionError:
-        pytest.fail("\n".join(["nothing is found by:", *sorted(empty)]))
-    watcher = HttpPrometheus(prometheus_url, "", product.http)
+        pytest.fail("\n".join(["queries without results:", *sorted(empty)]))
+    monitoring = HttpPrometheus(prometheus_url, "", product.http)
 
-    async def is_judged() -> bool:
-        """Groups of rules have intervals of their own, and no health before the first is over."""
-        return (await watcher.alerts())[1]
+    async def rules_evaluated() -> bool:
+        """Return whether Prometheus has evaluated every rule group at least once."""
+        return (await monitoring.alerts())[1]
 
-    await eventually(is_judged, seconds=TIMEOUT_SECONDS, every=1)
-    night = await SaleNights(watcher=watcher, consoles={}).look()
-    assert night.state != "unknown", night
-    assert all(values[-1] is not None for values in night.graphs.values())
+    await eventually(rules_evaluated, seconds=TIMEOUT_SECONDS, every=1)
+    report = await SaleHealthCheck(monitoring=monitoring, consoles={}).report()
+    assert report.state != "unknown", report
+    assert all(values[-1] is not None for values in report.graphs.values())

@@ -1,4 +1,4 @@
-"""The rules as Prometheus judges them: when each alert fires, and that idleness is silent."""
+"""Run the promtool unit tests of the alert rules."""
 
 import subprocess
 from pathlib import Path
@@ -10,7 +10,7 @@ pytestmark = pytest.mark.system
 HERE = Path(__file__).parent
 
 
-def judged(path: Path) -> subprocess.CompletedProcess[str]:
+def run_promtool(path: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         ["promtool", "test", "rules", str(path)],
         capture_output=True,
@@ -21,16 +21,16 @@ def judged(path: Path) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize("path", sorted(HERE.glob("*.yaml")), ids=lambda path: path.stem)
-def test_alerts_fire_when_they_should_and_only_then(path: Path) -> None:
-    done = judged(path)
-    assert done.returncode == 0, done.stdout + done.stderr
+def test_alert_rules_pass_promtool_tests(path: Path) -> None:
+    result = run_promtool(path)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
-def test_an_installation_that_is_not_well_is_not_silent(tmp_path: Path) -> None:
-    """The control of the idle installation: one dead letter is noticed."""
+def test_idle_scenario_with_dead_letter_raises_alert(tmp_path: Path) -> None:
+    """Negative control: the idle scenario must fail when one metric is unhealthy."""
     text = (HERE / "idle.yaml").read_text().replace("../..", str(HERE.parents[1]))
-    before, letters, after = text.partition("eventonight_dead_letters")
-    (tmp_path / "worse.yaml").write_text(before + letters + after.replace("0x370", "1x370", 1))
-    done = judged(tmp_path / "worse.yaml")
-    assert done.returncode == 1
-    assert "EvenToNightDeadLetters" in done.stdout + done.stderr
+    before, metric, after = text.partition("eventonight_dead_letters")
+    (tmp_path / "worse.yaml").write_text(before + metric + after.replace("0x370", "1x370", 1))
+    result = run_promtool(tmp_path / "worse.yaml")
+    assert result.returncode == 1
+    assert "EvenToNightDeadLetters" in result.stdout + result.stderr

@@ -1,4 +1,4 @@
-"""Alerts ask for what exists, and each has its page and its tests; dashboards likewise."""
+"""Alerts and dashboards use only existing metrics, and each alert has a runbook and tests."""
 
 import functools
 import json
@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 import yaml
 
-from services.sale_health.domain import QUERIES
+from services.frontend.domain.sale_health import QUERIES
 
 ROOT = Path(__file__).parents[2]
 FILES = ROOT / "charts/eventonight/files"
 RULES = sorted((FILES / "rules").glob("*.yaml"))
-ADDED = {"namespace", "pod", "instance", "job", "le", "level", "quantile"}
+IMPLICIT_LABELS = {"namespace", "pod", "instance", "job", "le", "level", "quantile"}
 OPERATORS = {"and", "or", "unless", "bool", "offset", "inf", "nan"}
 SUFFIXES = {
     "histogram": ("_bucket", "_sum", "_count"),
@@ -33,42 +33,42 @@ def expressions(document: Any) -> Iterator[str]:
             yield document["expr"]
         document = list(document.values())
     if isinstance(document, list):
-        for one in document:
-            yield from expressions(one)
+        for child in document:
+            yield from expressions(child)
 
 
 def rules_and_dashboards() -> dict[Path, Any]:
-    """Return what each of their files holds."""
+    """Return the parsed rule and dashboard files, by path."""
     rules = {path: yaml.safe_load(path.read_text()) for path in RULES}
     return rules | {path: json.loads(path.read_text()) for path in FILES.glob("dashboards/*.json")}
 
 
-def known() -> dict[str, set[str]]:
-    """Return the labels of every name of docs/metrics.md."""
+def documented_metrics() -> dict[str, set[str]]:
+    """Return the labels of each metric in docs/metrics.md."""
     row = re.compile(r"(?m)^\| `([^`]+)` \| (\w+) \| [^|]+ \|([^|]*)\|")
-    found = row.findall((ROOT / "docs/metrics.md").read_text())
+    rows = row.findall((ROOT / "docs/metrics.md").read_text())
     return {
         name + suffix: set(re.findall(r"\w+", labels))
-        for name, kind, labels in found
+        for name, kind, labels in rows
         for suffix in SUFFIXES[kind]
     }
 
 
 def names(expression: str) -> set[str]:
-    """Return the metrics that a query asks for."""
+    """Return the metric names used in a PromQL expression."""
     bare = re.sub(r'"(?:\\.|[^"\\])*"', "", expression)
     bare = GROUPING.sub("", re.sub(r"\{[^}]*\}|\[[^\]]*\]", "", bare))
     return set(re.findall(r"(?<![\w.:])[a-zA-Z_:][\w:]*\b(?!\s*\()", bare)) - OPERATORS
 
 
-def unknown(expression: str, metrics: dict[str, set[str]]) -> set[str]:
-    """Return the names and labels of a query that are not in the table."""
-    asked = names(expression)
-    labels = ADDED.union(*(metrics.get(name, ()) for name in asked))
+def undocumented(expression: str, metrics: dict[str, set[str]]) -> set[str]:
+    """Return the metrics and labels of a PromQL expression that are not documented."""
+    metric_names = names(expression)
+    labels = IMPLICIT_LABELS.union(*(metrics.get(name, ()) for name in metric_names))
     bare = re.sub(r'"(?:\\.|[^"\\])*"', '""', expression)
     groups = [*GROUPING.findall(bare), *re.findall(r"\{([^}]*)\}", bare)]
     used = {label for group in groups for label in re.findall(r"[a-zA-Z_]\w*", group)}
-    return (asked - metrics.keys()) | (used - labels)
+    return (metric_names - metrics.keys()) | (used - labels)
 
 
 @functools.cache
@@ -83,37 +83,36 @@ def alerts() -> dict[str, dict[str, Any]]:
     return {rule["alert"]: rule for rule in rules if "alert" in rule}
 
 
-def test_rules_and_dashboards_use_what_the_table_of_metrics_has() -> None:
-    metrics = known()
+def test_rules_and_dashboards_use_only_documented_metrics() -> None:
+    metrics = documented_metrics()
     documents = rules_and_dashboards()
-    page = ROOT / "services/sale_health/domain.py"
-    documents[page] = [{"expr": one.replace("@", "")} for one in QUERIES.values()]
+    page = ROOT / "services/frontend/domain/sale_health.py"
+    documents[page] = [{"expr": query.replace("@", "")} for query in QUERIES.values()]
     wrong = {
-        f"{path.relative_to(ROOT)}: {', '.join(sorted(found))}"
+        f"{path.relative_to(ROOT)}: {', '.join(sorted(missing))}"
         for path, document in documents.items()
         for expression in expressions(document)
-        if (found := unknown(expression, metrics))
+        if (missing := undocumented(expression, metrics))
     }
     assert not wrong, "\n".join(["not in docs/metrics.md:", *sorted(wrong)])
 
 
 @pytest.mark.parametrize("renamed", ["eventonight_build_info", "up", "eventonight:burn_rate:5m"])
-def test_a_renamed_metric_is_noticed(renamed: str) -> None:
-    """The control of the test before."""
-    metrics = known()
+def test_metric_check_detects_renamed_metric(renamed: str) -> None:
+    metrics = documented_metrics()
     metrics[f"{renamed}_now"] = metrics.pop(renamed)
-    asked = [one for rule in alerts().values() for one in expressions(rule)]
-    assert renamed in set().union(*(unknown(one, metrics) for one in asked))
+    queries = [query for rule in alerts().values() for query in expressions(rule)]
+    assert renamed in set().union(*(undocumented(query, metrics) for query in queries))
 
 
-def test_a_label_that_a_metric_does_not_have_is_noticed() -> None:
+def test_metric_check_detects_unknown_label() -> None:
     panel = {"panels": [{"targets": [{"expr": 'sum by (servise) (rate(up{jop="x"}[5m]))'}]}]}
     (expression,) = expressions(panel)
-    assert unknown(expression, known()) == {"servise", "jop"}
+    assert undocumented(expression, documented_metrics()) == {"servise", "jop"}
 
 
 def selectors() -> set[tuple[str, str, str]]:
-    """Return metric, label and each value that a rule or dashboard selects services' metrics by."""
+    """Return (metric, label, value) for each matcher on service metrics in rules and dashboards."""
     return {
         (name, label, value)
         for expression in expressions(list(rules_and_dashboards().values()))
@@ -123,20 +122,22 @@ def selectors() -> set[tuple[str, str, str]]:
     }
 
 
-def test_buckets_that_are_selected_exist() -> None:
+def test_histogram_buckets_used_in_queries_exist() -> None:
     page = (ROOT / "docs/metrics.md").read_text()
     listed = re.findall(r"(?m)^\| `(\w+)` .* Buckets: (.*)\. \|$", page)
-    buckets = {(f"{name}_bucket", "le", one) for name, text in listed for one in text.split(", ")}
-    selected = {one for one in selectors() if one[1] == "le"}
+    buckets = {
+        (f"{name}_bucket", "le", bound) for name, text in listed for bound in text.split(", ")
+    }
+    selected = {selector for selector in selectors() if selector[1] == "le"}
     assert selected
     assert selected <= buckets
 
 
-def test_values_that_are_selected_are_written_where_their_metric_is_set() -> None:
+def test_label_values_used_in_queries_appear_in_service_code() -> None:
     sources = [path.read_text() for path in (ROOT / "services").rglob("*.py")]
     declared = re.findall(r'(\w+) = \w+\(\s*"(eventonight_\w+)"', "".join(sources))
     variables = {name: variable for variable, name in declared}
-    selected = {one for one in selectors() if one[1] in {"kind", "outcome", "state"}}
+    selected = {selector for selector in selectors() if selector[1] in {"kind", "outcome", "state"}}
     unwritten = {
         (name, label, value)
         for name, label, value in selected
@@ -149,24 +150,33 @@ def test_values_that_are_selected_are_written_where_their_metric_is_set() -> Non
 
 
 @pytest.mark.parametrize("name", alerts())
-def test_an_alert_has_its_page_and_its_tests(name: str) -> None:
+def test_alert_has_runbook_and_promtool_tests(name: str) -> None:
     rule = alerts()[name]
     page, _, anchor = rule["annotations"]["runbook_url"].partition("#")
     assert anchor == name.lower()
     assert f"\n## {name}\n" in (ROOT / page).read_text()
     tests = yaml.safe_load((ROOT / "tests/alerts" / f"{Path(page).stem}.yaml").read_text())
-    assert {f"{name} fires", f"{name} does not fire"} <= {one["name"] for one in tests["tests"]}
+    assert {f"{name} fires", f"{name} does not fire"} <= {case["name"] for case in tests["tests"]}
     idle = (ROOT / "tests/alerts/idle.yaml").read_text()
-    recorded = {one for one in names(rule["expr"]) if one.startswith("eventonight:")}
-    absent = [one for one in names(rule["expr"]) - recorded if f"'{one}{{" not in idle]
-    assert not absent, "the idle installation of tests/alerts/idle.yaml does not tell them"
+    recorded = {metric for metric in names(rule["expr"]) if metric.startswith("eventonight:")}
+    absent = [metric for metric in names(rule["expr"]) - recorded if f"'{metric}{{" not in idle]
+    assert not absent, "metrics missing from tests/alerts/idle.yaml"
 
 
-def test_commands_of_the_pages_exist() -> None:
+@pytest.mark.parametrize("name", alerts())
+def test_runbook_has_standard_sections_with_commands(name: str) -> None:
+    path = ROOT / alerts()[name]["annotations"]["runbook_url"].partition("#")[0]
+    runbook = path.read_text().partition(f"\n## {name}\n")[2].partition("\n## ")[0]
+    sections = dict(section.split("\n", 1) for section in runbook.split("\n### ")[1:])
+    assert list(sections) == ["Meaning", "Impact", "Diagnosis", "Mitigation"]
+    assert "```" in sections["Diagnosis"]
+
+
+def test_commands_in_runbooks_exist() -> None:
     text = "\n".join(path.read_text() for path in (ROOT / "docs/alerts").glob("*.md"))
     plugin = (ROOT / "operator/eventonight_operator/cli/plugin.py").read_text()
     targets = set(re.findall(r"(?m)^([a-z][a-z-]*):", (ROOT / "Makefile").read_text()))
-    assert {f'"{one}"' for one in re.findall(r"kubectl etn ([a-z]+)", text)} <= set(
+    assert {f'"{command}"' for command in re.findall(r"kubectl etn ([a-z]+)", text)} <= set(
         re.findall(r'"[a-z]+"', plugin)
     )
     assert set(re.findall(r"(?m)(?:^|`)make ([a-z-]+)", text)) <= targets

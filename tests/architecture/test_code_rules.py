@@ -8,27 +8,34 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PACKAGES = ("services", "local", "operator/eventonight_operator", "benchmarks")
+PACKAGES = (
+    "services",
+    "local",
+    "simulators",
+    "deploy_config",
+    "operator/eventonight_operator",
+    "benchmarks",
+)
 
 
 def tracked(*patterns: str) -> list[Path]:
-    words = ["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *patterns]
-    done = subprocess.run(words, cwd=ROOT, check=True, capture_output=True, text=True)
-    return [ROOT / line for line in done.stdout.splitlines() if (ROOT / line).exists()]
+    arguments = ["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *patterns]
+    result = subprocess.run(arguments, cwd=ROOT, check=True, capture_output=True, text=True)
+    return [ROOT / line for line in result.stdout.splitlines() if (ROOT / line).exists()]
 
 
 def sources() -> list[Path]:
     return tracked(*(f"{package}/*.py" for package in PACKAGES))
 
 
-def test_the_operator_folder_is_no_package() -> None:
+def test_operator_directory_is_not_a_python_package() -> None:
     assert not (ROOT / "operator/__init__.py").exists()
 
 
 @pytest.mark.parametrize(
     "name", ["requirements/runtime.lock", "requirements/dev.lock", "requirements/build.lock"]
 )
-def test_a_lock_is_exact_hashed_and_names_no_host(name: str) -> None:
+def test_lock_file_has_pinned_versions_and_hashes_but_no_urls(name: str) -> None:
     text = (ROOT / name).read_text()
     assert "://" not in text
     entries = re.split(r"\n(?=\S)", text.strip())
@@ -38,20 +45,20 @@ def test_a_lock_is_exact_hashed_and_names_no_host(name: str) -> None:
         assert "--hash=sha256:" in entry, entry
 
 
-def test_both_locks_agree() -> None:
+def test_runtime_and_dev_locks_pin_same_versions() -> None:
     def pins(name: str) -> dict[str, str]:
-        found = re.findall(
+        matches = re.findall(
             r"(?m)^([A-Za-z0-9._-]+)(?:\[.*\])?==([^ ;\\]+)", (ROOT / name).read_text()
         )
-        return dict(found)
+        return dict(matches)
 
     product = pins("requirements/runtime.lock")
     dev = pins("requirements/dev.lock")
     assert {name: dev.get(name) for name in product} == product
 
 
-def test_outside_calls_are_not_made_without_a_timeout() -> None:
-    """httpx has a default one; `subprocess.run` and `urllib` have none."""
+def test_subprocess_and_urlopen_calls_have_timeouts() -> None:
+    """Unlike httpx, `subprocess.run` and `urlopen` have no default timeout."""
     waiting = {"subprocess.run", "urllib.request.urlopen"}
     without = [
         f"{path.relative_to(ROOT)}:{node.lineno}"
@@ -71,13 +78,13 @@ def test_links_in_documents_point_to_existing_files() -> None:
 
 
 def test_files_named_in_documents_exist() -> None:
-    every = [f"/{path.relative_to(ROOT)}" for path in tracked("*")]
+    files = [f"/{path.relative_to(ROOT)}" for path in tracked("*")]
     for path in tracked("*.md"):
         named = re.findall(r"`(\w[\w./-]*\.(?:py|ts|vue|typ|yaml|md|sh))`", path.read_text())
-        lost = [name for name in named if not any(one.endswith(f"/{name}") for one in every)]
-        assert path.name == "CHANGELOG.md" or lost == [], path.relative_to(ROOT)
+        missing = [name for name in named if not any(file.endswith(f"/{name}") for file in files)]
+        assert path.name == "CHANGELOG.md" or missing == [], path.relative_to(ROOT)
 
 
-def test_the_web_apps_lock_names_no_address() -> None:
-    """`make lock` leaves out what npm adds about the packages' authors."""
+def test_npm_lock_file_contains_no_urls() -> None:
+    """`make lock` strips the funding URLs that npm adds to the lock file."""
     assert "://" not in (ROOT / "web/package-lock.json").read_text()

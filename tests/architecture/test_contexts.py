@@ -1,4 +1,4 @@
-"""Whoever adds a context hears which lists it is missing from, and what to write there."""
+"""Each bounded context is registered in every configuration file that must list it."""
 
 import tomllib
 from pathlib import Path
@@ -22,9 +22,9 @@ MANIFESTS = ("manifests/local.yaml", "manifests/ha.yaml")
 
 
 def missing(name: str, settings: type[msgspec.Struct]) -> list[str]:
-    """Return what is to be written for a context with these settings, and where."""
+    """Return the missing registrations of a bounded context, as "file: entry" strings."""
     rules = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]
-    layered = {one for rule in rules["contracts"] for one in rule.get("containers", ())}
+    layered = {container for rule in rules["contracts"] for container in rule.get("containers", ())}
     listed = {
         f'services/catalogue.py: "{name}" in CONTEXTS': name in catalogue.CONTEXTS,
         f'pyproject.toml: "services.{name}" in containers': f"services.{name}" in layered,
@@ -38,31 +38,33 @@ def missing(name: str, settings: type[msgspec.Struct]) -> list[str]:
     }
     for path in MANIFESTS:
         spec = yaml.safe_load((ROOT / path).read_text())["spec"]
-        listed |= {f"{path}: {line}": there for line, there in declared(name, settings, spec)}
-    return [line for line, there in listed.items() if not there]
+        listed |= {f"{path}: {line}": present for line, present in declared(name, settings, spec)}
+    return [line for line, present in listed.items() if not present]
 
 
 def declared(
     name: str, settings: type[msgspec.Struct], spec: dict[str, Any]
 ) -> list[tuple[str, bool]]:
-    """Return what a resource has to declare for a context, and whether it does."""
+    """Return each manifest entry that a bounded context needs, and whether it is present."""
     needs = {field.name for field in msgspec.structs.fields(settings)}
-    databases = [one for members in spec["mongodb"]["replicaSets"] for one in members["databases"]]
-    clients = {one["clientId"] for one in spec["identity"]["clients"]}
-    found = [(f"{name} in services", name in {one["name"] for one in spec["services"]})]
+    databases = [
+        entry for members in spec["mongodb"]["replicaSets"] for entry in members["databases"]
+    ]
+    clients = {entry["clientId"] for entry in spec["identity"]["clients"]}
+    checks = [(f"{name} in services", name in {entry["name"] for entry in spec["services"]})]
     if "client_id" in needs:
-        found += [(f"{name}-service in identity.clients", f"{name}-service" in clients)]
+        checks += [(f"{name}-service in identity.clients", f"{name}-service" in clients)]
     if "mongo_url" in needs:
-        owners = {one["user"] for one in databases}
-        found += [(f"a database of the user {name} in mongodb", name in owners)]
-    return found
+        owners = {entry["user"] for entry in databases}
+        checks += [(f"a database of the user {name} in mongodb", name in owners)]
+    return checks
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_context_is_in_every_list(name: str) -> None:
+def test_bounded_context_is_registered_everywhere(name: str) -> None:
     todo = missing(name, catalogue.app_module(name).Settings)
-    assert not todo, "\n".join(["still to be written:", *todo])
+    assert not todo, "\n".join(["missing registrations:", *todo])
 
 
-def test_a_context_that_is_in_no_list_is_told_all_of_them() -> None:
+def test_unregistered_context_reports_every_missing_registration() -> None:
     assert len(missing("theatres", DatabaseSettings)) == 5 + 3 * len(MANIFESTS)

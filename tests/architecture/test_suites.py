@@ -69,3 +69,9 @@ def test_summary_succeeds_only_if_all_tests_passed(
         check=False,
     )
     assert (result.stdout, result.returncode) == (f"unit: {line}\n", status)
+
+
+@pytest.mark.parametrize("folder", ["missing", "."], ids=["missing", "empty"])
+def test_compare_generated_without_files_fails(tmp_path: Path, folder: str) -> None:
+    command = [ROOT / "scripts/compare-generated", tmp_path / folder]
+    assert subprocess.call(command, timeout=60) == 1

@@ -1,4 +1,4 @@
-"""The chart in front of a real API server: installed, installed again, admitted."""
+"""Install and upgrade the Helm charts against a real Kubernetes API server."""
 
 import base64
 import copy
@@ -17,7 +17,7 @@ from cluster.helm import CHART, NAMESPACE, Object
 pytestmark = pytest.mark.apiserver
 
 RESTRICTED = {"pod-security.kubernetes.io/enforce": "restricted"}
-DEFINITION = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/eventonights.eventonight.io"
+CRD_PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/eventonights.eventonight.io"
 PATHS = (
     *(f"/api/v1/namespaces/{NAMESPACE}/{kind}" for kind in ("services", "configmaps", "secrets")),
     f"/api/v1/namespaces/{NAMESPACE}/serviceaccounts",
@@ -40,11 +40,11 @@ def api() -> Iterator[ApiServer]:
     server.stop()
 
 
-def helm_of(
-    api: ApiServer, *words: str, namespace: str = NAMESPACE
+def run_helm(
+    api: ApiServer, *arguments: str, namespace: str = NAMESPACE
 ) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        ["helm", *words, "--namespace", namespace],
+        ["helm", *arguments, "--namespace", namespace],
         env={**os.environ, "KUBECONFIG": str(api.kubeconfig)},
         capture_output=True,
         text=True,
@@ -53,98 +53,100 @@ def helm_of(
     )
 
 
-def run(api: ApiServer, *words: str) -> None:
-    done = helm_of(api, *words)
-    assert done.returncode == 0, done.stderr
+def run(api: ApiServer, *arguments: str) -> None:
+    result = run_helm(api, *arguments)
+    assert result.returncode == 0, result.stderr
 
 
 def install(api: ApiServer, *extra: str, release: str = "etn") -> None:
     run(api, "upgrade", "--install", release, str(CHART), *helm.options("dev"), *extra)
 
 
-def everything(api: ApiServer) -> dict[str, Object]:
-    """Return every object of the release by path; Helm's own notes are none of it."""
+def release_objects(api: ApiServer) -> dict[str, Object]:
+    """Return the release's objects by "kind/name", excluding Helm's release Secrets."""
     return {
-        f"{path.rpartition('/')[2]}/{one['metadata']['name']}": one
+        f"{path.rpartition('/')[2]}/{obj['metadata']['name']}": obj
         for path in PATHS
-        for one in api.http.get(path).raise_for_status().json()["items"]
-        if not one["metadata"]["name"].startswith("sh.helm.release")
+        for obj in api.http.get(path).raise_for_status().json()["items"]
+        if not obj["metadata"]["name"].startswith("sh.helm.release")
     }
 
 
 def versions(objects: dict[str, Object]) -> dict[str, str]:
-    return {name: one["metadata"]["resourceVersion"] for name, one in objects.items()}
+    return {name: obj["metadata"]["resourceVersion"] for name, obj in objects.items()}
 
 
 @pytest.fixture
 def installed(api: ApiServer) -> dict[str, Object]:
     install(api)
-    return everything(api)
+    return release_objects(api)
 
 
-def test_installing_again_changes_nothing(api: ApiServer, installed: dict[str, Object]) -> None:
-    assert len(installed) > 40
-    install(api)
-    assert versions(everything(api)) == versions(installed)
-
-
-def test_secrets_stay_as_they_are_while_values_change(
+def test_repeated_helm_install_changes_no_objects(
     api: ApiServer, installed: dict[str, Object]
 ) -> None:
+    assert len(installed) > 40
+    install(api)
+    assert versions(release_objects(api)) == versions(installed)
+
+
+def test_helm_upgrade_preserves_secret_values(api: ApiServer, installed: dict[str, Object]) -> None:
     path = f"/api/v1/namespaces/{NAMESPACE}/secrets/mongodb-admin"
     own = base64.b64encode(b"chosen by hand").decode()
     headers = {"Content-Type": "application/merge-patch+json"}
     api.http.patch(path, json={"data": {"password": own}}, headers=headers).raise_for_status()
     install(api, "--set", "portal.resources.limits.memory=257Mi")
-    now = everything(api)
+    now = release_objects(api)
     assert now["secrets/mongodb-admin"]["data"]["password"] == own
     assert now["secrets/object-store"]["data"] == installed["secrets/object-store"]["data"]
-    changed = {name for name, one in versions(now).items() if one != versions(installed).get(name)}
+    changed = {name for name, obj in versions(now).items() if obj != versions(installed).get(name)}
     assert changed == {"secrets/mongodb-admin", "deployments/portal"}
 
 
-def test_members_are_the_operators_to_add(api: ApiServer, installed: dict[str, Object]) -> None:
+def test_helm_upgrade_preserves_mongodb_replica_count(
+    api: ApiServer, installed: dict[str, Object]
+) -> None:
     assert installed["statefulsets/mongodb"]["spec"]["replicas"] == 1
     path = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/mongodb/scale"
     headers = {"Content-Type": "application/merge-patch+json"}
     api.http.patch(path, json={"spec": {"replicas": 3}}, headers=headers).raise_for_status()
     install(api, "--set", "mongodb.members=3,mongodb.oplogMB=300")
-    assert everything(api)["statefulsets/mongodb"]["spec"]["replicas"] == 3
+    assert release_objects(api)["statefulsets/mongodb"]["spec"]["replicas"] == 3
 
 
 @pytest.mark.usefixtures("installed")
-def test_secrets_outlive_the_release_and_are_found_again(api: ApiServer) -> None:
-    before = {n: one["data"] for n, one in everything(api).items() if n.startswith("secrets/")}
+def test_secrets_survive_uninstall_and_are_reused(api: ApiServer) -> None:
+    before = {n: obj["data"] for n, obj in release_objects(api).items() if n.startswith("secrets/")}
     run(api, "uninstall", "etn")
-    kept = {name for name in everything(api) if not name.endswith("kube-root-ca.crt")}
-    assert kept == set(before)
+    remaining = {name for name in release_objects(api) if not name.endswith("kube-root-ca.crt")}
+    assert remaining == set(before)
     install(api)
-    after = {n: one["data"] for n, one in everything(api).items() if n.startswith("secrets/")}
+    after = {n: obj["data"] for n, obj in release_objects(api).items() if n.startswith("secrets/")}
     assert after == before
 
 
 @pytest.mark.usefixtures("installed")
-def test_another_release_name_takes_up_what_was_left_behind(api: ApiServer) -> None:
-    before = {n: one["data"] for n, one in everything(api).items() if n.startswith("secrets/")}
+def test_release_with_new_name_reuses_existing_secrets(api: ApiServer) -> None:
+    before = {n: obj["data"] for n, obj in release_objects(api).items() if n.startswith("secrets/")}
     run(api, "uninstall", "etn")
     install(api, release="night")
     install(api, "--set", "portal.resources.limits.memory=258Mi", release="night")
-    now = everything(api)
-    assert {n: one["data"] for n, one in now.items() if n.startswith("secrets/")} == before
+    now = release_objects(api)
+    assert {n: obj["data"] for n, obj in now.items() if n.startswith("secrets/")} == before
     assert "eventonights/night" in now
     run(api, "uninstall", "night")
     install(api)
 
 
 @pytest.mark.usefixtures("installed")
-def test_a_secret_that_cannot_be_used_is_named(api: ApiServer) -> None:
+def test_install_with_incomplete_secret_reports_missing_key(api: ApiServer) -> None:
     run(api, "uninstall", "etn")
     path = f"/api/v1/namespaces/{NAMESPACE}/secrets"
     api.http.delete(f"{path}/rabbitmq-admin").raise_for_status()
     body = {"metadata": {"name": "rabbitmq-admin"}, "stringData": {"username": "admin"}}
     api.http.post(path, json=body).raise_for_status()
-    done = helm_of(api, "install", "etn", str(CHART), *helm.options("dev"))
-    assert "the Secret rabbitmq-admin is there and has no key password" in done.stderr
+    result = run_helm(api, "install", "etn", str(CHART), *helm.options("dev"))
+    assert "the Secret rabbitmq-admin exists but has no key password" in result.stderr
     api.http.delete(f"{path}/rabbitmq-admin").raise_for_status()
     install(api)
 
@@ -152,15 +154,15 @@ def test_a_secret_that_cannot_be_used_is_named(api: ApiServer) -> None:
 OPERATOR = CHART.parent / "eventonight-operator"
 
 
-def test_the_operator_goes_into_a_second_namespace_and_under_another_name(api: ApiServer) -> None:
-    """The definition is one for all: its first release keeps it, the others leave it alone."""
+def test_operator_releases_share_crd_and_can_transfer_ownership(api: ApiServer) -> None:
+    """The first operator release owns the CRD, and later releases do not modify it."""
     api.remove_crd()
     for name in ("one", "two"):
         body = {"metadata": {"name": name}}
         api.http.post("/api/v1/namespaces", json=body).raise_for_status()
-    done = [
-        helm_of(api, *words.split(), namespace=namespace)
-        for words, namespace in (
+    results = [
+        run_helm(api, *arguments.split(), namespace=namespace)
+        for arguments, namespace in (
             (f"install first {OPERATOR}", "one"),
             (f"install first {OPERATOR}", "two"),
             (f"upgrade first {OPERATOR}", "two"),
@@ -170,34 +172,34 @@ def test_the_operator_goes_into_a_second_namespace_and_under_another_name(api: A
             (f"upgrade other {OPERATOR}", "one"),
         )
     ]
-    assert [one.stderr for one in done if one.returncode] == []
-    assert "upgraded with release first of namespace one" in done[1].stdout
-    assert "is not this release's" not in done[3].stdout
-    taking_over(api, done[-1].stdout)
+    assert [result.stderr for result in results if result.returncode] == []
+    assert "upgraded with release first of namespace one" in results[1].stdout
+    assert "is not managed by this release" not in results[3].stdout
+    transfer_crd(api, results[-1].stdout)
     assert (
-        "is not this release's"
-        not in helm_of(api, "upgrade", "other", str(OPERATOR), namespace="one").stdout
+        "is not managed by this release"
+        not in run_helm(api, "upgrade", "other", str(OPERATOR), namespace="one").stdout
     )
-    marks = api.http.get(DEFINITION).json()["metadata"]["annotations"]
-    assert marks["meta.helm.sh/release-name"] == "other"
-    # Helm keeps it: with "one" and "two" gone, it is there for whoever comes next.
-    assert helm_of(api, "uninstall", "other", namespace="one").returncode == 0
-    assert api.http.get(DEFINITION).status_code == 200
+    annotations = api.http.get(CRD_PATH).json()["metadata"]["annotations"]
+    assert annotations["meta.helm.sh/release-name"] == "other"
+    # The CRD must survive the uninstall of the release that owns it.
+    assert run_helm(api, "uninstall", "other", namespace="one").returncode == 0
+    assert api.http.get(CRD_PATH).status_code == 200
 
 
-def taking_over(api: ApiServer, notes: str) -> None:
-    """Do what the notes say, word by word."""
+def transfer_crd(api: ApiServer, notes: str) -> None:
+    """Run the kubectl commands from the chart's notes that transfer CRD ownership."""
     lines = notes.replace("\\\n", " ").splitlines()
     for line in (
-        one.strip() for one in lines if one.strip().startswith("kubectl ") and "crd" in one
+        text.strip() for text in lines if text.strip().startswith("kubectl ") and "crd" in text
     ):
-        words = [api.kubectl, "--kubeconfig", str(api.kubeconfig), *line.split()[1:]]
-        subprocess.run(words, check=True, capture_output=True, timeout=60)
+        arguments = [api.kubectl, "--kubeconfig", str(api.kubeconfig), *line.split()[1:]]
+        subprocess.run(arguments, check=True, capture_output=True, timeout=60)
 
 
-def admitted(api: ApiServer, pod: Object) -> tuple[int, str]:
-    """Ask the API server's own Pod Security admission; nothing is made."""
-    # What a StatefulSet claims for its pods is not in their template.
+def submit_pod(api: ApiServer, pod: Object) -> tuple[int, str]:
+    """Submit a pod to Pod Security admission as a dry run. Return the status and body."""
+    # A StatefulSet's pod template does not include its volume claims, so add one.
     claimed = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     volumes = pod["spec"].get("volumes", [])
     body = {
@@ -210,17 +212,17 @@ def admitted(api: ApiServer, pod: Object) -> tuple[int, str]:
         },
     }
     path = f"/api/v1/namespaces/{NAMESPACE}/pods?dryRun=All&fieldValidation=Strict"
-    answer = api.http.post(path, json=body)
-    return answer.status_code, answer.text
+    response = api.http.post(path, json=body)
+    return response.status_code, response.text
 
 
 @pytest.mark.parametrize("profile", ["dev", "ha"])
-def test_every_pod_is_restricted(api: ApiServer, profile: str) -> None:
+def test_all_pods_pass_restricted_pod_security_admission(api: ApiServer, profile: str) -> None:
     extras: dict[str, Any] = {"cloudflared__enabled": True, "cloudflared__tokenSecret": "tunnel"}
     extras["redis__enabled"] = True
     tried = 0
     for name, pod in helm.pods(helm.render(profile, **extras)):
-        assert admitted(api, pod)[0] == 201, (name, admitted(api, pod))
+        assert submit_pod(api, pod)[0] == 201, (name, submit_pod(api, pod))
         tried += 1
     assert tried >= 9
 
@@ -232,39 +234,41 @@ LOOSER: list[tuple[str, Any]] = [
 ]
 
 
-@pytest.mark.parametrize(("key", "value"), LOOSER, ids=[one[0] for one in LOOSER])
-def test_a_looser_pod_is_refused(api: ApiServer, key: str, value: Any) -> None:
-    """The control: the admission that let the pods pass would not let these."""
+@pytest.mark.parametrize(("key", "value"), LOOSER, ids=[obj[0] for obj in LOOSER])
+def test_pod_with_weaker_security_context_is_rejected(api: ApiServer, key: str, value: Any) -> None:
+    """Negative control: Pod Security admission is really enforced in the test namespace."""
     _, pod = next(helm.pods(helm.render("dev")))
     looser = copy.deepcopy(pod)
     looser["spec"]["securityContext"][key] = value
-    status, said = admitted(api, looser)
-    assert status == 403, said
-    assert "restricted" in json.loads(said)["message"]
+    status, output = submit_pod(api, looser)
+    assert status == 403, output
+    assert "restricted" in json.loads(output)["message"]
 
 
 @pytest.mark.usefixtures("installed")
-def test_an_upgrade_changes_host_and_nodes_of_the_seed_and_the_services(api: ApiServer) -> None:
+def test_helm_upgrade_can_change_host_and_node_placement(api: ApiServer) -> None:
     install(api, "--set", "host=night.example,nodeSelector.pool=night,tolerations[0].key=night")
-    defaults = everything(api)["eventonights/etn"]["spec"]["defaults"]
+    defaults = release_objects(api)["eventonights/etn"]["spec"]["defaults"]
     assert defaults["nodeSelector"] == {"pool": "night"}
-    assert [one["key"] for one in defaults["tolerations"]] == ["night"]
+    assert [obj["key"] for obj in defaults["tolerations"]] == ["night"]
 
 
 @pytest.mark.usefixtures("installed")
-def test_an_upgrade_takes_no_nodes_from_the_broker(api: ApiServer) -> None:
+def test_helm_upgrade_rejects_rabbitmq_scale_down(api: ApiServer) -> None:
     install(api, "--set", "rabbitmq.nodes=3")
-    refused = helm_of(api, "upgrade", "etn", str(CHART), *helm.options("dev"))
+    rejected = run_helm(api, "upgrade", "etn", str(CHART), *helm.options("dev"))
     path = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/rabbitmq/scale"
     headers = {"Content-Type": "application/merge-patch+json"}
     api.http.patch(path, json={"spec": {"replicas": 1}}, headers=headers).raise_for_status()
-    assert "rabbitmq.nodes: expected at least the 3" in refused.stderr
+    assert "rabbitmq.nodes: expected at least the 3" in rejected.stderr
     install(api)
 
 
 @pytest.mark.usefixtures("installed")
 @pytest.mark.parametrize("command", ["install", "upgrade"])
-def test_no_node_with_a_volume_is_taken_from_the_broker(api: ApiServer, command: str) -> None:
+def test_chart_rejects_fewer_rabbitmq_nodes_than_existing_volumes(
+    api: ApiServer, command: str
+) -> None:
     if command == "install":
         run(api, "uninstall", "etn")
     path = f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims"
@@ -272,18 +276,18 @@ def test_no_node_with_a_volume_is_taken_from_the_broker(api: ApiServer, command:
     api.http.post(
         path, json={"metadata": {"name": "data-rabbitmq-1"}, "spec": spec}
     ).raise_for_status()
-    refused = helm_of(api, command, "etn", str(CHART), *helm.options("dev"))
+    rejected = run_helm(api, command, "etn", str(CHART), *helm.options("dev"))
     api.http.delete(f"{path}/data-rabbitmq-1").raise_for_status()
-    # No controller runs here that would let it go.
+    # The test API server has no controller to remove the claim's finalizer.
     headers = {"Content-Type": "application/merge-patch+json"}
     api.http.patch(
         f"{path}/data-rabbitmq-1", json={"metadata": {"finalizers": []}}, headers=headers
     )
-    assert "the volume data-rabbitmq-1 is there" in refused.stderr
+    assert "the volume data-rabbitmq-1 exists" in rejected.stderr
     install(api)
 
 
-def test_another_minor_release_of_keycloak_starts_only_after_the_old_one_stopped(
+def test_keycloak_minor_upgrade_requires_scaling_to_zero_first(
     api: ApiServer, installed: dict[str, Object]
 ) -> None:
     def stop() -> None:
@@ -294,10 +298,10 @@ def test_another_minor_release_of_keycloak_starts_only_after_the_old_one_stopped
     (container,) = installed["deployments/keycloak"]["spec"]["template"]["spec"]["containers"]
     install(api, "--set", f"images.keycloak={container['image'].rpartition('.')[0]}.99")
     newer = "--set", "images.keycloak=registry.example:5000/keycloak:99.1.0"
-    refused = helm_of(api, "upgrade", "etn", str(CHART), *helm.options("dev"), *newer)
-    assert "cannot run beside 99.1" in refused.stderr
+    rejected = run_helm(api, "upgrade", "etn", str(CHART), *helm.options("dev"), *newer)
+    assert "cannot run beside 99.1" in rejected.stderr
     stop()
     install(api, *newer)
-    replicas = everything(api)["deployments/keycloak"]["spec"]["replicas"]
+    replicas = release_objects(api)["deployments/keycloak"]["spec"]["replicas"]
     stop()
     assert replicas == 1

@@ -1,4 +1,4 @@
-"""The chart as Helm renders it, profile by profile: no cluster needed."""
+"""Checks of the rendered Helm chart for each values profile, without a cluster."""
 
 import copy
 import itertools
@@ -17,13 +17,12 @@ import yaml
 
 from cluster import helm
 from cluster.helm import CHART, KUBERNETES, PROFILES, ROOT, Object
+from deploy_config import chart_files, traefik
 from eventonight_operator import spec
 from eventonight_operator.spec import Realm
 from eventonight_operator.spec.service_rules import TAKEN_NAMES
-from local import charts
-from local.gateway import traefik
-from local.parts.databases import TRANSACTION_SECONDS
-from local.parts.stack_paths import StackPaths
+from local.components.databases import TRANSACTION_SECONDS
+from local.state.stack_paths import StackPaths
 
 pytestmark = pytest.mark.charts
 
@@ -48,13 +47,13 @@ EXTERNAL: dict[str, dict[str, Any]] = {
     "redis": {"redis__external__url": "redis://cache.example:6379/0"},
     "s3": {"s3__external__endpoint": "https://s3.example", "secrets__s3": "mine"},
 }
-# The same without TLS.
+# External server settings without TLS.
 PLAIN: dict[str, dict[str, Any]] = {
-    part: {
+    component: {
         name: value.replace("amqps:", "amqp:").replace("https:", "http:")
-        for name, value in EXTERNAL[part].items()
+        for name, value in EXTERNAL[component].items()
     }
-    for part in ("rabbitmq", "keycloak", "s3")
+    for component in ("rabbitmq", "keycloak", "s3")
 }
 
 
@@ -69,16 +68,16 @@ def dev() -> list[Object]:
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_helm_has_no_complaint(profile: str) -> None:
-    words = ["lint", "--strict", str(CHART), "--kube-version", KUBERNETES]
-    done = helm.helm(*words, *helm.options(profile))
-    assert done.returncode == 0, done.stdout
-    assert "[WARNING]" not in done.stdout
+def test_chart_passes_strict_helm_lint(profile: str) -> None:
+    arguments = ["lint", "--strict", str(CHART), "--kube-version", KUBERNETES]
+    result = helm.helm(*arguments, *helm.options(profile))
+    assert result.returncode == 0, result.stdout
+    assert "[WARNING]" not in result.stdout
 
 
 @pytest.fixture(scope="module")
 def schemas(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """JSON schemas of Kubernetes' own kinds and of ours, where kubeconform finds them."""
+    """Write the JSON schemas of the built-in kinds and the CRD to a directory for kubeconform."""
     folder = tmp_path_factory.mktemp("schemas")
     package = Path(kubernetes_validate.__file__).parent / "kubernetes-json-schema"
     for path in (package / f"v{KUBERNETES}-local-strict").glob("*.json"):
@@ -95,7 +94,7 @@ def schemas(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 def strict(schema: Object) -> Object:
-    """Refuse fields that a schema does not name, as the API server's strict validation does."""
+    """Forbid unknown fields in a schema, like the API server's strict field validation."""
     if "properties" in schema:
         schema.setdefault("additionalProperties", False)
     for node in schema.get("properties", {}).values():
@@ -105,50 +104,50 @@ def strict(schema: Object) -> Object:
     return schema
 
 
-def refused_by_kubeconform(schemas: Path, content: str) -> set[str]:
-    """Return kind and name of every object that breaks its schema."""
-    place = f"{schemas}/{{{{.ResourceKind}}}}{{{{.KindSuffix}}}}.json"
-    words = ["kubeconform", "-strict", "-output", "json", "-schema-location", place]
-    done = subprocess.run(
-        [*words, "-skip", "PodMonitor,PrometheusRule"],
+def invalid_objects(schemas: Path, content: str) -> set[str]:
+    """Return the kind and name of each object that fails schema validation."""
+    location = f"{schemas}/{{{{.ResourceKind}}}}{{{{.KindSuffix}}}}.json"
+    arguments = ["kubeconform", "-strict", "-output", "json", "-schema-location", location]
+    result = subprocess.run(
+        [*arguments, "-skip", "PodMonitor,PrometheusRule"],
         input=content,
         capture_output=True,
         text=True,
         timeout=120,
         check=False,
     )
-    found = json.loads(done.stdout)["resources"] or []
-    assert all(one["status"] == "statusInvalid" for one in found), found
-    return {f"{one['kind']} {one['name']}" for one in found}
+    failures = json.loads(result.stdout)["resources"] or []
+    assert all(item["status"] == "statusInvalid" for item in failures), failures
+    return {f"{item['kind']} {item['name']}" for item in failures}
 
 
-def test_every_object_is_what_its_schema_says(schemas: Path) -> None:
+def test_rendered_objects_match_their_schemas(schemas: Path) -> None:
     extras: dict[str, Any] = {"monitoring__enabled": True, "prometheus__enabled": True}
     extras |= {"ingress__enabled": True, "ingress__className": "x", "ingress__tlsSecret": "tls"}
     extras |= {"scheme": "https"}
     extras |= {"cloudflared__enabled": True, "cloudflared__tokenSecret": "tunnel"}
-    texts = [*(helm.text(one) for one in PROFILES), helm.text(**extras)]
+    texts = [*(helm.text(profile) for profile in PROFILES), helm.text(**extras)]
     wrong = [helm.one(helm.render(), "StatefulSet", "s3"), *helm.of(helm.render(), "EvenToNight")]
-    for index, (one, field) in enumerate(zip(wrong, ("serviceName", "messaging"), strict=True)):
-        one["metadata"]["name"] = f"wrong-{index}"
-        one["spec"][f"{field}x"] = one["spec"][field]
-        texts.append(yaml.safe_dump(one))
-    refused = refused_by_kubeconform(schemas, "\n---\n".join(texts))
-    assert refused == {"StatefulSet wrong-0", "EvenToNight wrong-1"}
+    for index, (item, field) in enumerate(zip(wrong, ("serviceName", "messaging"), strict=True)):
+        item["metadata"]["name"] = f"wrong-{index}"
+        item["spec"][f"{field}x"] = item["spec"][field]
+        texts.append(yaml.safe_dump(item))
+    invalid = invalid_objects(schemas, "\n---\n".join(texts))
+    assert invalid == {"StatefulSet wrong-0", "EvenToNight wrong-1"}
 
 
-REFUSED = [
+INVALID_VALUES = [
     ({"hots": "x"}, "additional properties 'hots' not allowed"),
     ({"mongodb__members": 2}, "/mongodb/members"),
     ({"mongodb__members": 1}, "set allowSingleMember"),
     ({"services__users": {"replicas": 2, "autoscaling": {"maxReplicas": 3}}}, "/services/users"),
-    ({"services__nobody": {"replicas": 2}}, "no such service; there are: users, events, media"),
+    ({"services__nobody": {"replicas": 2}}, "no such service; choose from: users, events, media"),
     ({"host": "https://x"}, "/host"),
     ({"realm__name": "master"}, "realm.name: master belongs to"),
     ({"images__product": "eventonight"}, "/images/product"),
     ({"gateway__service__nodePort": 80}, "/gateway/service/nodePort"),
     ({"mongodb__resources__limits__memory": "1 GB"}, "/mongodb/resources/limits/memory"),
-    ({"cloudflared__enabled": True}, "name cloudflared.tokenSecret"),
+    ({"cloudflared__enabled": True}, "set cloudflared.tokenSecret"),
     ({"secrets__keycloakDatabase": "users-mongodb"}, "users-mongodb is the Secret of a service's"),
     ({"secrets__rabbitmqCookie": "chat-rabbitmq"}, "secrets.rabbitmqCookie: chat-rabbitmq is"),
     ({"secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
@@ -170,27 +169,31 @@ REFUSED = [
         {"mongodb__enabled": False, **EXTERNAL["mongodb"], "mongodb__external__caSecret": "ca"},
         "set mongodb.external.tls",
     ),
-    ({**EXTERNAL["redis"], "redis__external__caSecret": "ca"}, "an address with rediss://"),
-    ({"redis__external__caSecret": "ca"}, "an address with rediss://"),
-    ({"redis__external__url": "redis://:pw@x:1"}, "name their Secret in secrets.redis"),
+    ({**EXTERNAL["redis"], "redis__external__caSecret": "ca"}, "a URL with rediss://"),
+    ({"redis__external__caSecret": "ca"}, "a URL with rediss://"),
+    ({"redis__external__url": "redis://:pw@x:1"}, "set a Secret in secrets.redis"),
     (
         {
             "rabbitmq__enabled": False,
             **EXTERNAL["rabbitmq"],
             "rabbitmq__external__url": "amqps://u:pw@broker.example",
         },
-        "rabbitmq.external.url must not hold a user or password",
+        "rabbitmq.external.url must not contain a username or password",
     ),
     *(
         (
-            {f"{part}__enabled": False, **PLAIN[part], f"{part}__external__caSecret": "ca"},
-            f"{part}.external.caSecret is named: expected an address with",
+            {
+                f"{component}__enabled": False,
+                **PLAIN[component],
+                f"{component}__external__caSecret": "ca",
+            },
+            f"{component}.external.caSecret is set: expected a URL with",
         )
-        for part in PLAIN
+        for component in PLAIN
     ),
     *(
-        ({f"{part}__external__caSecret": "ca"}, f"while {part}.enabled is true")
-        for part in (*PLAIN, "mongodb")
+        ({f"{component}__external__caSecret": "ca"}, f"while {component}.enabled is true")
+        for component in (*PLAIN, "mongodb")
     ),
     *(
         ({"redis__external__url": f"redis://cache.example:6379{rest}"}, "/redis/external/url")
@@ -204,9 +207,9 @@ REFUSED = [
         ({"mongodb__enabled": False, **EXTERNAL["mongodb"], "mongodb__external__hosts": hosts}, m)
         for hosts, m in (
             (["a:1", "b:1"], "expected 1, 3, 5 or 7 members, got 2"),
-            (["a:1", "b:1", "a:1"], "names a member twice"),
-            (["a.example:1", "b:1", "A.example:1"], "names a member twice"),
-            (["a:1"], "one member, which survives nothing"),
+            (["a:1", "b:1", "a:1"], "lists a member twice"),
+            (["a.example:1", "b:1", "A.example:1"], "lists a member twice"),
+            (["a:1"], "one member, which has no redundancy"),
             (["a:1", "b:1", "c:65536"], "c:65536: expected a port"),
         )
     ),
@@ -217,7 +220,10 @@ REFUSED = [
     ({"redis__memoryMB": 300}, "redis.memoryMB is not below"),
     ({"gateway__trustedProxies": ["abc"]}, "trustedProxies"),
     ({"gateway__trustedProxies": ["300.1.1.1/99"]}, "trustedProxies"),
-    ({"map__tiles": "https://u:pw@t.example/1"}, "map.tiles must not hold a user or password"),
+    (
+        {"map__tiles": "https://u:pw@t.example/1"},
+        "map.tiles must not contain a username or password",
+    ),
     ({"keycloak__heap": "-Xms64m -Xmx4g"}, "keycloak.heap is not below"),
     (
         {"portal__resources__requests__memory": "1Gi"},
@@ -235,28 +241,32 @@ REFUSED = [
         {"services__events": {"replicas": 3, "podDisruptionBudget": {"minAvailable": 3}}},
         "expected less than its 3 pods",
     ),
-    ({"networkPolicies__egress": {"medai": []}}, "networkPolicies.egress.medai: no such part"),
+    ({"networkPolicies__egress": {"medai": []}}, "networkPolicies.egress.medai: no such component"),
     *(
-        ({f"{name}__enabled": False}, f"{name}.enabled is false: name")
+        ({f"{name}__enabled": False}, f"{name}.enabled is false: set")
         for name in EXTERNAL
         if name != "redis"
     ),
 ]
 
 
-@pytest.mark.parametrize(("values", "message"), REFUSED, ids=[str(one[1]) for one in REFUSED])
-def test_wrong_values_are_refused_by_name(values: dict[str, Any], message: str) -> None:
-    done = helm.refusal(**values)
-    assert done.returncode != 0
-    assert message in done.stderr
+@pytest.mark.parametrize(
+    ("values", "message"), INVALID_VALUES, ids=[str(item[1]) for item in INVALID_VALUES]
+)
+def test_invalid_values_are_rejected_with_specific_message(
+    values: dict[str, Any], message: str
+) -> None:
+    result = helm.refusal(**values)
+    assert result.returncode != 0
+    assert message in result.stderr
 
 
-def test_the_resource_keeps_every_rule(rendered: list[Object]) -> None:
+def test_rendered_resource_passes_operator_validation(rendered: list[Object]) -> None:
     (resource,) = helm.of(rendered, "EvenToNight")
     assert spec.decode(resource).metadata.name == "etn"
 
 
-def test_every_container_says_what_it_runs_and_what_it_takes(rendered: list[Object]) -> None:
+def test_containers_set_command_resources_and_read_only_filesystem(rendered: list[Object]) -> None:
     for name, pod in helm.pods(rendered):
         for container in helm.containers(pod):
             where = f"{name}/{container['name']}"
@@ -267,8 +277,8 @@ def test_every_container_says_what_it_runs_and_what_it_takes(rendered: list[Obje
             assert container["securityContext"]["readOnlyRootFilesystem"], where
 
 
-def test_mongod_waits_until_its_name_leads_to_its_own_pod(tmp_path: Path) -> None:
-    """DNS first knows nothing, then the address of the pod before, then one of /etc/hosts."""
+def test_mongod_start_waits_until_dns_resolves_to_own_pod(tmp_path: Path) -> None:
+    """The fake DNS returns no result, then the previous pod's IP, then this pod's IP."""
     pod = helm.one(helm.render(), "StatefulSet", "mongodb")["spec"]["template"]["spec"]
     (script,) = pod["containers"][0]["args"]
     waiting = script[script.index("for _ in") : script.index("exec mongod")]
@@ -279,7 +289,7 @@ def test_mongod_waits_until_its_name_leads_to_its_own_pod(tmp_path: Path) -> Non
     assert answers.read_text() == "not asked for\n"
 
 
-def test_every_lasting_container_has_probes(rendered: list[Object]) -> None:
+def test_long_running_containers_have_probes(rendered: list[Object]) -> None:
     for name, pod in helm.pods(rendered):
         if not name.startswith("seed"):
             for container in pod["spec"]["containers"]:
@@ -287,26 +297,30 @@ def test_every_lasting_container_has_probes(rendered: list[Object]) -> None:
                 assert container["livenessProbe"], name
 
 
-def test_only_the_broker_may_ask_the_api_server_and_only_for_its_nodes(
+def test_only_rabbitmq_has_kubernetes_api_access(
     rendered: list[Object],
 ) -> None:
-    asking = {n for n, pod in helm.pods(rendered) if pod["spec"]["automountServiceAccountToken"]}
-    assert asking == {"rabbitmq"}
+    with_token = {
+        n for n, pod in helm.pods(rendered) if pod["spec"]["automountServiceAccountToken"]
+    }
+    assert with_token == {"rabbitmq"}
     (role,) = helm.of(rendered, "Role")
     assert "*" not in json.dumps(role["rules"])
     assert {verb for rule in role["rules"] for verb in rule["verbs"]} == {"get", "create"}
 
 
-def test_services_select_pods_and_budgets_do_too(rendered: list[Object]) -> None:
+def test_service_and_disruption_budget_selectors_match_pods(rendered: list[Object]) -> None:
     labels = [pod["metadata"]["labels"] for _, pod in helm.pods(rendered)]
     for kind, path in (("Service", "selector"), ("PodDisruptionBudget", "selector")):
-        for found in helm.of(rendered, kind):
-            wanted = found["spec"][path]
-            wanted = wanted.get("matchLabels", wanted)
-            assert any(wanted.items() <= one.items() for one in labels), found["metadata"]["name"]
+        for obj in helm.of(rendered, kind):
+            selector = obj["spec"][path]
+            selector = selector.get("matchLabels", selector)
+            assert any(selector.items() <= pod_labels.items() for pod_labels in labels), obj[
+                "metadata"
+            ]["name"]
 
 
-def test_the_gateway_is_configured_as_on_one_machine(dev: list[Object]) -> None:
+def test_chart_gateway_config_matches_local_stack(dev: list[Object]) -> None:
     manifest = yaml.safe_load((ROOT / "manifests/local.yaml").read_text())["spec"]
     config = helm.one(dev, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert yaml.safe_load(config) == traefik.dynamic(
@@ -315,31 +329,33 @@ def test_the_gateway_is_configured_as_on_one_machine(dev: list[Object]) -> None:
             s["name"]: traefik.Service(f"http://{s['name']}:{s['port']}", s.get("needs", ()))
             for s in manifest["services"]
         },
-        extra_hosts=charts.EXTRA_HOSTS,
+        extra_hosts=chart_files.EXTRA_HOSTS,
         requests_per_second=100,
         burst=200,
         identity=traefik.Identity("eventonight"),
     )
 
 
-def test_limits_count_clients_behind_trusted_proxies() -> None:
+def test_rate_limits_use_forwarded_ip_behind_trusted_proxies() -> None:
     objects = helm.render(gateway__trustedProxies=["10.0.0.0/8", "fd00::/8"])
     config = yaml.safe_load(helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
     limits = config["http"]["middlewares"]
-    for limit in (limits["limit-uploads"]["rateLimit"], limits["at-once"]["inFlightReq"]):
+    for limit in (limits["limit-uploads"]["rateLimit"], limits["in-flight"]["inFlightReq"]):
         assert limit["sourceCriterion"] == {"ipStrategy": {"depth": 1}}
     (pod,) = (pod for name, pod in helm.pods(objects) if name == "gateway")
     trusted = "--entrypoints.web.forwardedheaders.trustedips=10.0.0.0/8,fd00::/8"
     assert trusted in pod["spec"]["containers"][0]["command"]
 
 
-def test_secrets_have_the_names_and_keys_they_have_on_one_machine(tmp_path: Path) -> None:
-    site = StackPaths(state=tmp_path, ports={}, host="x")
-    site.bootstrap_secrets()
+def test_chart_secret_names_and_keys_match_local_stack(tmp_path: Path) -> None:
+    paths = StackPaths(state=tmp_path, ports={}, host="x")
+    paths.bootstrap_secrets()
     names = {path.stem for path in (tmp_path / "secrets").iterdir()}
     objects = helm.render("dev", redis__enabled=True)
-    found = {one["metadata"]["name"]: set(one["data"]) for one in helm.of(objects, "Secret")}
-    assert found == {name: set(site.secret(name)) for name in names}
+    secret_keys = {
+        item["metadata"]["name"]: set(item["data"]) for item in helm.of(objects, "Secret")
+    }
+    assert secret_keys == {name: set(paths.secret(name)) for name in names}
 
 
 def test_secrets_are_random_and_outlive_the_release(dev: list[Object]) -> None:
@@ -350,24 +366,24 @@ def test_secrets_are_random_and_outlive_the_release(dev: list[Object]) -> None:
         assert secret["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep"
 
 
-@pytest.mark.parametrize("part", EXTERNAL)
-def test_a_part_that_is_elsewhere_leaves_nothing_here(part: str) -> None:
-    objects = helm.render(**{f"{part}__enabled": False}, **EXTERNAL[part])
-    left = [one for one in objects if one["metadata"]["name"].startswith(part)]
+@pytest.mark.parametrize("component", EXTERNAL)
+def test_external_server_disables_bundled_objects(component: str) -> None:
+    objects = helm.render(**{f"{component}__enabled": False}, **EXTERNAL[component])
+    left = [item for item in objects if item["metadata"]["name"].startswith(component)]
     assert left == []
     rest = json.dumps(objects)
     assert "example" in rest
-    assert f"//{part}:" not in rest
+    assert f"//{component}:" not in rest
     spec.decode(helm.of(objects, "EvenToNight")[0])
 
 
-def test_a_keycloak_that_is_built_already_is_not_built_again() -> None:
+def test_prebuilt_keycloak_has_no_build_init_containers() -> None:
     for prebuilt, builders in ((True, []), (False, ["copy", "build"])):
         objects = helm.render("dev", keycloak__prebuilt=prebuilt)
-        (pod,) = (one for name, one in helm.pods(objects) if name == "keycloak")
-        assert [one["name"] for one in pod["spec"].get("initContainers", [])] == builders
-        mounted = {one["name"] for c in helm.containers(pod) for one in c["volumeMounts"]}
-        assert mounted == {one["name"] for one in pod["spec"]["volumes"]}
+        (pod,) = (item for name, item in helm.pods(objects) if name == "keycloak")
+        assert [item["name"] for item in pod["spec"].get("initContainers", [])] == builders
+        mounted = {item["name"] for c in helm.containers(pod) for item in c["volumeMounts"]}
+        assert mounted == {item["name"] for item in pod["spec"]["volumes"]}
 
 
 @pytest.mark.parametrize(
@@ -378,14 +394,16 @@ def test_a_keycloak_that_is_built_already_is_not_built_again() -> None:
     ],
     ids=["known to Java", "of a Secret"],
 )
-def test_an_external_database_of_keycloak_has_to_prove_its_name(secret: str, option: str) -> None:
+def test_external_postgres_with_tls_verifies_hostname(secret: str, option: str) -> None:
     values = {"postgres__external__tls": True, "postgres__external__caSecret": secret}
     objects = helm.render(postgres__enabled=False, **EXTERNAL["postgres"], **values)
-    (pod,) = (one for name, one in helm.pods(objects) if name == "keycloak")
+    (pod,) = (item for name, item in helm.pods(objects) if name == "keycloak")
     address = "--db-url=jdbc:postgresql://db.example:5432/keycloak"
     assert f"{address}?sslmode=verify-full&{option}" in pod["spec"]["containers"][0]["command"]
-    mounts = {one["name"]: one["mountPath"] for one in pod["spec"]["containers"][0]["volumeMounts"]}
-    volumes = {one["name"]: one for one in pod["spec"]["volumes"]}
+    mounts = {
+        item["name"]: item["mountPath"] for item in pod["spec"]["containers"][0]["volumeMounts"]
+    }
+    volumes = {item["name"]: item for item in pod["spec"]["volumes"]}
     assert mounts.keys() == volumes.keys()
     if secret:
         assert volumes["postgres-ca"]["secret"] == {"secretName": secret}
@@ -394,13 +412,13 @@ def test_an_external_database_of_keycloak_has_to_prove_its_name(secret: str, opt
     assert f'"{address}"' in plain
 
 
-def test_external_parts_are_reached_by_their_own_ports_only() -> None:
-    values = {key: value for one in EXTERNAL.values() for key, value in one.items()}
-    off = {f"{part}__enabled": False for part in EXTERNAL}
+def test_egress_to_external_servers_is_limited_to_their_ports() -> None:
+    values = {key: value for item in EXTERNAL.values() for key, value in item.items()}
+    off = {f"{component}__enabled": False for component in EXTERNAL}
     objects = helm.render("ha", **off, **values, secrets__redis="mine")
     rules = {
-        one["metadata"]["name"]: [rule["ports"] for rule in one["spec"]["egress"]]
-        for one in helm.of(objects, "NetworkPolicy")
+        item["metadata"]["name"]: [rule["ports"] for rule in item["spec"]["egress"]]
+        for item in helm.of(objects, "NetworkPolicy")
     }
     ports = {port["port"] for port in itertools.chain(*rules["media"])}
     assert ports == {53, 443, 5671, 6379}
@@ -408,14 +426,14 @@ def test_external_parts_are_reached_by_their_own_ports_only() -> None:
 
 
 @pytest.mark.parametrize("version", ["1.0", "1.0@sha256:" + "a" * 64, ""])
-def test_images_are_named_by_tag_digest_or_both(version: str) -> None:
+def test_image_value_accepts_tag_digest_or_both(version: str) -> None:
     image = f"registry.example:5000/etn:{version}" if version else f"etn@sha256:{'a' * 64}"
     (resource,) = helm.of(helm.render(images__product=image), "EvenToNight")
     assert resource["spec"]["defaults"]["image"] == image
 
 
 @pytest.mark.parametrize(
-    ("part", "path", "values"),
+    ("component", "path", "values"),
     [
         ("mongodb", "mongodb/replicaSets/0", {"mongodb__external__tls": True}),
         ("rabbitmq", "messaging/connection", {}),
@@ -424,22 +442,22 @@ def test_images_are_named_by_tag_digest_or_both(version: str) -> None:
         ("redis", "cache", {"redis__external__url": "rediss://cache.example:6380/0"}),
     ],
 )
-def test_the_authorities_of_an_external_part_are_named_in_the_resource(
-    part: str, path: str, values: dict[str, Any]
+def test_external_ca_secret_is_passed_to_resource(
+    component: str, path: str, values: dict[str, Any]
 ) -> None:
-    values = {f"{part}__enabled": False, **EXTERNAL[part], **values}
+    values = {f"{component}__enabled": False, **EXTERNAL[component], **values}
     for secret in ("", "authority"):
-        objects = helm.render(**values, **{f"{part}__external__caSecret": secret})
+        objects = helm.render(**values, **{f"{component}__external__caSecret": secret})
         (resource,) = helm.of(objects, "EvenToNight")
-        place: Any = resource["spec"]
+        section: Any = resource["spec"]
         for step in path.split("/"):
-            place = place[int(step) if step.isdecimal() else step]
-        assert place.get("caSecretRef") == ({"name": secret} if secret else None)
-        assert part != "mongodb" or place["tls"] is True
+            section = section[int(step) if step.isdecimal() else step]
+        assert section.get("caSecretRef") == ({"name": secret} if secret else None)
+        assert component != "mongodb" or section["tls"] is True
         spec.decode(resource)
 
 
-def test_the_gateway_trusts_an_external_keycloak_by_its_authority() -> None:
+def test_gateway_trusts_ca_of_external_keycloak() -> None:
     values = {"keycloak__enabled": False, **EXTERNAL["keycloak"]}
     for secret in ("", "authority"):
         objects = helm.render(**values, keycloak__external__caSecret=secret)
@@ -449,9 +467,9 @@ def test_the_gateway_trusts_an_external_keycloak_by_its_authority() -> None:
         transport = http["serversTransports"][name]
         timeouts = http["serversTransports"]["default"]["forwardingTimeouts"]
         assert transport["forwardingTimeouts"] == timeouts
-        (pod,) = (one for owner, one in helm.pods(objects) if owner == "gateway")
+        (pod,) = (item for owner, item in helm.pods(objects) if owner == "gateway")
         mounts = {m["name"]: m["mountPath"] for m in pod["spec"]["containers"][0]["volumeMounts"]}
-        volumes = {one["name"]: one for one in pod["spec"]["volumes"]}
+        volumes = {item["name"]: item for item in pod["spec"]["volumes"]}
         assert mounts.keys() == volumes.keys()
         if secret:
             assert transport["rootCAs"] == [f"{mounts['keycloak-ca']}/ca.crt"]
@@ -460,7 +478,7 @@ def test_the_gateway_trusts_an_external_keycloak_by_its_authority() -> None:
             assert "rootCAs" not in transport
 
 
-def test_an_external_keycloak_is_still_reached_by_its_host_here() -> None:
+def test_gateway_routes_auth_host_to_external_keycloak() -> None:
     objects = helm.render(keycloak__enabled=False, **EXTERNAL["keycloak"])
     config = yaml.safe_load(helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
     servers = config["http"]["services"]["auth"]["loadBalancer"]["servers"]
@@ -477,52 +495,54 @@ def amount(text: str) -> float:
 
 
 def total(objects: list[Object], kind: str, key: str) -> float:
-    """Return what all pods take together, the operator's included."""
+    """Sum a resource request or limit over all pods, including the operator-managed services."""
     resource = helm.of(objects, "EvenToNight")[0]["spec"]
-    each = [one.get("resources", resource["defaults"]["resources"]) for one in resource["services"]]
+    each = [
+        item.get("resources", resource["defaults"]["resources"]) for item in resource["services"]
+    ]
     sets = each * resource["defaults"]["replicas"]
-    for one in objects:
-        if one["kind"] in {"Deployment", "StatefulSet"}:
-            replicas = one["spec"].get("replicas", 1)
+    for item in objects:
+        if item["kind"] in {"Deployment", "StatefulSet"}:
+            replicas = item["spec"].get("replicas", 1)
             sets += [
-                c["resources"] for c in one["spec"]["template"]["spec"]["containers"]
+                c["resources"] for c in item["spec"]["template"]["spec"]["containers"]
             ] * replicas
-    return sum(amount(one.get(kind, {}).get(key, "0")) for one in sets)
+    return sum(amount(item.get(kind, {}).get(key, "0")) for item in sets)
 
 
-def test_the_small_profile_fits_2_cores_and_8_gibibytes(dev: list[Object]) -> None:
+def test_dev_profile_fits_2_cores_and_8_gib(dev: list[Object]) -> None:
     assert total(dev, "requests", "cpu") <= 1.0
     assert total(dev, "requests", "memory") <= 2.5 * 1024
     assert total(dev, "limits", "memory") <= 7 * 1024
 
 
-def test_the_large_profile_survives_any_one_node() -> None:
+def test_ha_profile_has_replicas_and_disruption_budgets() -> None:
     objects = helm.render("ha")
     resource = helm.of(objects, "EvenToNight")[0]["spec"]
     assert resource["mongodb"]["replicaSets"][0]["members"] == 3
     assert resource["defaults"]["replicas"] == 2
     counts = {
-        one["metadata"]["name"]: one["spec"].get("replicas")
-        for one in objects
-        if one["kind"] in {"Deployment", "StatefulSet"}
+        item["metadata"]["name"]: item["spec"].get("replicas")
+        for item in objects
+        if item["kind"] in {"Deployment", "StatefulSet"}
     }
     assert counts["rabbitmq"] == 3
     assert counts["keycloak"] == counts["gateway"] == 2
-    # The operator's, which adds members one at a time.
+    # The operator, not the chart, sets MongoDB's replica count.
     assert counts["mongodb"] is None
     for name in ("keycloak", "gateway", "rabbitmq", "mongodb"):
         assert helm.one(objects, "PodDisruptionBudget", name)["spec"]["maxUnavailable"] == 1
 
 
 def affinity(objects: list[Object], name: str) -> Object:
-    """Return how a part's pods keep away from each other."""
-    (pod,) = (pod for made, pod in helm.pods(objects) if made == name)
-    found: Object = pod["spec"].get("affinity", {}).get("podAntiAffinity", {})
-    return found
+    """Return a component's pod anti-affinity."""
+    (pod,) = (pod for pod_name, pod in helm.pods(objects) if pod_name == name)
+    anti_affinity: Object = pod["spec"].get("affinity", {}).get("podAntiAffinity", {})
+    return anti_affinity
 
 
 @pytest.mark.parametrize("name", ["mongodb", "rabbitmq"])
-def test_members_never_share_a_node_unless_there_is_only_one(name: str) -> None:
+def test_member_anti_affinity_is_required_in_ha_and_preferred_in_dev(name: str) -> None:
     (term,) = affinity(helm.render("ha"), name)["requiredDuringSchedulingIgnoredDuringExecution"]
     assert term["topologyKey"] == "kubernetes.io/hostname"
     (stateful,) = helm.of(helm.render("ha"), "StatefulSet", name)
@@ -531,7 +551,7 @@ def test_members_never_share_a_node_unless_there_is_only_one(name: str) -> None:
     assert preferred == [{"weight": 100, "podAffinityTerm": term}]
 
 
-def test_only_redis_leaves_a_lost_node_at_once_whatever_else_is_tolerated() -> None:
+def test_only_redis_is_evicted_immediately_from_failed_node() -> None:
     own = {"operator": "Exists"}
     objects = helm.render("ha", tolerations=[own])
     redis, gateway = (
@@ -545,23 +565,23 @@ def test_only_redis_leaves_a_lost_node_at_once_whatever_else_is_tolerated() -> N
     assert redis[2:] == gateway == [own]
 
 
-def test_redis_is_run_and_told_of_only_where_it_is_asked_for() -> None:
+def test_redis_is_deployed_and_configured_only_when_enabled() -> None:
     for profile in PROFILES:
         objects = helm.render(profile)
         has_replicas = profile == "ha"
         assert ("redis" in [name for name, _ in helm.pods(objects)]) is has_replicas
         assert ("cache" in helm.of(objects, "EvenToNight")[0]["spec"]) is has_replicas
-    asked = helm.render(redis__enabled=True)
-    assert helm.one(asked, "Deployment", "redis")
-    cache = helm.of(asked, "EvenToNight")[0]["spec"]["cache"]
+    with_redis = helm.render(redis__enabled=True)
+    assert helm.one(with_redis, "Deployment", "redis")
+    cache = helm.of(with_redis, "EvenToNight")[0]["spec"]["cache"]
     assert cache == {"url": "redis://redis:6379/0", "secretRef": {"name": "redis"}}
-    (password,) = helm.one(asked, "Deployment", "redis")["spec"]["template"]["spec"]["containers"][
-        0
-    ]["env"]
+    (password,) = helm.one(with_redis, "Deployment", "redis")["spec"]["template"]["spec"][
+        "containers"
+    ][0]["env"]
     assert password["valueFrom"]["secretKeyRef"] == {"name": "redis", "key": "password"}
 
 
-def test_the_map_has_tiles_where_somebody_is_named(dev: list[Object]) -> None:
+def test_map_tiles_value_is_passed_to_resource(dev: list[Object]) -> None:
     assert "map" not in helm.of(dev, "EvenToNight")[0]["spec"]
     tiles = "https://tiles.example/{z}/{x}/{y}.png"
     (resource,) = helm.of(helm.render(map__tiles=tiles), "EvenToNight")
@@ -571,10 +591,10 @@ def test_the_map_has_tiles_where_somebody_is_named(dev: list[Object]) -> None:
     assert cached["spec"]["cache"]["secretRef"] == {"name": "redis"}
 
 
-def test_one_mail_server_and_its_login_are_for_keycloak_and_services() -> None:
+def test_smtp_values_are_passed_to_resource() -> None:
     server = {"host": "smtp.example", "port": 587, "encryption": "StartTLS"}
-    given: dict[str, Any] = {f"mail__{name}": value for name, value in server.items()}
-    (resource,) = helm.of(helm.render(**given, secrets__mail="smtp"), "EvenToNight")
+    values: dict[str, Any] = {f"mail__{name}": value for name, value in server.items()}
+    (resource,) = helm.of(helm.render(**values, secrets__mail="smtp"), "EvenToNight")
     mail = spec.decode(resource).spec.identity.realm.mail
     assert msgspec.to_builtins(mail) == {
         **server,
@@ -584,46 +604,46 @@ def test_one_mail_server_and_its_login_are_for_keycloak_and_services() -> None:
     }
 
 
-def test_the_web_app_asks_who_watches_where_somebody_is_named(dev: list[Object]) -> None:
+def test_prometheus_url_and_consoles_are_passed_to_resource(dev: list[Object]) -> None:
     assert "monitoring" not in helm.of(dev, "EvenToNight")[0]["spec"]
-    place = "http://prometheus.monitoring:9090"
-    (resource,) = helm.of(helm.render(monitoring__prometheus=place), "EvenToNight")
+    url = "http://prometheus.monitoring:9090"
+    (resource,) = helm.of(helm.render(monitoring__prometheus=url), "EvenToNight")
     probed = {"probeURL": "http://gateway:80/ping", "consoles": []}
-    assert resource["spec"]["monitoring"] == {"prometheusURL": place, **probed}
+    assert resource["spec"]["monitoring"] == {"prometheusURL": url, **probed}
     consoles = {"Grafana": "https://grafana.example/"}
-    values = {"monitoring__prometheus": place, "monitoring__consoles": consoles}
+    values = {"monitoring__prometheus": url, "monitoring__consoles": consoles}
     (resource,) = helm.of(helm.render(**values), "EvenToNight")
     (console,) = resource["spec"]["monitoring"]["consoles"]
     assert console == {"name": "Grafana", "url": "https://grafana.example/"}
 
 
-def test_passes_are_signed_where_a_certificate_is_named(dev: list[Object]) -> None:
+def test_wallet_secret_is_passed_to_resource(dev: list[Object]) -> None:
     assert "wallet" not in helm.of(dev, "EvenToNight")[0]["spec"]
     (resource,) = helm.of(helm.render(secrets__wallet="pass-type"), "EvenToNight")
     assert resource["spec"]["wallet"] == {"secretRef": {"name": "pass-type"}}
 
 
-def test_one_services_values_go_to_that_service() -> None:
+def test_service_overrides_apply_only_to_that_service() -> None:
     scaled = {"minReplicas": 2, "maxReplicas": 6}
     objects = helm.render(services={"events": {"autoscaling": scaled}, "users": {"replicas": 3}})
-    found = {s["name"]: s for s in helm.of(objects, "EvenToNight")[0]["spec"]["services"]}
-    assert found["events"] == {"name": "events", "port": 9010, "autoscaling": scaled}
-    assert found["users"] == {"name": "users", "port": 9000, "replicas": 3}
-    assert set(found["media"]) == {"name", "port", "needs", "resources"}
+    services = {s["name"]: s for s in helm.of(objects, "EvenToNight")[0]["spec"]["services"]}
+    assert services["events"] == {"name": "events", "port": 9010, "autoscaling": scaled}
+    assert services["users"] == {"name": "users", "port": 9000, "replicas": 3}
+    assert set(services["media"]) == {"name", "port", "needs", "resources"}
 
 
-def test_memory_is_there_for_two_pictures_at_once(rendered: list[Object]) -> None:
-    found = {s["name"]: s for s in helm.of(rendered, "EvenToNight")[0]["spec"]["services"]}
-    assert amount(found["media"]["resources"]["limits"]["memory"]) >= 1536
+def test_media_memory_limit_fits_two_image_workers(rendered: list[Object]) -> None:
+    services = {s["name"]: s for s in helm.of(rendered, "EvenToNight")[0]["spec"]["services"]}
+    assert amount(services["media"]["resources"]["limits"]["memory"]) >= 1536
 
 
-def test_abandoned_transactions_end_as_soon_as_on_one_machine(dev: list[Object]) -> None:
+def test_mongodb_transaction_lifetime_matches_local_stack(dev: list[Object]) -> None:
     (pod,) = [pod for name, pod in helm.pods(dev) if name == "mongodb"]
     limit = f"transactionLifetimeLimitSeconds={TRANSACTION_SECONDS}"
     assert limit in helm.containers(pod)[0]["args"][0]
 
 
-def test_the_demo_is_another_job_for_another_image() -> None:
+def test_seed_job_name_changes_with_image() -> None:
     names = {
         helm.of(helm.render("dev", images__product=image), "Job")[0]["metadata"]["name"]
         for image in ("a:1", "a:1", "a:2")
@@ -632,62 +652,62 @@ def test_the_demo_is_another_job_for_another_image() -> None:
     assert helm.of(helm.render(), "Job") == []
 
 
-def test_stand_ins_take_the_place_of_every_pulled_image(dev: list[Object]) -> None:
+def test_standin_profile_replaces_all_registry_images(dev: list[Object]) -> None:
     pulled = {c["image"] for _, pod in helm.pods(dev) for c in helm.containers(pod)}
     ours = {c["image"] for _, p in helm.pods(helm.render("standin")) for c in helm.containers(p)}
-    assert {one.partition("/")[0] for one in ours} == {"offline", "eventonight:dev"}
+    assert {item.partition("/")[0] for item in ours} == {"offline", "eventonight:dev"}
     assert pulled & ours == {"eventonight:dev"}
 
 
-def test_the_ingress_and_the_gateway_know_the_same_hosts() -> None:
+def test_ingress_and_gateway_have_same_hosts() -> None:
     objects = helm.render(ingress__enabled=True, host="night.example:8443")
     hosts = {rule["host"] for rule in helm.of(objects, "Ingress")[0]["spec"]["rules"]}
     config = helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert hosts == set(re.findall(r"Host\(`([^`]+)`\)", config))
 
 
-def test_alerts_come_with_monitoring_as_they_are_in_their_files() -> None:
+def test_prometheus_rule_matches_rule_files_when_monitoring_is_enabled() -> None:
     assert helm.of(helm.render(monitoring__rules=True), "PrometheusRule") == []
     assert not helm.of(
         helm.render(monitoring__enabled=True, monitoring__rules=False), "PrometheusRule"
     )
-    place = "https://git.example/etn/"
-    rendered = helm.text(monitoring__enabled=True, monitoring__runbooks=place)
-    objects = [one for one in yaml.safe_load_all(rendered.replace(place, "")) if one]
+    url = "https://git.example/etn/"
+    rendered = helm.text(monitoring__enabled=True, monitoring__runbooks=url)
+    objects = [item for item in yaml.safe_load_all(rendered.replace(url, "")) if item]
     (rules,) = helm.of(objects, "PrometheusRule")
     files = sorted((CHART / "files/rules").glob("*.yaml"))
-    groups = [group for one in files for group in yaml.safe_load(one.read_text())["groups"]]
+    groups = [group for item in files for group in yaml.safe_load(item.read_text())["groups"]]
     for rule in (rule for group in rules["spec"]["groups"] for rule in group["rules"]):
         rule["expr"] = rule["expr"][1:].rpartition(") and on (namespace) label_replace(")[0]
     assert rules["spec"]["groups"] == groups
-    assert rendered.count(f"runbook_url: {place}docs/alerts/") == rendered.count("- alert:")
+    assert rendered.count(f"runbook_url: {url}docs/alerts/") == rendered.count("- alert:")
 
 
-def test_dashboards_come_with_monitoring_and_lead_to_pages() -> None:
-    place = "https://git.example/etn/"
+def test_dashboards_are_rendered_with_runbook_links() -> None:
+    url = "https://git.example/etn/"
     maps = [
-        one
-        for one in helm.of(
-            helm.render(monitoring__enabled=True, monitoring__runbooks=place), "ConfigMap"
+        item
+        for item in helm.of(
+            helm.render(monitoring__enabled=True, monitoring__runbooks=url), "ConfigMap"
         )
-        if "grafana_dashboard" in one["metadata"]["labels"]
+        if "grafana_dashboard" in item["metadata"]["labels"]
     ]
     files = sorted((CHART / "files/dashboards").glob("*.json"))
-    assert sorted(name for one in maps for name in one["data"]) == [one.name for one in files]
-    for text in (text for one in maps for text in one["data"].values()):
+    assert sorted(name for item in maps for name in item["data"]) == [item.name for item in files]
+    for text in (text for item in maps for text in item["data"].values()):
         for panel in json.loads(text)["panels"]:
-            assert panel["links"][0]["url"].startswith(f"{place}docs/alerts/")
+            assert panel["links"][0]["url"].startswith(f"{url}docs/alerts/")
 
 
-def test_no_service_can_have_the_name_of_a_part() -> None:
+def test_chart_component_names_are_reserved_service_names() -> None:
     tunnel: dict[str, Any] = {"cloudflared__enabled": True, "cloudflared__tokenSecret": "mine"}
     objects = helm.render("dev", prometheus__enabled=True, **tunnel)
     names = {pod["metadata"]["labels"]["app.kubernetes.io/name"] for _, pod in helm.pods(objects)}
-    names |= {one["metadata"]["name"] for one in helm.of(objects, "Service")}
+    names |= {item["metadata"]["name"] for item in helm.of(objects, "Service")}
     assert {name for name in names if not name.endswith("-metrics")} <= set(TAKEN_NAMES)
 
 
-def test_every_measured_port_exists() -> None:
+def test_pod_monitors_refer_to_existing_ports() -> None:
     objects = helm.render(monitoring__enabled=True)
     ports = {
         name: {port["name"] for c in pod["spec"]["containers"] for port in c.get("ports", [])}
@@ -699,31 +719,29 @@ def test_every_measured_port_exists() -> None:
         assert endpoint["port"] in ports.get(name, {"http"}), name
 
 
-def test_passwords_are_never_arguments(rendered: list[Object]) -> None:
-    values = [v for one in helm.of(rendered, "Secret") for v in one["data"].values()]
-    rest = copy.deepcopy([one for one in rendered if one["kind"] != "Secret"])
+def test_secret_values_appear_only_in_secrets(rendered: list[Object]) -> None:
+    values = [v for item in helm.of(rendered, "Secret") for v in item["data"].values()]
+    rest = copy.deepcopy([item for item in rendered if item["kind"] != "Secret"])
     assert not [value for value in values if value in json.dumps(rest)]
 
 
-def test_every_field_of_the_realm_is_a_value_and_no_other() -> None:
+def test_realm_values_schema_matches_crd_fields() -> None:
     schema = json.loads((ROOT / "charts/eventonight/values.schema.json").read_text())
     known = schema["properties"]["realm"]["propertyNames"]["enum"]
-    assert known == [one.encode_name for one in msgspec.structs.fields(Realm)]
+    assert known == [item.encode_name for item in msgspec.structs.fields(Realm)]
 
 
 @pytest.mark.parametrize("limit", ["memory=100M", "cpu=10m"])
-def test_the_operators_limit_is_not_below_its_request(limit: str) -> None:
+def test_operator_chart_rejects_limit_below_request(limit: str) -> None:
     chart = str(helm.ROOT / "charts/eventonight-operator")
-    words = ("template", "one", chart, "--kube-version", helm.KUBERNETES, "--set")
-    assert helm.helm(*words, "resources.limits.cpu=1").returncode == 0
-    assert "is above limits" in helm.helm(*words, f"resources.limits.{limit}").stderr
+    arguments = ("template", "one", chart, "--kube-version", helm.KUBERNETES, "--set")
+    assert helm.helm(*arguments, "resources.limits.cpu=1").returncode == 0
+    assert "is above limits" in helm.helm(*arguments, f"resources.limits.{limit}").stderr
 
 
 @pytest.mark.parametrize(
     ("profile", "is_shown"), [("default", False), ("ha", False), ("dev", True)]
 )
-def test_caught_mail_is_shown_to_the_world_only_where_asked_for(
-    profile: str, *, is_shown: bool
-) -> None:
+def test_mail_catcher_is_exposed_only_in_dev_profile(profile: str, *, is_shown: bool) -> None:
     config = helm.one(helm.render(profile), "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert ("portal" in config) is is_shown

@@ -1,4 +1,4 @@
-"""Who may talk to whom, worked out from the rendered NetworkPolicies as a cluster would."""
+"""Evaluate the rendered NetworkPolicies and compare the result with the expected connections."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -21,16 +21,16 @@ CONTEXTS = {
 }
 PRODUCT = {**CONTEXTS, "frontend": 9070}
 OUTSIDE = "outside"
-STRANGER = "stranger"
+UNRELATED_POD = "stranger"
 PORTS = {
     *PRODUCT.values(),
     *(53, 443, 1025, 4318, 4369, 5432, 5672, 6379, 6443, 7800, 8000, 8079, 8080, 8082, 8090, 8333),
     *(8888, 9000, 9090, 9093, 9327, 9333, 15672, 15692, 25672, 27017, 57800),
 }
 
-# The whole list: whatever is not here must not be possible.
-WANTED = {
-    *((anybody, "gateway", 8000) for anybody in (OUTSIDE, STRANGER, "operator", "monitoring")),
+# All allowed connections as (source, target, port). Any other connection must be blocked.
+EXPECTED_FLOWS = {
+    *((source, "gateway", 8000) for source in (OUTSIDE, UNRELATED_POD, "operator", "monitoring")),
     ("seed", "gateway", 8000),
     *(("gateway", name, port) for name, port in PRODUCT.items()),
     ("gateway", "keycloak", 8080),
@@ -82,13 +82,13 @@ WANTED = {
     ("monitoring", "keycloak", 9000),
     ("monitoring", "s3", 9327),
 }
-# Pods that no policy of this chart holds back.
-FREE = {OUTSIDE, STRANGER, "operator", "monitoring"}
+# Pods that no NetworkPolicy of this chart selects.
+UNRESTRICTED = {OUTSIDE, UNRELATED_POD, "operator", "monitoring"}
 
 
 @dataclass(frozen=True)
 class Pod:
-    """What a policy can know of a pod."""
+    """The pod attributes that a NetworkPolicy can select on."""
 
     name: str
     labels: tuple[tuple[str, str], ...]
@@ -101,21 +101,21 @@ def pod(name: str, namespace: str = helm.NAMESPACE, **labels: str) -> Pod:
     )
 
 
-def population(objects: list[Object]) -> list[Pod]:
-    """Return the chart's pods, the operator's and the services', and some that are nobody's."""
-    found = [
+def all_pods(objects: list[Object]) -> list[Pod]:
+    """Return the chart's pods, the services, the operator and some unrelated pods."""
+    pods = [
         Pod(name.partition("-")[0] if name.startswith("seed") else name, labels_of(template))
         for name, template in helm.pods(objects)
     ]
-    part = {"app.kubernetes.io/part-of": "eventonight"}
-    found += [
-        Pod(name, tuple({"app.kubernetes.io/name": name, **part}.items())) for name in PRODUCT
+    part_of = {"app.kubernetes.io/part-of": "eventonight"}
+    pods += [
+        Pod(name, tuple({"app.kubernetes.io/name": name, **part_of}.items())) for name in PRODUCT
     ]
     operator = (("app.kubernetes.io/name", "eventonight-operator"),)
     return [
-        *found,
+        *pods,
         Pod("operator", operator),
-        Pod(STRANGER, ()),
+        Pod(UNRELATED_POD, ()),
         Pod(OUTSIDE, (), "elsewhere"),
         Pod("monitoring", (), "monitoring"),
     ]
@@ -126,47 +126,49 @@ def labels_of(template: Object) -> tuple[tuple[str, str], ...]:
 
 
 class Policies:
-    """The semantics of NetworkPolicy: what a policy selects is closed but for what one allows."""
+    """A model of NetworkPolicy: a selected pod accepts only the traffic that a rule allows."""
 
     def __init__(self, objects: list[Object]) -> None:
-        self._all = [one["spec"] for one in helm.of(objects, "NetworkPolicy")]
+        self._all = [policy["spec"] for policy in helm.of(objects, "NetworkPolicy")]
 
     def allow(self, source: Pod, target: Pod, port: int) -> bool:
         return self._side("Egress", source, target, port) and self._side(
             "Ingress", target, source, port
         )
 
-    def _side(self, direction: str, held: Pod, peer: Pod, port: int) -> bool:
-        holding = [
-            one
-            for one in self._all
-            if direction in one["policyTypes"]
-            and held.namespace == helm.NAMESPACE
-            and selects(one["podSelector"], dict(held.labels))
+    def _side(self, direction: str, subject: Pod, peer: Pod, port: int) -> bool:
+        applicable = [
+            policy
+            for policy in self._all
+            if direction in policy["policyTypes"]
+            and subject.namespace == helm.NAMESPACE
+            and selects(policy["podSelector"], dict(subject.labels))
         ]
         key, peers = ("egress", "to") if direction == "Egress" else ("ingress", "from")
-        return not holding or any(
-            matches(rule, peers, peer, port) for one in holding for rule in one.get(key) or []
+        return not applicable or any(
+            matches(rule, peers, peer, port)
+            for policy in applicable
+            for rule in policy.get(key) or []
         )
 
 
 def matches(rule: Object, peers: str, peer: Pod, port: int) -> bool:
     ports = rule.get("ports")
-    if ports and not any(one["port"] == port and one["protocol"] == "TCP" for one in ports):
+    if ports and not any(item["port"] == port and item["protocol"] == "TCP" for item in ports):
         return False
-    return peers not in rule or any(is_peer(one, peer) for one in rule[peers])
+    return peers not in rule or any(is_peer(item, peer) for item in rule[peers])
 
 
-def is_peer(wanted: Object, peer: Pod) -> bool:
-    assert wanted.keys() <= {"podSelector", "namespaceSelector"}
-    if "namespaceSelector" in wanted:
+def is_peer(selector: Object, peer: Pod) -> bool:
+    assert selector.keys() <= {"podSelector", "namespaceSelector"}
+    if "namespaceSelector" in selector:
         if not selects(
-            wanted["namespaceSelector"], {"kubernetes.io/metadata.name": peer.namespace}
+            selector["namespaceSelector"], {"kubernetes.io/metadata.name": peer.namespace}
         ):
             return False
     elif peer.namespace != helm.NAMESPACE:
         return False
-    return selects(wanted.get("podSelector", {}), dict(peer.labels))
+    return selects(selector.get("podSelector", {}), dict(peer.labels))
 
 
 def selects(selector: dict[str, Any], labels: dict[str, str]) -> bool:
@@ -174,101 +176,107 @@ def selects(selector: dict[str, Any], labels: dict[str, str]) -> bool:
     return bool(selector.get("matchLabels", {}).items() <= labels.items())
 
 
-def possible(objects: list[Object]) -> set[tuple[str, str, int]]:
-    """Return every connection that is possible with at least one closed end."""
+def allowed_flows(objects: list[Object]) -> set[tuple[str, str, int]]:
+    """Return all allowed connections in which at least one pod is subject to a policy."""
     policies = Policies(objects)
-    everybody = population(objects)
+    pods = all_pods(objects)
     return {
         (source.name, target.name, port)
-        for source in everybody
-        for target in everybody
+        for source in pods
+        for target in pods
         for port in PORTS
-        if not (source.name in FREE and target.name in FREE)
+        if not (source.name in UNRESTRICTED and target.name in UNRESTRICTED)
         and policies.allow(source, target, port)
     }
 
 
 def with_dns(flows: set[tuple[str, str, int]], names: set[str]) -> set[tuple[str, str, int]]:
-    return flows | {(name, place, 53) for name in names for place in FREE}
+    return flows | {(name, destination, 53) for name in names for destination in UNRESTRICTED}
 
 
-def test_exactly_the_wanted_connections_are_possible() -> None:
+def test_network_policies_allow_exactly_the_expected_connections() -> None:
     objects = helm.render("dev")
-    names = {one.name for one in population(objects)} - FREE
-    # To the outside by port is to anybody who is not closed, wherever they are.
-    wanted = {flow for flow in WANTED if flow[1] != OUTSIDE}
-    wanted |= {(a, place, p) for a, b, p in WANTED if b == OUTSIDE for place in FREE}
-    assert possible(objects) == with_dns(wanted, names)
+    names = {item.name for item in all_pods(objects)} - UNRESTRICTED
+    # An egress rule with only a port allows every destination that has no ingress policy.
+    expected = {flow for flow in EXPECTED_FLOWS if flow[1] != OUTSIDE}
+    expected |= {
+        (a, destination, p)
+        for a, b, p in EXPECTED_FLOWS
+        if b == OUTSIDE
+        for destination in UNRESTRICTED
+    }
+    assert allowed_flows(objects) == with_dns(expected, names)
 
 
-def test_without_policies_everything_is_possible() -> None:
-    """The control of the test before: the model itself closes nothing."""
+def test_disabled_network_policies_block_nothing() -> None:
+    """Negative control: the NetworkPolicy model blocks nothing by itself."""
     objects = helm.render("dev", networkPolicies__enabled=False)
-    assert ("media", "mongodb", 27017) in possible(objects)
-    assert (STRANGER, "postgres", 5432) in possible(objects)
+    assert ("media", "mongodb", 27017) in allowed_flows(objects)
+    assert (UNRELATED_POD, "postgres", 5432) in allowed_flows(objects)
 
 
 @pytest.mark.parametrize("index", range(3))
-def test_a_policy_that_is_missing_is_noticed(index: int) -> None:
-    """Another control: each policy closes something that nothing else does."""
+def test_removing_any_network_policy_allows_more_connections(index: int) -> None:
     objects = helm.render("dev")
-    before = possible(objects)
+    before = allowed_flows(objects)
     policies = helm.of(objects, "NetworkPolicy")
     for gone in policies[index::3]:
-        assert possible([one for one in objects if one is not gone]) > before
+        assert allowed_flows([item for item in objects if item is not gone]) > before
 
 
-def test_only_who_has_a_database_reaches_the_databases() -> None:
-    reached = {a for a, b, p in possible(helm.render("ha")) if (b, p) == ("mongodb", 27017)}
+def test_mongodb_is_reachable_only_by_its_clients() -> None:
+    reached = {a for a, b, p in allowed_flows(helm.render("ha")) if (b, p) == ("mongodb", 27017)}
     stored = {"users", "events", "interactions", "chat", "ticketing", "notifications"}
     assert reached == {*stored, "operator", "mongodb"}
 
 
-def test_members_of_a_keycloak_cluster_find_each_other() -> None:
-    assert ("keycloak", "keycloak", 7800) in possible(helm.render("ha"))
-    assert ("keycloak", "keycloak", 7800) not in possible(helm.render("dev"))
+def test_keycloak_cluster_port_is_open_only_with_several_replicas() -> None:
+    assert ("keycloak", "keycloak", 7800) in allowed_flows(helm.render("ha"))
+    assert ("keycloak", "keycloak", 7800) not in allowed_flows(helm.render("dev"))
 
 
-def test_parts_elsewhere_can_be_reached() -> None:
+def test_external_mongodb_is_reachable_only_by_its_clients() -> None:
     hosts = ["a.example:27017", "b.example:27017", "c.example:27017"]
     objects = helm.render(
         "dev", mongodb__enabled=False, mongodb__external__hosts=hosts, secrets__mongodbAdmin="mine"
     )
-    assert ("users", OUTSIDE, 27017) in possible(objects)
-    assert ("media", OUTSIDE, 27017) not in possible(objects)
+    assert ("users", OUTSIDE, 27017) in allowed_flows(objects)
+    assert ("media", OUTSIDE, 27017) not in allowed_flows(objects)
 
 
-def test_mail_goes_to_its_server() -> None:
+def test_smtp_host_replaces_mail_catcher_in_egress_rules() -> None:
     objects = helm.render("dev", mail__host="smtp.example", mail__port=25672)
-    found = possible(objects)
-    assert ("keycloak", OUTSIDE, 25672) in found
-    assert ("keycloak", "portal", 1025) not in found
+    flows = allowed_flows(objects)
+    assert ("keycloak", OUTSIDE, 25672) in flows
+    assert ("keycloak", "portal", 1025) not in flows
 
 
-def test_only_the_web_app_reaches_prometheus() -> None:
+def test_only_frontend_can_reach_external_prometheus() -> None:
     objects = helm.render("dev", monitoring__prometheus="http://prometheus.monitoring:8888")
-    assert {a for a, b, p in possible(objects) if (b, p) == ("monitoring", 8888)} == {"frontend"}
+    assert {a for a, b, p in allowed_flows(objects) if (b, p) == ("monitoring", 8888)} == {
+        "frontend"
+    }
 
 
-def test_only_pods_whose_sockets_or_holds_count_are_read_by_the_operator() -> None:
+def test_operator_can_reach_only_services_scaled_by_pod_metrics() -> None:
     services = {
         name: {"autoscaling": {"maxReplicas": 3, "metrics": [{"name": metric}]}}
         for name, metric in (("notifications", "sockets"), ("interactions", "queueDepth"))
     }
-    before = possible(helm.render("dev"))
-    found = possible(helm.render("dev", services=services))
-    assert found - before == {("operator", "notifications", 9060)}
+    before = allowed_flows(helm.render("dev"))
+    flows = allowed_flows(helm.render("dev", services=services))
+    assert flows - before == {("operator", "notifications", 9060)}
 
 
-def test_further_ways_out_are_added() -> None:
+def test_custom_egress_rule_applies_only_to_its_component() -> None:
     rule = {"ports": [{"port": 443, "protocol": "TCP"}]}
     objects = helm.render("dev", networkPolicies__egress={"media": [rule]})
-    assert ("media", OUTSIDE, 443) in possible(objects)
-    assert ("users", OUTSIDE, 443) not in possible(objects)
+    assert ("media", OUTSIDE, 443) in allowed_flows(objects)
+    assert ("users", OUTSIDE, 443) not in allowed_flows(objects)
 
 
 @pytest.mark.parametrize(
-    ("values", "place"),
+    ("values", "destination"),
     [
         ({"redis__enabled": True}, ("redis", 6379)),
         ({"redis__external__url": "rediss://cache.example:6443/0"}, (OUTSIDE, 6443)),
@@ -276,9 +284,9 @@ def test_further_ways_out_are_added() -> None:
     ],
     ids=["ours", "elsewhere", "elsewhere, usual port"],
 )
-def test_every_service_that_is_told_of_redis_reaches_it(
-    values: dict[str, Any], place: tuple[str, int]
+def test_all_services_can_reach_configured_redis(
+    values: dict[str, Any], destination: tuple[str, int]
 ) -> None:
-    before = possible(helm.render("dev"))
-    found = possible(helm.render("dev", **values))
-    assert {a for a, b, p in found - before if (b, p) == place} == set(PRODUCT)
+    before = allowed_flows(helm.render("dev"))
+    flows = allowed_flows(helm.render("dev", **values))
+    assert {a for a, b, p in flows - before if (b, p) == destination} == set(PRODUCT)

@@ -1,4 +1,4 @@
-"""The manifest of one machine, with parts left out."""
+"""Loading the local stack's manifest with fields omitted."""
 
 import functools
 import operator
@@ -19,12 +19,12 @@ def without(field: str, folder: Path) -> configuration.StackConfig:
 
 
 @pytest.mark.parametrize("field", ["cache", "identity.realm", "identity.realm.mail"])
-def test_what_is_optional_can_be_left_out(field: str, tmp_path: Path) -> None:
+def test_manifest_without_optional_field_loads(field: str, tmp_path: Path) -> None:
     spec = without(field, tmp_path).resource.spec
     assert None in {spec.cache, spec.identity.realm.mail}
 
 
 @pytest.mark.parametrize("field", ["objectStore", "messaging.connection"])
-def test_what_is_required_and_left_out_is_named(field: str, tmp_path: Path) -> None:
+def test_manifest_without_required_field_reports_field_name(field: str, tmp_path: Path) -> None:
     with pytest.raises(ValueError, match=field.rpartition(".")[2]):
         without(field, tmp_path)

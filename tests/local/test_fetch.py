@@ -1,4 +1,4 @@
-"""Programs are fetched once, however many commands want them at the same moment."""
+"""Downloading and installing the server programs of the local stack."""
 
 import fcntl
 import re
@@ -15,7 +15,7 @@ from local import fetch
 from local.configuration import ROOT
 
 
-def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
+def test_concurrent_fetches_download_only_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     begun = Event()
@@ -24,7 +24,7 @@ def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
 
     def fetch_keycloak() -> None:
         begun.set()
-        assert waiting.wait(10), "the second did not say that it waits"
+        assert waiting.wait(10), "the second fetch did not report waiting"
         fetch.keycloak_home().mkdir()
         fetched.append(fetch.KEYCLOAK)
 
@@ -42,7 +42,7 @@ def test_of_two_that_fetch_at_once_the_second_waits_and_finds_all_there(
     assert fetched == [fetch.KEYCLOAK]
 
 
-def test_conda_forge_is_asked_where_micromamba_is_and_no_program_is_yet(
+def test_fetch_uses_conda_forge_only_with_micromamba_and_empty_cache(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
@@ -55,12 +55,12 @@ def test_conda_forge_is_asked_where_micromamba_is_and_no_program_is_yet(
     assert "mongod" not in str(fetch.missing())
 
 
-def test_every_package_of_conda_forge_is_pinned_by_its_digest() -> None:
+def test_conda_packages_are_pinned_by_digest() -> None:
     for line in fetch.CONDA_LOCK.read_text().splitlines():
         assert re.fullmatch(r"[\w-]+=[\w.]+=\w+\[sha256=[0-9a-f]{64}]", line)
 
 
-def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_path: Path) -> None:
+def test_second_make_up_waits_for_first_before_installing(tmp_path: Path) -> None:
     command = ["make", "--no-print-directory", "up"]
     with Path(shutil.copy(ROOT / "Makefile", tmp_path)).open() as first:
         fcntl.flock(first, fcntl.LOCK_EX)
@@ -69,13 +69,13 @@ def test_a_second_make_up_installs_and_builds_nothing_while_the_first_does(tmp_p
         )
         with pytest.raises(subprocess.TimeoutExpired):
             second.wait(1)
-    said, complaint = second.communicate(timeout=30)
-    assert said.startswith("It is starting already")
-    # Only now it finds that there is nothing to install from in this folder.
-    assert "requirements/dev.lock" in complaint
+    output, stderr = second.communicate(timeout=30)
+    assert output.startswith("It is starting already")
+    # After the lock is released, make fails because the directory has no lock file to install.
+    assert "requirements/dev.lock" in stderr
 
 
-def test_the_policy_that_a_killed_installation_leaves_forbids_no_daemon(tmp_path: Path) -> None:
+def test_policy_rc_file_left_by_killed_install_does_not_block_daemons(tmp_path: Path) -> None:
     policy = tmp_path / "policy-rc.d"
     program = f"""
 import os, pathlib, subprocess

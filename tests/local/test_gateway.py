@@ -1,4 +1,4 @@
-"""The gateway as it is started here: what it lets through, and from when on."""
+"""Routing, access control and startup of the Traefik gateway."""
 
 import contextlib
 import http.client
@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 
 import routes
+from deploy_config import traefik
 from local import fetch
 from local.configuration import ROOT
-from local.gateway import traefik
 from services.kit.http.server import HEADER_MILLISECONDS
 
 HOST = "gateway.test"
@@ -26,7 +26,7 @@ START_SECONDS = 60.0
 
 
 class Upstream(BaseHTTPRequestHandler):
-    """Answers every request with its path."""
+    """A fake backend that echoes the request path."""
 
     def do_GET(self) -> None:
         body = self.path.encode()
@@ -39,7 +39,7 @@ class Upstream(BaseHTTPRequestHandler):
         self.do_GET()
 
     def do_PUT(self) -> None:
-        self.rfile.read()  # until the gateway gives up
+        self.rfile.read()  # Blocks until the gateway closes the connection.
 
     def log_message(self, *_: object) -> None:
         return
@@ -63,8 +63,8 @@ class Gateway:
     def __init__(
         self, folder: Path, upstream: str, *, pages: str = "", identity_admin: bool = False
     ) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as found:
-            self.port: int = found.getsockname()[1]
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            self.port: int = listener.getsockname()[1]
         document = traefik.dynamic(
             hosts=[HOST, ALIAS],
             services=dict.fromkeys(("users", "events", "media"), traefik.Service(upstream))
@@ -80,31 +80,31 @@ class Gateway:
     @contextlib.contextmanager
     def running(self, *, guarded: bool = True) -> Iterator[None]:
         address = f"127.0.0.1:{self.port}"
-        starter = [sys.executable, "-m", "local.gateway.listening", traefik.ENTRY_POINT, address]
-        words = [
+        starter = [sys.executable, "-m", "local.socket_activation", traefik.ENTRY_POINT, address]
+        arguments = [
             *([*starter, traefik.READY_PATH] if guarded else []),
             str(fetch.program("traefik")),
             f"--providers.file.filename={self._file}",
             *traefik.static_arguments(listen=address),
         ]
-        with subprocess.Popen(words, cwd=ROOT, stdout=subprocess.DEVNULL) as process:
+        with subprocess.Popen(arguments, cwd=ROOT, stdout=subprocess.DEVNULL) as process:
             try:
                 yield
             finally:
                 process.kill()
 
     def get(self, path: str, host: str = HOST) -> tuple[int, str]:
-        """Return status and body; the path goes out as it is."""
+        """Send a GET without normalizing the path, and return the status and body."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
         with contextlib.closing(connection):
             connection.putrequest("GET", path, skip_host=True)
             connection.putheader("Host", host)
             connection.endheaders()
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode()
+            response = connection.getresponse()
+            return response.status, response.read().decode()
 
     def post(self, path: str, host: str) -> int:
-        """Return the status of an empty form."""
+        """Send an empty POST and return the status."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
         with contextlib.closing(connection):
             connection.request("POST", path, headers={"Host": host})
@@ -118,54 +118,53 @@ class Gateway:
             return connection.getresponse().headers[name]
 
     def statuses_until(self, status: int) -> set[int]:
-        """Ask without pause from the start until a status comes; return the others that came."""
+        """Poll the gateway until it returns `status`, and return the other statuses seen."""
         deadline = time.monotonic() + START_SECONDS
         seen = set[int]()
         while time.monotonic() < deadline:
             with contextlib.suppress(OSError):
-                found, _ = self.get("/api/users/health")
-                if found == status:
+                actual, _ = self.get("/api/users/health")
+                if actual == status:
                     return seen
-                seen.add(found)
-        raise AssertionError(f"{status} never came, but {seen}")
+                seen.add(actual)
+        raise AssertionError(f"expected status {status}, got only {seen}")
 
 
 @pytest.mark.system
 @pytest.mark.parametrize("time_", range(3))
-def test_no_route_is_answered_before_all_are_loaded(
+def test_gateway_accepts_no_requests_before_routes_are_loaded(
     tmp_path: Path, upstream: str, time_: int
 ) -> None:
-    one = Gateway(tmp_path, upstream)
-    with one.running():
-        assert one.statuses_until(200) == set(), time_
+    gateway = Gateway(tmp_path, upstream)
+    with gateway.running():
+        assert gateway.statuses_until(200) == set(), time_
 
 
 @pytest.mark.system
-def test_traefik_by_itself_answers_before_its_routes_are_loaded(
+def test_traefik_without_socket_filter_returns_404_during_startup(
     tmp_path: Path, upstream: str
 ) -> None:
-    """The control: without the closed socket the same questions meet a 404."""
-    one = Gateway(tmp_path, upstream)
-    with one.running(guarded=False):
-        assert one.statuses_until(200) == {404}
+    gateway = Gateway(tmp_path, upstream)
+    with gateway.running(guarded=False):
+        assert gateway.statuses_until(200) == {404}
 
 
 @pytest.fixture(scope="module")
-def closed(tmp_path_factory: pytest.TempPathFactory, upstream: str) -> Iterator[Gateway]:
-    one = Gateway(tmp_path_factory.mktemp("closed"), upstream)
-    with one.running():
-        one.statuses_until(200)
-        yield one
+def default_gateway(tmp_path_factory: pytest.TempPathFactory, upstream: str) -> Iterator[Gateway]:
+    gateway = Gateway(tmp_path_factory.mktemp("closed"), upstream)
+    with gateway.running():
+        gateway.statuses_until(200)
+        yield gateway
 
 
 @pytest.mark.system
-def test_no_response_of_the_gateway_has_its_type_guessed(tmp_path: Path, upstream: str) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as found:
-        away = f"http://127.0.0.1:{found.getsockname()[1]}"
-    for address, status in ((upstream, 200), (away, 502)):
-        one = Gateway(tmp_path, address)
-        with one.running():
-            one.statuses_until(status)
+def test_all_gateway_responses_have_nosniff_header(tmp_path: Path, upstream: str) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        unreachable_url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+    for address, status in ((upstream, 200), (unreachable_url, 502)):
+        gateway = Gateway(tmp_path, address)
+        with gateway.running():
+            gateway.statuses_until(status)
             for host, path in (
                 (HOST, "/"),
                 (HOST, "/api/users/x"),
@@ -175,10 +174,13 @@ def test_no_response_of_the_gateway_has_its_type_guessed(tmp_path: Path, upstrea
                 (f"auth.{HOST}", "/admin"),
                 ("elsewhere.test", "/"),
             ):
-                assert one.header(path, host, "X-Content-Type-Options") == "nosniff", (host, path)
+                assert gateway.header(path, host, "X-Content-Type-Options") == "nosniff", (
+                    host,
+                    path,
+                )
 
 
-ADMINISTRATION = [
+ADMIN_PATHS = [
     *("/admin", "/admin/", "/ADMIN", "/Admin/master/console/", "//admin", "/./admin"),
     *("/%61dmin", "/%41dmin", "/admin%2Fmaster", "/x/../admin", "/x/%2e%2e/admin", "/admin;x"),
     *("/realms/master", "/realms/MASTER", "/realms/master/protocol/openid-connect/token"),
@@ -194,13 +196,13 @@ ADMINISTRATION = [
 
 
 @pytest.mark.system
-@pytest.mark.parametrize("path", ADMINISTRATION)
-def test_keycloaks_administration_is_not_for_the_world(closed: Gateway, path: str) -> None:
-    status, body = closed.get(path, f"auth.{HOST}")
+@pytest.mark.parametrize("path", ADMIN_PATHS)
+def test_keycloak_admin_paths_are_blocked(default_gateway: Gateway, path: str) -> None:
+    status, body = default_gateway.get(path, f"auth.{HOST}")
     assert status in {400, 404}, body
 
 
-OF_PEOPLE = [
+PUBLIC_PATHS = [
     "/realms/eventonight",
     "/realms/eventonight/account",
     "/realms/eventonight/.well-known/openid-configuration",
@@ -211,58 +213,60 @@ OF_PEOPLE = [
 
 
 @pytest.mark.system
-@pytest.mark.parametrize("path", OF_PEOPLE)
-def test_what_people_need_of_keycloak_is(closed: Gateway, path: str) -> None:
-    assert closed.get(path, f"auth.{HOST}") == (200, path)
+@pytest.mark.parametrize("path", PUBLIC_PATHS)
+def test_keycloak_public_paths_are_forwarded(default_gateway: Gateway, path: str) -> None:
+    assert default_gateway.get(path, f"auth.{HOST}") == (200, path)
 
 
 @pytest.mark.system
-def test_every_host_has_the_icon_of_the_main_one(tmp_path: Path, upstream: str) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as found:
-        away = f"http://127.0.0.1:{found.getsockname()[1]}"
-    one = Gateway(tmp_path, away, pages=upstream)
-    with one.running():
-        one.statuses_until(502)
+def test_favicon_of_every_subdomain_is_served_by_frontend(tmp_path: Path, upstream: str) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        unreachable_url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+    gateway = Gateway(tmp_path, unreachable_url, pages=upstream)
+    with gateway.running():
+        gateway.statuses_until(502)
         for host in ("", "auth.", "mail.", "users.", "events.", "media."):
-            assert one.get("/favicon.ico", f"{host}{HOST}") == (200, "/favicon.ico"), host
+            assert gateway.get("/favicon.ico", f"{host}{HOST}") == (200, "/favicon.ico"), host
 
 
 @pytest.mark.system
-def test_the_pages_keep_to_themselves_how_they_are(closed: Gateway) -> None:
-    assert closed.get("/en/explore") == (200, "/en/explore")
+def test_frontend_health_metrics_and_internal_paths_are_blocked(default_gateway: Gateway) -> None:
+    assert default_gateway.get("/en/explore") == (200, "/en/explore")
     for path in ("/metrics", "/health/ready", "/HEALTH/live", "//metrics", "/internal/x"):
-        assert closed.get(path)[0] == 404, path
+        assert default_gateway.get(path)[0] == 404, path
 
 
 @pytest.mark.system
-def test_the_main_host_has_other_names(tmp_path: Path, upstream: str) -> None:
-    one = Gateway(tmp_path, upstream)
-    with one.running():
-        one.statuses_until(200)
+def test_host_alias_is_routed_and_unknown_host_is_not(tmp_path: Path, upstream: str) -> None:
+    gateway = Gateway(tmp_path, upstream)
+    with gateway.running():
+        gateway.statuses_until(200)
         for host, status in ((ALIAS, 200), ("127.0.0.2", 404)):
-            assert [one.get(path, host)[0] for path in ("/", "/api/users/health")] == [status] * 2
+            assert [gateway.get(path, host)[0] for path in ("/", "/api/users/health")] == [
+                status
+            ] * 2
 
 
 @pytest.mark.system
-def test_a_switch_opens_the_administration(tmp_path: Path, upstream: str) -> None:
-    one = Gateway(tmp_path, upstream, identity_admin=True)
-    with one.running():
-        one.statuses_until(200)
+def test_identity_admin_option_exposes_keycloak_admin_paths(tmp_path: Path, upstream: str) -> None:
+    gateway = Gateway(tmp_path, upstream, identity_admin=True)
+    with gateway.running():
+        gateway.statuses_until(200)
         for path in ("/admin/master/console/", "/realms/master/protocol/openid-connect/auth"):
-            assert one.get(path, f"auth.{HOST}") == (200, path)
+            assert gateway.get(path, f"auth.{HOST}") == (200, path)
         for path in ("/metrics", "/health", "/realms/other"):
-            assert one.get(path, f"auth.{HOST}")[0] == 404
+            assert gateway.get(path, f"auth.{HOST}")[0] == 404
 
 
 @pytest.mark.system
-def test_the_root_of_keycloaks_host_leads_home(tmp_path: Path, upstream: str) -> None:
-    one = Gateway(tmp_path, upstream)
-    with one.running():
-        one.statuses_until(200)
-        assert one.header("/", f"auth.{HOST}:81", "Location") == f"//{HOST}:81/"
+def test_auth_host_root_redirects_to_main_host(tmp_path: Path, upstream: str) -> None:
+    gateway = Gateway(tmp_path, upstream)
+    with gateway.running():
+        gateway.statuses_until(200)
+        assert gateway.header("/", f"auth.{HOST}:81", "Location") == f"//{HOST}:81/"
 
 
-def test_the_realm_is_taken_literally() -> None:
+def test_realm_name_is_escaped_in_route_regex() -> None:
     def rule(realm: str) -> str:
         document: dict[str, Any] = traefik.dynamic(
             hosts=[HOST],
@@ -277,8 +281,8 @@ def test_the_realm_is_taken_literally() -> None:
     assert r"realms/a\.b|resources" in rule("a.b")
 
 
-def test_the_gateway_gives_connections_up_before_services_close_them() -> None:
-    """Who uses one again while it is closed loses a request that must not be sent twice."""
+def test_gateway_idle_timeout_is_shorter_than_service_timeout() -> None:
+    """Reusing a connection that the service is closing would fail a non-retryable request."""
     document: dict[str, Any] = traefik.dynamic(
         hosts=[HOST],
         services={},
@@ -292,8 +296,8 @@ def test_the_gateway_gives_connections_up_before_services_close_them() -> None:
     assert int(idle.removesuffix("s")) * 1_000 < HEADER_MILLISECONDS
 
 
-def test_pages_may_send_every_method_that_notifications_have() -> None:
-    """The gateway answers preflights there, as it does with credentials."""
+def test_cors_allows_all_methods_of_notifications_service() -> None:
+    """The gateway itself responds to CORS preflight requests for the notifications service."""
     document: dict[str, Any] = traefik.dynamic(
         hosts=[HOST],
         services={},
@@ -303,15 +307,15 @@ def test_pages_may_send_every_method_that_notifications_have() -> None:
         identity=traefik.Identity("x"),
     )
     headers = document["http"]["middlewares"]["cors-credentials"]["headers"]
-    wanted = {route.method for route in routes.of("notifications", routes.app("notifications"))}
-    assert {"DELETE", "PUT"} <= wanted <= set(headers["accessControlAllowMethods"])
+    methods = {route.method for route in routes.of("notifications", routes.app("notifications"))}
+    assert {"DELETE", "PUT"} <= methods <= set(headers["accessControlAllowMethods"])
 
 
 @pytest.mark.system
-def test_keycloaks_forms_stay_closed_to_a_guesser_who_pauses(closed: Gateway) -> None:
+def test_keycloak_login_rate_limit_persists_after_short_pause(default_gateway: Gateway) -> None:
     def guesses() -> list[int]:
         path = "/realms/eventonight/login-actions/authenticate"
-        return [closed.post(path, f"auth.{HOST}") for _ in range(traefik.FORMS_BURST + 5)]
+        return [default_gateway.post(path, f"auth.{HOST}") for _ in range(traefik.FORMS_BURST + 5)]
 
     assert guesses() == [200] * traefik.FORMS_BURST + [429] * 5
     time.sleep(5)
@@ -328,16 +332,20 @@ def test_keycloaks_forms_stay_closed_to_a_guesser_who_pauses(closed: Gateway) ->
         "Transfer-Encoding: chunked\r\n\r\nzz\r\n",
     ],
 )
-def test_a_broken_body_opens_no_breaker(closed: Gateway, path: str, body: str) -> None:
+def test_truncated_request_body_does_not_open_circuit_breaker(
+    default_gateway: Gateway, path: str, body: str
+) -> None:
     for _ in range(12):
-        with socket.create_connection(("127.0.0.1", closed.port), timeout=30) as connection:
+        with socket.create_connection(
+            ("127.0.0.1", default_gateway.port), timeout=30
+        ) as connection:
             connection.sendall(f"PUT {path} HTTP/1.1\r\nHost: {HOST}\r\n{body}".encode())
-            time.sleep(0.05)  # the attack: to leave while the gateway passes the body on
+            time.sleep(0.05)  # Disconnect while the gateway is forwarding the body.
             connection.shutdown(socket.SHUT_WR)
             assert connection.recv(12) != b"HTTP/1.1 503"
-    assert closed.get(path)[0] == 200
+    assert default_gateway.get(path)[0] == 200
 
 
 @pytest.mark.system
-def test_caught_mail_is_not_for_pages_of_other_origins(closed: Gateway) -> None:
-    assert closed.header("/api", f"mail.{HOST}", "Access-Control-Allow-Origin") is None
+def test_mail_catcher_sends_no_cors_header(default_gateway: Gateway) -> None:
+    assert default_gateway.header("/api", f"mail.{HOST}", "Access-Control-Allow-Origin") is None

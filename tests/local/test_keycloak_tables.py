@@ -1,4 +1,4 @@
-"""What is kept of Keycloak's database for the next stack: all tables, and nobody's rows."""
+"""The cache of Keycloak's database schema."""
 
 import dataclasses
 import re
@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from local.parts import keycloak_tables
-from local.parts.keycloak_tables import Database
+from local.components import keycloak_tables
+from local.components.keycloak_tables import Database
 from servers import Servers
 
 COLUMNS = """SELECT table_name, column_name, data_type, is_nullable, column_default
@@ -17,68 +17,70 @@ INDEXES = "SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' ORDER BY 
 
 
 @pytest.fixture
-def keycloaks(with_realm: Servers) -> Database:
-    site = with_realm.setup.site
-    return Database(port=site.ports["postgres"], **site.secret("postgres-keycloak"))
+def keycloak_db(with_realm: Servers) -> Database:
+    paths = with_realm.setup.paths
+    return Database(port=paths.ports["postgres"], **paths.secret("postgres-keycloak"))
 
 
 @pytest.fixture
-def new(keycloaks: Database) -> Iterator[Database]:
-    keycloaks.run("createdb", "new")
-    yield dataclasses.replace(keycloaks, name="new")
-    keycloaks.run("dropdb", "new")
+def empty_db(keycloak_db: Database) -> Iterator[Database]:
+    keycloak_db.run("createdb", "new")
+    yield dataclasses.replace(keycloak_db, name="new")
+    keycloak_db.run("dropdb", "new")
 
 
-def test_a_new_database_gets_the_tables_that_keycloak_made(
-    keycloaks: Database, new: Database
+def test_restored_schema_matches_keycloak_database(
+    keycloak_db: Database, empty_db: Database
 ) -> None:
-    new.restore()
-    for question in (COLUMNS, INDEXES):
-        found = new.run("psql", "--command", question)
-        assert found == keycloaks.run("psql", "--command", question)
-        assert "realm" in found
-    new.restore()
+    empty_db.restore()
+    for query in (COLUMNS, INDEXES):
+        rows = empty_db.run("psql", "--command", query)
+        assert rows == keycloak_db.run("psql", "--command", query)
+        assert "realm" in rows
+    empty_db.restore()
 
 
-def test_only_the_log_of_steps_keeps_its_rows(keycloaks: Database) -> None:
-    keycloaks.keep()
-    kept = keycloak_tables.kept().read_text()
-    rows_of = re.findall(r"^(?:COPY|INSERT INTO) (\S+)", kept, re.MULTILINE)
-    assert rows_of == [f"public.{keycloak_tables.STEPS}"]
+def test_schema_cache_contains_only_migration_log_rows(keycloak_db: Database) -> None:
+    keycloak_db.save_schema()
+    dump = keycloak_tables.cache_file().read_text()
+    rows_of = re.findall(r"^(?:COPY|INSERT INTO) (\S+)", dump, re.MULTILINE)
+    assert rows_of == [f"public.{keycloak_tables.MIGRATION_LOG_TABLE}"]
 
 
-def test_kept_tables_that_cannot_be_read_are_made_anew(
-    keycloaks: Database, new: Database, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+def test_corrupt_schema_cache_is_discarded_and_rebuilt(
+    keycloak_db: Database, empty_db: Database, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr(keycloak_tables, "kept", lambda: tmp_path / "tables.sql")
-    keycloak_tables.kept().write_text("CREATE TABLE half (id int); CREATE TABL")
-    new.restore()
-    assert new.run("psql", "--tuples-only", "--command", keycloak_tables.ANY_TABLE) == ""
-    keycloaks.keep()
-    new.restore()
-    assert new.run("psql", "--tuples-only", "--command", keycloak_tables.ANY_TABLE)
+    monkeypatch.setattr(keycloak_tables, "cache_file", lambda: tmp_path / "tables.sql")
+    keycloak_tables.cache_file().write_text("CREATE TABLE half (id int); CREATE TABL")
+    empty_db.restore()
+    assert empty_db.run("psql", "--tuples-only", "--command", keycloak_tables.ANY_TABLE) == ""
+    keycloak_db.save_schema()
+    empty_db.restore()
+    assert empty_db.run("psql", "--tuples-only", "--command", keycloak_tables.ANY_TABLE)
 
 
-async def test_keycloak_is_healthy_where_its_tables_cannot_be_kept(
-    keycloaks: Database, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+async def test_keycloak_probe_succeeds_when_schema_cannot_be_cached(
+    keycloak_db: Database, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr(keycloak_tables, "kept", lambda: tmp_path / "no folder" / "tables.sql")
+    monkeypatch.setattr(
+        keycloak_tables, "cache_file", lambda: tmp_path / "no folder" / "tables.sql"
+    )
 
     async def healthy() -> None:
-        """Keycloak answers."""
+        """Simulate a successful readiness probe."""
 
     with pytest.raises(OSError, match="no folder"):
-        keycloaks.keep()
-    await keycloaks.kept_when(healthy)()
+        keycloak_db.save_schema()
+    await keycloak_db.with_schema_caching(healthy)()
 
 
 @pytest.mark.parametrize(
     ("left", "stays"),
     [("", False), ("CREATE TABLE realm (id int)", False), ("SELECT 1 INTO realm", True)],
 )
-def test_what_a_killed_first_start_left_goes_unless_it_has_a_realm(
-    new: Database, left: str, *, stays: bool
+def test_restore_drops_existing_tables_unless_a_realm_exists(
+    empty_db: Database, left: str, *, stays: bool
 ) -> None:
-    new.run("psql", "--command", f"CREATE TABLE half_made (id int); {left}")
-    new.restore()
-    assert ("half_made" in new.run("psql", "--command", COLUMNS)) == stays
+    empty_db.run("psql", "--command", f"CREATE TABLE half_made (id int); {left}")
+    empty_db.restore()
+    assert ("half_made" in empty_db.run("psql", "--command", COLUMNS)) == stays

@@ -1,4 +1,4 @@
-"""Logs as people read them."""
+"""Formatting and following logs with `make logs`."""
 
 import io
 import os
@@ -37,11 +37,11 @@ MONGOD = (
     ],
     ids=range(6),
 )
-def test_json_becomes_words_and_the_rest_stays(text: str, shown: str | None) -> None:
+def test_json_log_lines_are_formatted_and_others_unchanged(text: str, shown: str | None) -> None:
     assert logs.readable(text) == (shown or "t            error    x\nTraceback\n  here")
 
 
-def test_the_last_lines_of_several_parts_carry_their_names(tmp_path: Path) -> None:
+def test_lines_from_several_logs_are_prefixed_with_component_name(tmp_path: Path) -> None:
     for name in ("users", "events"):
         (tmp_path / f"{name}.log").write_text("".join(f"{name} {n}\n" for n in range(60)))
     out = io.StringIO()
@@ -51,7 +51,7 @@ def test_the_last_lines_of_several_parts_carry_their_names(tmp_path: Path) -> No
     assert (lines[0], lines[-1]) == ("events       events 10", "users        users 59")
 
 
-def test_what_is_added_is_followed_until_interrupted(tmp_path: Path) -> None:
+def test_follow_prints_appended_log_lines_until_interrupted(tmp_path: Path) -> None:
     path = tmp_path / "users.log"
     path.write_text("first\n")
     out = io.StringIO()

@@ -1,4 +1,4 @@
-"""The pages about this machine and of caught mail."""
+"""The pages of the developer portal and the mail catcher."""
 
 import email
 from pathlib import Path
@@ -8,12 +8,12 @@ import pytest
 import yaml
 from litestar.testing import TestClient
 
-from local.monitoring import prometheus
-from local.portal import server, tonight
-from local.portal.mailbox import Mailbox
+from local.components import prometheus
+from local.portal import sale_health, server
+from simulators.mail.mailbox import Mailbox
 
 
-def test_the_page_of_this_machine_shows_the_demo_and_what_to_type(tmp_path: Path) -> None:
+def test_portal_home_shows_demo_accounts_commands_and_api_links(tmp_path: Path) -> None:
     with TestClient(server.build(Mailbox(tmp_path), "localhost:8080", ["users"])) as client:
         text = client.get("/dev").text
     assert "alice95@example.com" in text
@@ -22,23 +22,23 @@ def test_the_page_of_this_machine_shows_the_demo_and_what_to_type(tmp_path: Path
 
 
 @pytest.mark.parametrize("path", ["/dev", "/mail", "/mail/api", "/mail/none", "/nowhere"])
-def test_every_page_answers_head_as_get_and_stays_out_of_caches(tmp_path: Path, path: str) -> None:
+def test_portal_pages_support_head_and_disable_caching(tmp_path: Path, path: str) -> None:
     app = server.build(Mailbox(tmp_path), "localhost:8080", ["users"])
     with TestClient(app) as client:
-        got = client.get(path)
-        asked = client.head(path)
-    assert asked.status_code == got.status_code
-    assert asked.content == b""
-    for answer in (got, asked):
-        assert answer.headers["cache-control"] == "no-store"
-        assert answer.headers["x-content-type-options"] == "nosniff"
-    assert asked.headers["content-length"] == got.headers["content-length"]
+        get_response = client.get(path)
+        head_response = client.head(path)
+    assert head_response.status_code == get_response.status_code
+    assert head_response.content == b""
+    for response in (get_response, head_response):
+        assert response.headers["cache-control"] == "no-store"
+        assert response.headers["x-content-type-options"] == "nosniff"
+    assert head_response.headers["content-length"] == get_response.headers["content-length"]
 
 
-def test_a_mail_is_read_once_however_often_it_is_asked_for(
+def test_mailbox_parses_each_email_only_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Reading some hundred takes a processor for seconds, and probes and tests ask all the time."""
+    """Parsing hundreds of emails takes seconds of CPU time, and tests poll the mailbox often."""
     parse = Mock(wraps=email.message_from_bytes)
     monkeypatch.setattr(email, "message_from_bytes", parse)
     mailbox = Mailbox(tmp_path)
@@ -47,22 +47,24 @@ def test_a_mail_is_read_once_however_often_it_is_asked_for(
     parse.assert_called_once()
 
 
-def test_each_alert_leads_to_what_to_do_about_it(tmp_path: Path) -> None:
+def test_portal_serves_runbook_of_every_alert(tmp_path: Path) -> None:
     files = [yaml.safe_load(path.read_text()) for path in prometheus.RULES.glob("*.yaml")]
     rules = [rule for file in files for group in file["groups"] for rule in group["rules"]]
-    pages = {one["annotations"]["runbook_url"] for one in rules if "alert" in one}
+    pages = {rule["annotations"]["runbook_url"] for rule in rules if "alert" in rule}
     with TestClient(server.build(Mailbox(tmp_path), "localhost:8080", [])) as client:
-        for page, _, anchor in (one.partition("#") for one in pages):
+        for page, _, anchor in (url.partition("#") for url in pages):
             assert f"<h2 id='{anchor}'>" in client.get(f"/dev/{page}").text
-        assert '<a href="../troubleshoot.md">' in client.get("/dev/docs/alerts/ahead.md").text
+        assert (
+            '<a href="../troubleshoot.md">' in client.get("/dev/docs/alerts/infrastructure.md").text
+        )
         assert "<h2 id='rolloutstalled'>" in client.get("/dev/docs/troubleshoot.md").text
         assert client.get("/dev/docs/%2e%2e/README.md").status_code == 404
         assert client.get("/dev/docs/alerts/..").status_code == 404
 
 
-def test_the_sale_is_shown_with_its_alerts_and_figures() -> None:
+def test_sale_health_page_shows_alerts_and_graphs() -> None:
     alert = {"name": "EvenToNightX", "summary": "a < b", "page": "http://localhost:8080/dev/x"}
-    text = tonight.sale_page(
+    text = sale_health.sale_page(
         {
             "state": "amber",
             "message": "Tickets are sold, but slowly.",
@@ -71,5 +73,5 @@ def test_the_sale_is_shown_with_its_alerts_and_figures() -> None:
             "consoles": {"Prometheus": "http://localhost:9090/"},
         }
     )
-    for part in ("amber", "but slowly", "a &lt; b", "now 4, most 4", "/dev/x", ":9090/"):
-        assert part in text
+    for fragment in ("amber", "but slowly", "a &lt; b", "now 4, most 4", "/dev/x", ":9090/"):
+        assert fragment in text

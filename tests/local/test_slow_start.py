@@ -1,4 +1,4 @@
-"""The supervisor tells a slow start from a stuck one."""
+"""The supervisor distinguishes a slow start from a stuck one."""
 
 import sys
 import time
@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from local.parts.managed_process import ManagedProcess
-from local.parts.probes import NotReadyError
-from local.supervisor import PartFailedError, Supervisor
+from local.components.managed_process import ManagedProcess
+from local.components.probes import NotReadyError
+from local.supervisor import ComponentFailedError, Supervisor
 
 TIMEOUT_SECONDS = 1.0
 
@@ -26,11 +26,11 @@ async def test_start_timeout_is_extended_only_for_busy_process(
 
     command = (sys.executable, "-c", "while True: pass") if is_busy else ("sleep", "60")
     process = ManagedProcess(
-        name="slow", command=command, ready=probe, start_timeout=TIMEOUT_SECONDS, home=tmp_path
+        name="slow", command=command, ready=probe, start_timeout=TIMEOUT_SECONDS, cwd=tmp_path
     )
     supervisor = Supervisor([process], logs=tmp_path, mark=str(tmp_path), changed=lambda: None)
     try:
-        with nullcontext() if is_busy else pytest.raises(PartFailedError):
+        with nullcontext() if is_busy else pytest.raises(ComponentFailedError):
             await supervisor.start(["slow"])
     finally:
         await supervisor.stop()

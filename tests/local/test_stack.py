@@ -1,4 +1,4 @@
-"""The one-machine stack as a person drives it: its own process, its own ports, its own state."""
+"""The `python -m local` commands, run as subprocesses with their own ports and state."""
 
 import asyncio
 import contextlib
@@ -23,33 +23,35 @@ from pymongo import MongoClient
 
 from eventonight_operator.runtime import authorities
 from local import commands, configuration, ports, processes, stack, supervisor
+from local.components import prometheus
 from local.configuration import ROOT
-from local.monitoring import prometheus
-from local.running import alone, stop
+from local.lifecycle import startup_lock, stop
 from machine_speed import Deadline
 from services import catalogue
 
 pytestmark = pytest.mark.system
 
-PARTS = {"mongod", "rabbitmq", "redis", "keycloak", "s3", "gateway", *catalogue.CONTEXTS}
+COMPONENTS = {"mongod", "rabbitmq", "redis", "keycloak", "s3", "gateway", *catalogue.CONTEXTS}
 
 
 class Command:
-    """Runs `python -m local` as another person on this machine would."""
+    """Runs `python -m local` against a temporary state directory and reserved ports."""
 
     def __init__(self) -> None:
         self.state = Path(tempfile.mkdtemp(prefix="eventonight-cli-"))
-        self.elsewhere = {**os.environ, "ETN_STATE": str(self.state)}
+        self.base_environment = {**os.environ, "ETN_STATE": str(self.state)}
         self._offset = ports.free_offset()
-        self.environment = {**self.elsewhere, ports.OFFSET: str(self._offset)}
+        self.environment = {**self.base_environment, ports.OFFSET: str(self._offset)}
         self.ports = ports.load(self.environment)
-        self.setup = configuration.load(ports=self.ports, state=self.state)
+        self.config = configuration.load(ports=self.ports, state=self.state)
 
-    def start(self, *words: str, fresh: bool = False, offset: str = "") -> "subprocess.Popen[str]":
-        """Start a command; in a fresh shell it is told of no port, or of another offset."""
-        moved = {**self.elsewhere, ports.OFFSET: offset}
+    def start(
+        self, *arguments: str, fresh: bool = False, offset: str = ""
+    ) -> "subprocess.Popen[str]":
+        """Start a command. `fresh` omits the port offset variable, and `offset` overrides it."""
+        moved = {**self.base_environment, ports.OFFSET: offset}
         return subprocess.Popen(
-            [sys.executable, "-m", "local", *words],
+            [sys.executable, "-m", "local", *arguments],
             cwd=ROOT,
             env=moved if fresh or offset else self.environment,
             stdout=subprocess.PIPE,
@@ -58,33 +60,33 @@ class Command:
         )
 
     def __call__(
-        self, *words: str, seconds: float = 600, fresh: bool = False, offset: str = ""
+        self, *arguments: str, seconds: float = 600, fresh: bool = False, offset: str = ""
     ) -> tuple[int, str]:
-        process = self.start(*words, fresh=fresh, offset=offset)
-        said, _ = process.communicate(timeout=seconds)
-        return process.returncode, said
+        process = self.start(*arguments, fresh=fresh, offset=offset)
+        output, _ = process.communicate(timeout=seconds)
+        return process.returncode, output
 
-    def part(self, name: str) -> dict[str, Any]:
-        found: dict[str, Any] = json.loads((self.state / "state.json").read_text())
-        row: dict[str, Any] = found["parts"][name]
+    def component(self, name: str) -> dict[str, Any]:
+        state: dict[str, Any] = json.loads((self.state / "state.json").read_text())
+        row: dict[str, Any] = state["components"][name]
         return row
 
     def broker(self, method: str, path: str) -> httpx.Response:
-        keys = self.setup.site.secret("rabbitmq-admin")
+        keys = self.config.paths.secret("rabbitmq-admin")
         url = f"http://127.0.0.1:{self.ports['rabbitmq_management']}/api/{path}"
         login = (keys["username"], keys["password"])
         return httpx.request(method, url, auth=login, timeout=10, verify=authorities.public())
 
-    def forget(self) -> None:
+    def clean_up(self) -> None:
         for pid in supervisor.orphans(str(self.state)):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         shutil.rmtree(self.state, ignore_errors=True)
-        shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
+        shutil.rmtree(self.config.paths.postgres_folder.parent, ignore_errors=True)
         ports.release_offset(self._offset)
 
 
-def waited(check: Any, seconds: float = 60) -> None:
+def wait_until(check: Any, seconds: float = 60) -> None:
     deadline = Deadline(seconds)
     while not check():
         assert not deadline.is_over(), check
@@ -93,191 +95,193 @@ def waited(check: Any, seconds: float = 60) -> None:
 
 @pytest.fixture
 def command() -> Iterator[Command]:
-    made = Command()
-    yield made
-    made.forget()
+    cli = Command()
+    yield cli
+    cli.clean_up()
 
 
 @pytest.fixture(scope="module")
 def running() -> Iterator[Command]:
-    made = Command()
-    code, said = made("up", "--no-seed")
-    assert code == 0, said
-    yield made
-    assert supervisor.orphans(str(made.state))
-    assert made("down", fresh=True) == (0, "Everything is stopped.\n")
-    assert supervisor.orphans(str(made.state)) == []
-    for word in ("status", "diff", "reconcile"):
-        assert made(word) == (1, "Nothing runs. Start it with: make up\n")
-    assert made("down") == (0, "Everything is stopped.\n")
-    made.forget()
+    cli = Command()
+    code, output = cli("up", "--no-seed")
+    assert code == 0, output
+    yield cli
+    assert supervisor.orphans(str(cli.state))
+    assert cli("down", fresh=True) == (0, "Everything is stopped.\n")
+    assert supervisor.orphans(str(cli.state)) == []
+    for subcommand in ("status", "diff", "reconcile"):
+        assert cli(subcommand) == (1, "The stack is not running. Start it with: make up\n")
+    assert cli("down") == (0, "Everything is stopped.\n")
+    cli.clean_up()
 
 
 @pytest.mark.long
-def test_every_part_runs_and_a_second_up_changes_nothing(running: Command) -> None:
+def test_second_up_leaves_running_stack_unchanged(running: Command) -> None:
     code, table = running("status")
     assert code == 0, table
-    assert all(name in table for name in PARTS)
-    before = {name: running.part(name)["pid"] for name in PARTS}
+    assert all(name in table for name in COMPONENTS)
+    before = {name: running.component(name)["pid"] for name in COMPONENTS}
     started = time.monotonic()
-    code, said = running("up", "--no-seed")
+    code, output = running("up", "--no-seed")
     assert code == 0
-    assert "running already" in said
+    assert "running already" in output
     assert time.monotonic() - started < 45
-    code, said = running("up", "--no-seed", "--payments", "none")
+    code, output = running("up", "--no-seed", "--payments", "none")
     assert code != 0
-    assert "payments: it runs with simulated; `make down` first" in said
-    assert {name: running.part(name)["pid"] for name in PARTS} == before
+    assert "payments: the stack is running with simulated. Run `make down` first" in output
+    assert {name: running.component(name)["pid"] for name in COMPONENTS} == before
 
 
 @pytest.mark.long
-def test_nothing_differs_and_what_is_taken_away_is_named_and_repaired(running: Command) -> None:
+def test_deleted_queue_and_binding_are_shown_by_diff_and_reconciled(running: Command) -> None:
     assert running("diff") == (0, "Nothing differs.\n")
     assert running.broker("DELETE", "queues/eventonight/media_queue").is_success
     binding = "bindings/eventonight/e/eventonight/q/chat_queue/user.deleted"
     assert running.broker("DELETE", binding).is_success
-    code, said = running("diff")
+    code, output = running("diff")
     assert code == 1
-    assert sorted(said.splitlines()) == [
+    assert sorted(output.splitlines()) == [
         "rabbitmq: create binding eventonight -> chat_queue [user.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [chat.message.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [event.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [user.deleted]",
         "rabbitmq: create queue media_queue",
     ]
-    code, said = running("reconcile")
+    code, output = running("reconcile")
     assert code == 0
-    assert "create queue media_queue" in said
+    assert "create queue media_queue" in output
     assert running("diff") == (0, "Nothing differs.\n")
     assert running("reconcile") == (0, "Nothing to repair.\n")
 
 
 @pytest.mark.long
-def test_a_database_that_is_made_anew_is_told_of_as_lost(running: Command) -> None:
-    keys = running.setup.site.secret("mongodb-admin")
+def test_reconcile_reports_data_loss_for_recreated_database(running: Command) -> None:
+    keys = running.config.paths.secret("mongodb-admin")
     port = running.ports["mongod"]
     login: Any = {"username": keys["username"], "password": keys["password"]}
-    restarts = running.part("chat")["restarts"]
+    restarts = running.component("chat")["restarts"]
     with MongoClient[Any]("127.0.0.1", port, directConnection=True, **login) as client:
-        (name,) = [one for one in client.list_database_names() if "chat" in one]
+        (name,) = [database for database in client.list_database_names() if "chat" in database]
         client.drop_database(name)
-    code, said = running("reconcile")
+    code, output = running("reconcile")
     assert code == 0
-    assert re.search(rf"DATA LOST: database \S+/{name} was lost", said), said
-    waited(lambda: running.part("chat")["restarts"] > restarts)
-    waited(lambda: running.part("chat")["state"] == "running")
+    assert re.search(rf"DATA LOST: database \S+/{name} was lost", output), output
+    wait_until(lambda: running.component("chat")["restarts"] > restarts)
+    wait_until(lambda: running.component("chat")["state"] == "running")
 
 
 @pytest.mark.long
-def test_keycloak_counts_as_down_while_its_database_hangs(running: Command) -> None:
+def test_keycloak_is_reported_down_while_postgres_hangs(running: Command) -> None:
     def is_up() -> bool:
-        place = f"http://127.0.0.1:{running.ports['users']}"
+        url = f"http://127.0.0.1:{running.ports['users']}"
         with httpx.Client(verify=authorities.public(), timeout=30) as http:
-            http.get(f"{place}/health/ready")
-            return 'dependency="keycloak",service="users"} 1.0' in http.get(f"{place}/metrics").text
+            http.get(f"{url}/health/ready")
+            return 'dependency="keycloak",service="users"} 1.0' in http.get(f"{url}/metrics").text
 
-    waited(is_up)
-    postgres = processes.tree(running.part("postgres")["pid"])
+    wait_until(is_up)
+    postgres = processes.tree(running.component("postgres")["pid"])
     try:
         for pid in postgres:
             os.kill(pid, signal.SIGSTOP)
-        waited(lambda: not is_up(), seconds=20)
+        wait_until(lambda: not is_up(), seconds=20)
     finally:
         for pid in postgres:
             os.kill(pid, signal.SIGCONT)
-    waited(lambda: running("status")[0] == 0)
+    wait_until(lambda: running("status")[0] == 0)
 
 
 @pytest.mark.long
-def test_a_part_that_hangs_is_named_and_restarted(running: Command) -> None:
-    os.kill(running.part("redis")["pid"], signal.SIGSTOP)
+def test_hung_component_is_reported_by_up_and_can_be_restarted(running: Command) -> None:
+    os.kill(running.component("redis")["pid"], signal.SIGSTOP)
     try:
         assert "Not ready: redis" in running("up", "--no-seed")[1]
     finally:
-        assert running("restart", "redis") == (0, "redis runs anew.\n")
-    waited(lambda: running("status")[0] == 0)
-    code, said = running("restart", "nothing")
-    assert (code, "expected one of" in said) == (1, True)
+        assert running("restart", "redis") == (0, "redis restarted.\n")
+    wait_until(lambda: running("status")[0] == 0)
+    code, output = running("restart", "nothing")
+    assert (code, "expected one of" in output) == (1, True)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["users", "redis", "mongod", "rabbitmq", "gateway", "s3"])
-def test_a_killed_part_is_started_again_and_status_says_so(running: Command, name: str) -> None:
-    restarts = running.part(name)["restarts"]
-    os.kill(running.part(name)["pid"], signal.SIGKILL)
-    waited(lambda: running.part(name)["restarts"] > restarts)
-    waited(lambda: running.part(name)["state"] == "running")
+def test_killed_component_is_restarted_and_shown_in_status(running: Command, name: str) -> None:
+    restarts = running.component(name)["restarts"]
+    os.kill(running.component(name)["pid"], signal.SIGKILL)
+    wait_until(lambda: running.component(name)["restarts"] > restarts)
+    wait_until(lambda: running.component(name)["state"] == "running")
 
-    def is_told() -> bool:
-        # Services that need the part notice its absence, and its return, a little later.
+    def status_is_healthy() -> bool:
+        # Dependent services take a moment to notice the outage and the recovery.
         code, table = running("status")
         row = next(line for line in table.splitlines() if line.split()[0] == name)
         assert f"restarted {restarts + 1} time" in row
         return code == 0
 
-    waited(is_told)
-    host = running.setup.site.host
+    wait_until(status_is_healthy)
+    host = running.config.paths.host
     health = f"http://127.0.0.1:{running.ports['gateway']}/health/ready"
     trusted = authorities.public()
 
-    def answers() -> bool:
+    def services_are_ready() -> bool:
         with contextlib.suppress(httpx.TransportError), httpx.Client(verify=trusted) as http:
             return all(
-                http.get(health, headers={"Host": f"{one}.{host}"}, timeout=5).is_success
-                for one in catalogue.CONTEXTS
+                http.get(health, headers={"Host": f"{service}.{host}"}, timeout=5).is_success
+                for service in catalogue.CONTEXTS
             )
         return False
 
-    waited(answers)
+    wait_until(services_are_ready)
 
 
 @pytest.mark.long
-def test_a_fresh_shell_is_told_of_what_was_started(running: Command) -> None:
+def test_commands_find_running_stack_without_port_variables(running: Command) -> None:
     code, table = running("status", fresh=True)
     assert code == 0, table
     assert f"at http://localhost:{running.ports['gateway']}" in table
     assert running("diff", fresh=True) == (0, "Nothing differs.\n")
     assert running("reconcile", fresh=True) == (0, "Nothing to repair.\n")
-    code, said = running("up", "--no-seed", fresh=True)
+    code, output = running("up", "--no-seed", fresh=True)
     assert code == 0
-    assert f"runs at http://localhost:{running.ports['gateway']}" in said
+    assert f"runs at http://localhost:{running.ports['gateway']}" in output
 
 
 @pytest.mark.long
-def test_after_the_supervisor_was_killed_up_starts_everything_anew_on_its_ports(
+def test_up_after_supervisor_crash_restarts_stack_on_saved_ports(
     running: Command,
 ) -> None:
-    told = json.loads((running.state / "supervisor.json").read_text())
-    os.kill(told["pid"], signal.SIGKILL)
-    code, said = running("up", "--no-seed", offset="5")
+    registration = json.loads((running.state / "supervisor.json").read_text())
+    os.kill(registration["pid"], signal.SIGKILL)
+    code, output = running("up", "--no-seed", offset="5")
     assert code != 0
-    assert "the data here were made with" in said
+    assert "the existing data was created with" in output
     both = [running.start("up", "--no-seed", fresh=True) for _ in range(2)]
-    said_by_each = [one.communicate(timeout=300)[0] for one in both]
-    assert [one.returncode for one in both] == [0, 0], said_by_each
-    assert sum("is starting already" in words for words in said_by_each) == 1
-    assert sum("Everything is running already." in words for words in said_by_each) == 1
+    outputs = [process.communicate(timeout=300)[0] for process in both]
+    assert [process.returncode for process in both] == [0, 0], outputs
+    assert sum("is starting already" in text for text in outputs) == 1
+    assert sum("Everything is running already." in text for text in outputs) == 1
     address = f"runs at http://localhost:{running.ports['gateway']}"
-    assert all(address in words for words in said_by_each)
+    assert all(address in text for text in outputs)
     assert running("status", fresh=True)[0] == 0
 
 
 @pytest.mark.long
-def test_an_up_that_died_is_followed_by_the_next(command: Command) -> None:
+def test_up_attaches_to_startup_begun_by_killed_up(command: Command) -> None:
     first = command.start("up", "--no-seed")
-    waited((command.state / "state.json").exists)
+    wait_until((command.state / "state.json").exists)
     first.kill()
     first.communicate(timeout=10)
-    # Parts that run are asked how they are, before the services have anything to log in with.
-    waited(lambda: command.part("epmd")["state"] == "running")
-    code, said = command("status")
+    # `status` must probe running components even before the services' credentials exist.
+    wait_until(lambda: command.component("epmd")["state"] == "running")
+    code, output = command("status")
     assert code == 1
-    assert "stack: starting" in said
-    code, said = command("diff")
-    assert (code, said.splitlines()[0]) == (1, "The stack is still starting; see: make status")
+    assert "stack: starting" in output
+    code, output = command("diff")
+    assert (code, output.splitlines()[0]) == (1, "The stack is still starting; see: make status")
     second = command.start("up", "--no-seed")
     assert second.stdout
-    assert "It is starting already; following that.\n" in iter(second.stdout.readline, "")
+    assert "The stack is starting already. Showing its progress.\n" in iter(
+        second.stdout.readline, ""
+    )
     assert command("down")[0] == 0
     assert "was stopped before it was up" in second.communicate(timeout=60)[0]
     assert supervisor.orphans(str(command.state)) == []
@@ -286,59 +290,59 @@ def test_an_up_that_died_is_followed_by_the_next(command: Command) -> None:
 @pytest.mark.long
 def test_stalled_up_leaves_the_rest_running_and_can_be_continued(command: Command) -> None:
     first = command.start("up", "--no-seed")
-    waited((command.state / "state.json").exists)
+    wait_until((command.state / "state.json").exists)
 
     def crash_keycloak() -> bool:
-        keycloak = command.part("keycloak")
+        keycloak = command.component("keycloak")
         if keycloak["state"] == "starting":
             with contextlib.suppress(ProcessLookupError):
                 os.kill(keycloak["pid"], signal.SIGKILL)
         return bool(keycloak["restarts"] >= supervisor.MAX_RESTARTS)
 
-    waited(crash_keycloak, seconds=240)
+    wait_until(crash_keycloak, seconds=240)
     assert "The healthy components keep running" in first.communicate(timeout=60)[0]
     assert first.returncode == 1
-    mongod_pid = command.part("mongod")["pid"]
+    mongod_pid = command.component("mongod")["pid"]
     code, output = command("up", "--no-seed")
     assert code == 0, output
-    assert command.part("mongod")["pid"] == mongod_pid
+    assert command.component("mongod")["pid"] == mongod_pid
     assert command("down")[0] == 0
 
 
 @pytest.mark.long
-def test_a_part_that_hangs_is_told_of(running: Command) -> None:
-    pid = running.part("mongod")["pid"]
+def test_status_shows_hung_component_and_its_dependents_as_not_ready(running: Command) -> None:
+    pid = running.component("mongod")["pid"]
     os.kill(pid, signal.SIGSTOP)
     try:
         code, table = running("status")
     finally:
         os.kill(pid, signal.SIGCONT)
     unready = {line.split()[0] for line in table.splitlines() if "not ready" in line}
-    # With it, those that need it.
+    # Services that depend on MongoDB are not ready either.
     stored = {"users", "events", "interactions", "chat", "ticketing", "notifications"}
     assert (code, unready) == (1, {"mongod", *stored})
 
 
 @pytest.mark.long
-def test_logs_are_shown_and_an_unknown_part_is_named(running: Command) -> None:
+def test_logs_shows_component_log_and_rejects_unknown_name(running: Command) -> None:
     assert "info     serving  address=" in running("logs", "users", fresh=True)[1]
-    code, said = running("logs", "nobody")
+    code, output = running("logs", "nobody")
     assert code == 1
-    assert "users" in said
+    assert "users" in output
 
 
 @pytest.mark.long
-def test_dead_letters_are_looked_after_by_queue(running: Command) -> None:
-    code, said = running("dlq", "list", fresh=True)
+def test_dlq_lists_queues_and_rejects_unknown_queue(running: Command) -> None:
+    code, output = running("dlq", "list", fresh=True)
     assert code == 0
-    assert "users_queue\t0\n" in said
-    code, said = running("dlq", "show", "user_queue")
+    assert "users_queue\t0\n" in output
+    code, output = running("dlq", "show", "user_queue")
     assert code == 2
-    assert "no queue user_queue; there are users_queue, " in said
+    assert "no queue user_queue; there are users_queue, " in output
 
 
-def test_down_ends_what_an_up_starts_after_its_downloads(command: Command) -> None:
-    with alone(command.state, seconds=1, say=print):
+def test_down_stops_stack_started_by_concurrent_up(command: Command) -> None:
+    with startup_lock(command.state, seconds=1, report=print):
         down = command.start("down")
         assert down.stdout
         assert "waiting" in down.stdout.readline()
@@ -347,21 +351,19 @@ def test_down_ends_what_an_up_starts_after_its_downloads(command: Command) -> No
     assert supervisor.orphans(str(command.state)) == []
 
 
-def test_a_supervisor_that_hangs_is_killed(
-    command: Command, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("local.running.DOWN_SECONDS", 0.5)
+def test_stop_kills_hung_supervisor(command: Command, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("local.lifecycle.DOWN_SECONDS", 0.5)
     with command.start("supervise") as process:
-        waited((command.state / "state.json").exists)
+        wait_until((command.state / "state.json").exists)
         process.send_signal(signal.SIGSTOP)
         try:
-            stop(command.setup.site)
+            stop(command.config.paths)
             assert process.wait(timeout=30) == -signal.SIGKILL
         finally:
             process.kill()
 
 
-def test_down_and_reset_do_without_a_readable_resource(command: Command) -> None:
+def test_down_and_reset_work_with_invalid_configuration(command: Command) -> None:
     (command.state / "payments").write_text("")
     assert command("up", "--no-seed")[0] == 1
     assert command("down") == (0, "Everything is stopped.\n")
@@ -369,75 +371,75 @@ def test_down_and_reset_do_without_a_readable_resource(command: Command) -> None
     assert not command.state.exists()
 
 
-async def test_a_state_that_cannot_be_written_is_written_later(command: Command) -> None:
-    path = stack.state_file(command.setup)
+async def test_failed_state_file_write_is_retried(command: Command) -> None:
+    path = stack.state_file(command.config)
     path.mkdir()
-    stack.Stack(command.setup)._enter("stopping")
+    stack.Stack(command.config)._enter("stopping")
     path.rmdir()
-    await asyncio.to_thread(waited, path.exists)
+    await asyncio.to_thread(wait_until, path.exists)
     assert json.loads(path.read_text())["phase"] == "stopping"
 
 
-def test_the_ports_of_monitoring_count_only_where_it_is_wanted(command: Command) -> None:
+def test_monitoring_ports_are_checked_only_when_enabled(command: Command) -> None:
     with socket.create_server(("127.0.0.1", command.ports["prometheus"])):
-        commands._await_ports(command.setup)
-        prometheus.choose(command.state, wanted=True)
+        commands._await_ports(command.config)
+        prometheus.save_option(command.state, enabled=True)
         with pytest.raises(ports.PortsTakenError):
-            commands._await_ports(command.setup)
+            commands._await_ports(command.config)
 
 
-def test_a_taken_port_is_named_with_what_moves_it(command: Command) -> None:
+def test_busy_port_error_names_override_variables(command: Command) -> None:
     with socket.create_server(("127.0.0.1", command.ports["redis"])):
-        code, said = command("up", "--no-seed")
+        code, output = command("up", "--no-seed")
     assert code == 1
-    assert "ETN_PORT_REDIS=<port>" in said
-    assert "ETN_PORT_OFFSET=100" in said
-    assert str(command.ports["redis"]) in said
+    assert "ETN_PORT_REDIS=<port>" in output
+    assert "ETN_PORT_OFFSET=100" in output
+    assert str(command.ports["redis"]) in output
     assert supervisor.orphans(str(command.state)) == []
 
 
-def test_a_port_that_a_start_that_died_still_holds_is_waited_for(command: Command) -> None:
+def test_up_waits_for_port_held_by_crashed_stack(command: Command) -> None:
     with socket.create_server(("127.0.0.1", command.ports["redis"])) as held:
         with pytest.raises(ports.PortsTakenError):
-            commands._await_ports(command.setup)
+            commands._await_ports(command.config)
         (command.state / "state.json").write_text('{"phase": "running"}')
-        let_go = threading.Timer(1.0, held.close)
-        let_go.start()
-        commands._await_ports(command.setup)
-        let_go.join()
+        release = threading.Timer(1.0, held.close)
+        release.start()
+        commands._await_ports(command.config)
+        release.join()
 
 
-def test_what_is_read_only_at_the_start_and_changed_since_is_told_of(command: Command) -> None:
-    started = stack.read_at_start(command.setup)
-    state = command.setup.site.folder() / "state.json"
+def test_changed_startup_settings_are_reported_as_needing_restart(command: Command) -> None:
+    started = stack.read_at_start(command.config)
+    state = command.config.paths.folder() / "state.json"
     state.write_text(json.dumps({"startedWith": started}))
-    assert commands._outdated(command.setup) == []
+    assert commands._outdated(command.config) == []
     changed = {**started, "gateway": {**started["gateway"], "identityAdmin": True}}
     state.write_text(json.dumps({"startedWith": changed}))
-    (line,) = commands._outdated(command.setup)
+    (line,) = commands._outdated(command.config)
     assert line.startswith("gateway: changed since the start")
 
 
-def test_a_wrong_port_is_named(command: Command) -> None:
+def test_invalid_port_variable_is_named_in_error(command: Command) -> None:
     command.environment["ETN_PORT_USERS"] = "x"
-    code, said = command("up", "--no-seed")
+    code, output = command("up", "--no-seed")
     assert code == 1
-    assert said.startswith("ETN_PORT_USERS: expected a port")
+    assert output.startswith("ETN_PORT_USERS: expected a port")
 
 
 @pytest.mark.long
 def test_ctrl_c_leaves_nothing_running(command: Command) -> None:
     process = command.start("up", "--no-seed")
-    waited((command.state / "state.json").exists)
-    waited(lambda: command.part("redis")["state"] == "running")
+    wait_until((command.state / "state.json").exists)
+    wait_until(lambda: command.component("redis")["state"] == "running")
     process.send_signal(signal.SIGINT)
-    said, _ = process.communicate(timeout=120)
-    assert process.returncode == 130, said
+    output, _ = process.communicate(timeout=120)
+    assert process.returncode == 130, output
     assert supervisor.orphans(str(command.state)) == []
 
 
 def dashboard_queries() -> Iterator[str]:
-    """Yield every query of the dashboards, its variables chosen."""
+    """Yield each dashboard query with its Grafana variables substituted."""
     for path in (ROOT / "charts/eventonight/files/dashboards").glob("*.json"):
         for panel in json.loads(path.read_text())["panels"]:
             for target in panel["targets"]:
@@ -446,30 +448,38 @@ def dashboard_queries() -> Iterator[str]:
 
 
 @pytest.mark.long
-def test_an_idle_stack_alerts_nobody_and_a_service_that_hangs_does(command: Command) -> None:
-    code, said = command("up", "--no-seed", "--monitoring")
-    assert code == 0, said
+def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) -> None:
+    code, output = command("up", "--no-seed", "--monitoring")
+    assert code == 0, output
     address = f"http://localhost:{command.ports['prometheus']}/"
-    assert address in said
+    assert address in output
 
-    def found(kind: str, key: str) -> list[dict[str, Any]]:
-        answer = httpx.get(f"{address}api/v1/{kind}", verify=authorities.public())
-        listed: list[dict[str, Any]] = answer.json()["data"][key]
+    def prometheus_list(kind: str, key: str) -> list[dict[str, Any]]:
+        response = httpx.get(f"{address}api/v1/{kind}", verify=authorities.public())
+        listed: list[dict[str, Any]] = response.json()["data"][key]
         return listed
 
     def alerts() -> dict[str, str]:
-        return {one["labels"]["alertname"]: one["state"] for one in found("alerts", "alerts")}
+        return {
+            item["labels"]["alertname"]: item["state"]
+            for item in prometheus_list("alerts", "alerts")
+        }
 
-    waited(lambda: all(one["health"] == "up" for one in found("targets", "activeTargets")))
-    # A rule may have looked while the last of them had not been asked yet.
-    waited(lambda: alerts() == {})
+    wait_until(
+        lambda: all(item["health"] == "up" for item in prometheus_list("targets", "activeTargets"))
+    )
+    # Rules may have been evaluated before the last target was first scraped.
+    wait_until(lambda: alerts() == {})
     for expression in dashboard_queries():
-        answer = httpx.get(f"{address}api/v1/query", params={"query": expression})
-        assert answer.status_code == 200, (expression, answer.text)
-    pid = command.part("events")["pid"]
+        response = httpx.get(f"{address}api/v1/query", params={"query": expression})
+        assert response.status_code == 200, (expression, response.text)
+    pid = command.component("events")["pid"]
     os.kill(pid, signal.SIGSTOP)
-    waited(lambda: alerts().get("EvenToNightServiceGone") == "firing", seconds=300)
-    assert {one["labels"].get("service") for one in found("alerts", "alerts")} <= {"events", None}
+    wait_until(lambda: alerts().get("EvenToNightServiceGone") == "firing", seconds=300)
+    assert {item["labels"].get("service") for item in prometheus_list("alerts", "alerts")} <= {
+        "events",
+        None,
+    }
     os.kill(pid, signal.SIGCONT)
-    waited(lambda: alerts() == {}, seconds=120)
+    wait_until(lambda: alerts() == {}, seconds=120)
     assert command("down")[0] == 0

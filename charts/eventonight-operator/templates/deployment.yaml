@@ -21,7 +21,7 @@ spec:
       serviceAccountName: {{ include "operator.name" . }}
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # Long enough to release the resources of a namespace that ends.
+      # Leaves time to remove finalizers when the namespace is being deleted.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true

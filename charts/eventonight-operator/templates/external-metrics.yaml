@@ -3,10 +3,10 @@
 {{- with (lookup "apiregistration.k8s.io/v1" "APIService" "" $name).spec }}
 {{- $server := printf "%s/%s" .service.namespace .service.name }}
 {{- if ne $server (printf "%s/%s" $.Release.Namespace (include "operator.name" $)) }}
-{{- fail (printf "externalMetrics.enabled: %s serves the external metrics of this cluster, and a cluster has one server of them" $server) }}
+{{- fail (printf "externalMetrics.enabled: %s already serves the external metrics API, and a cluster can have only one provider" $server) }}
 {{- end }}
 {{- end }}
-# The operator writes its certificate into this Secret, and into the APIService whom to trust.
+# The operator stores its serving certificate in this Secret and its CA bundle in the APIService.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -26,8 +26,8 @@ spec:
   versionPriority: 100
   service: {name: {{ include "operator.name" . }}, namespace: {{ .Release.Namespace }}, port: 443}
 ---
-# Of all APIServices this one only: to see who serves it, to say whom to trust, and to take it away when the
-# namespace ends, which it could not while this leads nowhere.
+# Lets the operator read this one APIService, set its CA bundle, and delete it. An APIService
+# without a backend would block the deletion of the namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -53,7 +53,7 @@ subjects:
   name: {{ include "operator.name" . }}
   namespace: {{ .Release.Namespace }}
 ---
-# How the API server shows who it is, which Kubernetes tells all that serve a part of its API.
+# Lets the operator read the CA that verifies the API server's client certificate.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -17,7 +17,7 @@ rules:
 - apiGroups: [eventonight.io]
   resources: [eventonights/status]
   verbs: [patch]
-# To hold a resource back as its owner, which some clusters ask for, and to own what it makes.
+# Required to set blockOwnerDeletion on clusters that enforce owner reference permissions.
 - apiGroups: [eventonight.io]
   resources: [eventonights/finalizers]
   verbs: [update]
@@ -30,7 +30,7 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, watch, create, update, patch, delete]
-# To tell why a service's pods do not start.
+# Used to report why a service's pods do not start.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list]
@@ -43,7 +43,7 @@ rules:
 - apiGroups: [monitoring.coreos.com]
   resources: [servicemonitors]
   verbs: [get, list, create, update, patch, delete]
-# Replica sets are scaled member by member; their StatefulSets belong to the chart.
+# The operator scales MongoDB one member at a time. The chart owns the StatefulSet.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
@@ -60,7 +60,7 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create]
-# Its own namespace only: when that ends, nothing is waited for.
+# Used to detect that the operator's namespace is terminating, so finalizers do not block it.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [{{ .Release.Namespace }}]
@@ -81,8 +81,8 @@ subjects:
   namespace: {{ .Release.Namespace }}
 {{- if .Values.clusterRole.create }}
 ---
-# To look only: whether the owner of what stands on a shared server still exists, in whatever namespace
-# and in this cluster, which is known by the uid of its kube-system.
+# Read-only access to check whether the owner of an object on a shared server still exists in any
+# namespace. The UID of kube-system identifies the cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -96,7 +96,7 @@ rules:
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
-# Who serves the metrics that services are scaled by.
+# Used to check which service provides the external metrics API.
 - apiGroups: [apiregistration.k8s.io]
   resources: [apiservices]
   resourceNames: [v1beta1.external.metrics.k8s.io]

@@ -1,15 +1,15 @@
 {{/*
-Who talks to whom, and on which port: the one list that every NetworkPolicy is made from.
-Names are parts of this release, and besides:
-  world       anybody, in the cluster or outside
-  outside     anybody, as a place to go to
+The allowed network connections. All NetworkPolicies are generated from this list.
+An endpoint is a component of this release, or one of:
+  world       any source, inside or outside the cluster
+  outside     any destination
   operator    the operator's pods in this namespace
-  monitoring  pods of the namespace that measures, and the chart's own Prometheus
+  monitoring  pods in the monitoring namespace, and the bundled Prometheus
 */}}
 {{- define "etn.traffic" -}}
 {{- $v := .Values -}}
 {{- $product := include "etn.product" . | fromYaml -}}
-{{- $needs := .Files.Get "files/needs.yaml" | fromYaml -}}
+{{- $needs := .Files.Get "files/dependencies.yaml" | fromYaml -}}
 {{- $ports := dict -}}
 {{- range $product.services }}{{ $_ := set $ports .name (int .port) }}{{ end -}}
 {{- $hosts := list }}
@@ -56,7 +56,7 @@ flows:
 - {from: operator, to: rabbitmq, port: 15672}
 - {from: rabbitmq, to: rabbitmq, port: 4369}
 - {from: rabbitmq, to: rabbitmq, port: 25672}
-# Peer discovery asks the API server, which may have any address.
+# Peer discovery calls the Kubernetes API server, whose IP address is not known here.
 - {from: rabbitmq, to: outside, port: 443}
 - {from: rabbitmq, to: outside, port: 6443}
 - {from: monitoring, to: rabbitmq, port: 15692}
@@ -68,7 +68,7 @@ flows:
 - {from: gateway, to: keycloak, port: 8080}
 - {from: operator, to: keycloak, port: 8080}
 - {from: monitoring, to: keycloak, port: 9000}
-# It tells of sessions that end.
+# OpenID Connect back-channel logout.
 - {from: keycloak, to: notifications, port: {{ $ports.notifications }}}
 {{- if gt (int $v.keycloak.replicas) 1 }}
 - {from: keycloak, to: keycloak, port: 7800}
@@ -98,7 +98,7 @@ flows:
 - {from: notifications, to: outside, port: 443}
 {{- range $product.services }}
 {{- if has "sockets" (.needs | default list) }}
-# Long polling is passed on to the pod that has its session.
+# Long-polling requests are forwarded to the pod that owns the session.
 - {from: {{ .name }}, to: {{ .name }}, port: {{ .port }}}
 {{- end }}
 {{- if has "mail" (.needs | default list) }}
@@ -145,9 +145,9 @@ flows:
 {{- end }}
 {{- end }}
 
-{{/* The port of an address: the one that it names, or its scheme's. */}}
+{{/* The port of a URL, or the default port of its scheme. */}}
 {{- define "etn.portOf" -}}
-{{- $usual := dict "http" 80 "https" 443 "amqp" 5672 "amqps" 5671 "redis" 6379 "rediss" 6379 "mongodb" 27017 -}}
+{{- $defaultPorts := dict "http" 80 "https" 443 "amqp" 5672 "amqps" 5671 "redis" 6379 "rediss" 6379 "mongodb" 27017 -}}
 {{- $address := urlParse . -}}
-{{- regexFind ":[0-9]+$" $address.host | trimPrefix ":" | default (get $usual $address.scheme) -}}
+{{- regexFind ":[0-9]+$" $address.host | trimPrefix ":" | default (get $defaultPorts $address.scheme) -}}
 {{- end }}

@@ -1,23 +1,23 @@
 {{- if .Values.cloudflared.enabled }}
-{{- $part := list . "cloudflared" }}
+{{- $component := list . "cloudflared" }}
 {{- $v := .Values.cloudflared }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   replicas: {{ $v.replicas }}
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 65532) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 65532) | nindent 6 }}
       containers:
       - name: cloudflared
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command: [cloudflared, tunnel, --no-autoupdate, --metrics, "0.0.0.0:2000", run]
         env:
         - name: TUNNEL_TOKEN
@@ -35,5 +35,5 @@ spec:
         resources:
           {{- toYaml $v.resources | nindent 10 }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

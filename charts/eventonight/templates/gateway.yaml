@@ -1,4 +1,4 @@
-{{- $part := list . "gateway" }}
+{{- $component := list . "gateway" }}
 {{- $v := .Values.gateway }}
 {{- $realm := .Values.realm.name | default "eventonight" | replace "." "\\." }}
 {{- $file := .Files.Get "files/gateway.yaml" | replace "@HOST@" (include "etn.hostname" .) | replace "@REALM@" $realm | fromYaml }}
@@ -17,7 +17,9 @@
 {{- $_ := unset $http.services "payments" }}
 {{- $_ := unset $http.middlewares "prefix-payments" }}
 {{- end }}
-{{- /* The file counts limits in units of what the values allow, but for those with a period. */}}
+{{- /*
+Limits in the generated file are multipliers of the Helm values, unless they have a period.
+*/}}
 {{- range $http.middlewares }}
 {{- with .rateLimit }}
 {{- if not .period }}
@@ -45,7 +47,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
   {{- with $v.service.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
@@ -56,7 +58,7 @@ spec:
   externalTrafficPolicy: {{ . }}
   {{- end }}
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - name: http
     port: {{ $v.service.port }}
@@ -68,7 +70,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 data:
   dynamic.yaml: |
     {{- toYaml $file.dynamic | nindent 4 }}
@@ -76,21 +78,21 @@ data:
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   replicas: {{ $v.replicas }}
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 65532) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 65532) | nindent 6 }}
       terminationGracePeriodSeconds: 30
       containers:
       - name: traefik
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command:
         - traefik
         {{- range $file.arguments }}
@@ -107,10 +109,10 @@ spec:
         - {name: http, containerPort: 8000}
         - {name: metrics, containerPort: 8082}
         lifecycle:
-          # Time for everybody to hear that this pod is going, before it does.
+          # Continue serving until the pod has been removed from the Service's endpoints.
           preStop:
             sleep: {seconds: 5}
-        # A route of the configuration: nobody comes here before all routes are loaded.
+        # /ping is a dynamic route, so the pod is ready only after all routes are loaded.
         readinessProbe:
           httpGet: {path: /ping, port: http}
           periodSeconds: 3
@@ -141,4 +143,4 @@ spec:
       - name: tmp
         emptyDir: {sizeLimit: 64Mi}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}

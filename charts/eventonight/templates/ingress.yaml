@@ -10,7 +10,7 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  {{- include "etn.meta" (list . "gateway") | nindent 2 }}
+  {{- include "etn.metadata" (list . "gateway") | nindent 2 }}
   {{- with $v.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

@@ -1,14 +1,17 @@
 {{- if .Values.keycloak.enabled }}
-{{- $part := list . "keycloak" }}
+{{- $component := list . "keycloak" }}
 {{- $v := .Values.keycloak }}
-{{- /* A new minor release migrates the database under the old pods. Tags that name none are not compared. */}}
+{{- /*
+Block rolling upgrades across minor versions, which would migrate the database while old pods use
+it. Tags without a version are not checked.
+*/}}
 {{- $running := lookup "apps/v1" "Deployment" .Release.Namespace "keycloak" }}
 {{- if or (dig "spec" "replicas" 0 $running) (dig "status" "replicas" 0 $running) }}
 {{- $minor := `:\d\d\.\d+` }}
 {{- $old := regexFind $minor (first $running.spec.template.spec.containers).image | trimPrefix ":" }}
 {{- $new := regexFind $minor .Values.images.keycloak | trimPrefix ":" }}
 {{- if and $old $new (ne $old $new) }}
-{{- fail (printf "images.keycloak: expected %s, which runs and cannot run beside %s; or back up its database and stop it first: kubectl --namespace %s scale deployment/keycloak --replicas=0" $old $new .Release.Namespace) }}
+{{- fail (printf "images.keycloak: the running version %s cannot run beside %s. Back up the database and stop Keycloak first: kubectl --namespace %s scale deployment/keycloak --replicas=0" $old $new .Release.Namespace) }}
 {{- end }}
 {{- end }}
 {{- $database := .Values.postgres.external }}
@@ -23,10 +26,10 @@
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 8080}
   - {name: management, port: 9000}
@@ -34,32 +37,32 @@ spec:
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
-  # Several that start on an empty database race for its tables: one ends and is started again.
+  # On an empty database, replicas race to create the schema. The loser exits and is restarted.
   replicas: {{ $v.replicas }}
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 1000) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 1000) | nindent 6 }}
       terminationGracePeriodSeconds: 60
       {{- if not $v.prebuilt }}
       initContainers:
-      # The image's Keycloak is built for no database in particular; ours is built once per pod, in a
-      # volume in place of the folder that a build writes to.
+      # The stock image is not built for PostgreSQL. Each pod runs the build into a volume, because
+      # the root filesystem is read-only.
       - name: copy
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command: [cp, -R, /opt/keycloak/lib/quarkus/., /built/]
         resources:
           {{- toYaml $v.resources | nindent 10 }}
         volumeMounts:
         - {name: built, mountPath: /built}
       - name: build
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command:
         - /opt/keycloak/bin/kc.sh
         - build
@@ -78,7 +81,7 @@ spec:
       {{- end }}
       containers:
       - name: keycloak
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command:
         - /opt/keycloak/bin/kc.sh
         - start
@@ -94,18 +97,18 @@ spec:
         - --cache={{ if gt (int $v.replicas) 1 }}ispn{{ else }}local{{ end }}
         - --log-level=warn
         env:
-        {{- include "etn.env" (list . "KC_DB_USERNAME" "keycloakDatabase" "username") | nindent 8 }}
-        {{- include "etn.env" (list . "KC_DB_PASSWORD" "keycloakDatabase" "password") | nindent 8 }}
-        {{- include "etn.env" (list . "KC_BOOTSTRAP_ADMIN_USERNAME" "keycloakAdmin" "username") | nindent 8 }}
-        {{- include "etn.env" (list . "KC_BOOTSTRAP_ADMIN_PASSWORD" "keycloakAdmin" "password") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "KC_DB_USERNAME" "keycloakDatabase" "username") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "KC_DB_PASSWORD" "keycloakDatabase" "password") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_USERNAME" "keycloakAdmin" "username") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_PASSWORD" "keycloakAdmin" "password") | nindent 8 }}
         - {name: APPLICATION_URL, value: "{{ .Values.scheme }}://{{ .Values.host }}/"}
         - {name: JAVA_OPTS_KC_HEAP, value: {{ $v.heap | quote }}}
         - {name: JAVA_OPTS_GC, value: -XX:+UseSerialGC}
         lifecycle:
           preStop:
             exec:
-              # First, time for the gateway to hear that this pod is going.
-              # The start script of 26.4.0 and 26.4.1 keeps the signal to stop for itself.
+              # Wait for endpoint removal, then signal the JVM directly: the start script of
+              # Keycloak 26.4.0 and 26.4.1 does not forward SIGTERM.
               command:
               - sh
               - -c
@@ -130,9 +133,9 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         livenessProbe:
-          # Keycloak makes its tables as it starts: on a database that was lost and made anew it
-          # would say for ever that it is well, and answer 500. Realms that it knows are in its cache;
-          # there is none called "none".
+          # Keycloak creates its schema only at startup. If the database is re-created, it reports
+          # healthy but returns 500. Requesting the nonexistent realm "none" bypasses the realm
+          # cache and detects this.
           exec:
             command:
             - bash
@@ -191,7 +194,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" (list . "keycloak-theme") | nindent 2 }}
+  {{- include "etn.metadata" (list . "keycloak-theme") | nindent 2 }}
 data:
   {{- range $path, $content := $theme }}
   {{ trimPrefix "files/themes/eventonight/" $path | replace "/" "." }}: |
@@ -201,9 +204,9 @@ data:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" (list . "keycloak-password-blacklists") | nindent 2 }}
+  {{- include "etn.metadata" (list . "keycloak-password-blacklists") | nindent 2 }}
 binaryData:
   common.txt: {{ .Files.Get "files/password-blacklists/common.txt" | b64enc }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

@@ -2,32 +2,32 @@
 {{- $root := . }}
 {{- $v := .Values }}
 {{- $flows := (include "etn.traffic" . | fromYaml).flows }}
-{{- $parts := list "gateway" "portal" }}
-{{- if eq $v.payments.provider "simulated" }}{{ $parts = append $parts "payments" }}{{ end }}
-{{- range (include "etn.product" . | fromYaml).services }}{{ $parts = append $parts .name }}{{ end }}
+{{- $components := list "gateway" "portal" }}
+{{- if eq $v.payments.provider "simulated" }}{{ $components = append $components "payments" }}{{ end }}
+{{- range (include "etn.product" . | fromYaml).services }}{{ $components = append $components .name }}{{ end }}
 {{- range list "mongodb" "rabbitmq" "keycloak" "redis" "s3" "seed" "cloudflared" }}
-{{- if (get $v .).enabled }}{{ $parts = append $parts . }}{{ end }}
+{{- if (get $v .).enabled }}{{ $components = append $components . }}{{ end }}
 {{- end }}
-{{- if and $v.keycloak.enabled $v.postgres.enabled }}{{ $parts = append $parts "postgres" }}{{ end }}
+{{- if and $v.keycloak.enabled $v.postgres.enabled }}{{ $components = append $components "postgres" }}{{ end }}
 {{- if $v.prometheus.enabled }}
-{{- $parts = concat $parts (list "prometheus" "alertmanager") }}
+{{- $components = concat $components (list "prometheus" "alertmanager") }}
 {{- range $flows }}
 {{- if and (eq .from "monitoring") (ne .to "prometheus") }}{{ $flows = append $flows (merge (dict "from" "prometheus") .) }}{{ end }}
 {{- end }}
 {{- end }}
-{{- range $part := $parts }}
+{{- range $component := $components }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  {{- include "etn.meta" (list $root $part) | nindent 2 }}
+  {{- include "etn.metadata" (list $root $component) | nindent 2 }}
 spec:
   podSelector:
-    matchLabels: {{ include "etn.peer" $part }}
+    matchLabels: {{ include "etn.peerLabels" $component }}
   policyTypes: [Ingress, Egress]
   ingress:
   {{- range $flows }}
-  {{- if eq .to $part }}
+  {{- if eq .to $component }}
   - ports: [{port: {{ int .port }}, protocol: TCP}]
     {{- if eq .from "monitoring" }}
     from:
@@ -36,31 +36,31 @@ spec:
     {{- else if ne .from "world" }}
     from:
     - podSelector:
-        matchLabels: {{ include "etn.peer" .from }}
+        matchLabels: {{ include "etn.peerLabels" .from }}
     {{- end }}
   {{- end }}
   {{- end }}
   egress:
   - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
   {{- range $flows }}
-  {{- if eq .from $part }}
+  {{- if eq .from $component }}
   {{- if ne .to "outside" }}
   - ports: [{port: {{ int .port }}, protocol: TCP}]
     to:
     - podSelector:
-        matchLabels: {{ include "etn.peer" .to }}
+        matchLabels: {{ include "etn.peerLabels" .to }}
   {{- else }}
   - ports: [{port: {{ int .port }}, protocol: TCP}]
   {{- end }}
   {{- end }}
   {{- end }}
-  {{- with get $v.networkPolicies.egress $part }}
+  {{- with get $v.networkPolicies.egress $component }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- end }}
 
-{{- define "etn.peer" -}}
+{{- define "etn.peerLabels" -}}
 {{- if eq . "operator" -}}
 {app.kubernetes.io/name: eventonight-operator}
 {{- else -}}

@@ -1,47 +1,47 @@
 {{- if eq .Values.payments.provider "simulated" }}
-{{- $part := list . "payments" }}
+{{- $component := list . "payments" }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 8090}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   replicas: 1
-  # One at a time has the file of what was paid.
+  # Each pod has its own SQLite database, so two must never run together.
   strategy: {type: Recreate}
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 10001) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 10001) | nindent 6 }}
       containers:
       - name: payments
         {{- include "etn.container" (list . "product") | nindent 8 }}
         command:
         - python
         - -m
-        - local
+        - simulators
         - payments
         - --bind=0.0.0.0
         - --port=8090
         - --state=/var/lib/payments
-        - --address={{ .Values.scheme }}://payments.{{ .Values.host }}
-        - --shop=http://ticketing:9050/webhooks/stripe
+        - --public-url={{ .Values.scheme }}://payments.{{ .Values.host }}
+        - --webhook-url=http://ticketing:9050/webhooks/stripe
         env:
-        {{- include "etn.env" (list . "PAYMENTS_SECRET_KEY" "payments" "secretKey") | nindent 8 }}
-        {{- include "etn.env" (list . "PAYMENTS_WEBHOOK_SECRET" "payments" "webhookSecret") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "PAYMENTS_SECRET_KEY" "payments" "secretKey") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "PAYMENTS_WEBHOOK_SECRET" "payments" "webhookSecret") | nindent 8 }}
         ports:
         - {name: http, containerPort: 8090}
         startupProbe:
@@ -64,7 +64,7 @@ spec:
         - {name: data, mountPath: /var/lib/payments}
         - {name: tmp, mountPath: /tmp}
       volumes:
-      # It outlives the process, not the pod: no real money is forgotten with it.
+      # Simulated payments survive a container restart, but not the replacement of the pod.
       - name: data
         emptyDir: {sizeLimit: 1Gi}
       - name: tmp

@@ -1,13 +1,12 @@
-{{- $part := list . "portal" }}
-{{- $names := list }}
-{{- range (include "etn.product" . | fromYaml).services }}{{ $names = append $names .name }}{{ end }}
+{{- $component := list . "portal" }}
+# The mail catcher. It receives all outgoing email unless mail.host is set.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 8079}
   - {name: smtp, port: 1025}
@@ -15,31 +14,29 @@ spec:
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   replicas: 1
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 10001) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 10001) | nindent 6 }}
       containers:
       - name: portal
         {{- include "etn.container" (list . "product") | nindent 8 }}
         command:
         - python
         - -m
-        - local
-        - portal
+        - simulators
+        - mail
         - --bind=0.0.0.0
         - --port=8079
         - --smtp=1025
         - --state=/tmp/portal
-        - --host={{ .Values.host }}
-        - --services={{ join "," $names }}
         ports:
         - {name: http, containerPort: 8079}
         - {name: smtp, containerPort: 1025}
@@ -65,4 +62,4 @@ spec:
       - name: tmp
         emptyDir: {sizeLimit: 1Gi}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}

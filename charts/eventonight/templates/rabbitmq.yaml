@@ -1,23 +1,25 @@
 {{- if .Values.rabbitmq.enabled }}
-{{- $part := list . "rabbitmq" }}
+{{- $component := list . "rabbitmq" }}
 {{- $v := .Values.rabbitmq }}
-{{- /* Nodes whose pods are gone stay members: those that are left may be a minority, and pause. */}}
+{{- /*
+Block scale-down: removed nodes stay cluster members, so the rest could pause as a minority.
+*/}}
 {{- $nodes := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq") | int }}
 {{- if lt (int $v.nodes) $nodes }}
-{{- fail (printf "rabbitmq.nodes: expected at least the %d that there are; docs/scale.md says how to take nodes out first" $nodes) }}
+{{- fail (printf "rabbitmq.nodes: expected at least the %d existing nodes. See docs/scale.md for how to remove nodes" $nodes) }}
 {{- end }}
 {{- $claim := printf "data-rabbitmq-%d" (int $v.nodes) }}
 {{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim }}
-{{- fail (printf "rabbitmq.nodes: expected as many as there were, since the volume %s is there; delete it if its node was taken out" $claim) }}
+{{- fail (printf "rabbitmq.nodes: too few nodes, because the volume %s exists. Delete it if its node was removed from the cluster" $claim) }}
 {{- end }}
 {{- $domain := printf "rabbitmq-nodes.%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: amqp, port: 5672}
   - {name: management, port: 15672}
@@ -26,13 +28,13 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" (list . "rabbitmq-nodes") | nindent 2 }}
+  {{- include "etn.metadata" (list . "rabbitmq-nodes") | nindent 2 }}
 spec:
   clusterIP: None
-  # Nodes find each other before they are ready.
+  # Nodes must resolve each other's names before they are ready.
   publishNotReadyAddresses: true
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: epmd, port: 4369}
   - {name: distribution, port: 25672}
@@ -40,14 +42,14 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 automountServiceAccountToken: false
 ---
-# Peer discovery reads the nodes' names; from RabbitMQ 4.1 on it needs no API any more.
+# Before RabbitMQ 4.1, peer discovery reads the node names from the Kubernetes API.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 rules:
 - apiGroups: [""]
   resources: [endpoints]
@@ -60,7 +62,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -73,7 +75,7 @@ subjects:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 data:
   ordinals: {{ until (int $v.nodes) | join " " | quote }}
   enabled_plugins: |
@@ -96,38 +98,39 @@ data:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   serviceName: rabbitmq-nodes
   replicas: {{ $v.nodes }}
   podManagementPolicy: Parallel
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
       annotations:
-        # More nodes restart none: the first may still hold the only member of every queue.
+        # Adding nodes must not restart the first one, which may hold each queue's only replica.
         checksum/config: {{ omit $v "nodes" | toJson | sha256sum }}
     spec:
-      {{- include "etn.pod" (concat $part (list 999 "member")) | replace "automountServiceAccountToken: false" "automountServiceAccountToken: true" | nindent 6 }}
+      {{- include "etn.podSpec" (concat $component (list 999 "member")) | replace "automountServiceAccountToken: false" "automountServiceAccountToken: true" | nindent 6 }}
       serviceAccountName: rabbitmq
       terminationGracePeriodSeconds: 120
       containers:
       - name: rabbitmq
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command: [sh, -ec]
         args:
         - |
-          # Erlang insists that the cookie is its own and nobody else's to read.
+          # Erlang requires a cookie file that only its own user can read.
           umask 077
           cp /run/secrets/rabbitmq/cookie "$HOME/.erlang.cookie"
           cp /etc/rabbitmq-eventonight/rabbitmq.conf "$HOME/rabbitmq.conf"
           printf 'default_user = %s\ndefault_pass = %s\n' "$ADMIN_USERNAME" "$ADMIN_PASSWORD" >>"$HOME/rabbitmq.conf"
           unset ADMIN_USERNAME ADMIN_PASSWORD
-          # A node that lost its volume would found a second broker: the others refuse one that they
-          # still take for a member, and from 4.1 on the first pod asks nobody.
+          # A node that lost its volume would form a second cluster: its peers reject a blank node
+          # that is still a member, and from 4.1 the first pod does not look for peers. Remove the
+          # old membership and use a running peer as the seed node.
           [ -d "$RABBITMQ_MNESIA_BASE/$RABBITMQ_NODENAME" ] || for number in $(cat /etc/rabbitmq-eventonight/ordinals); do
             peer=rabbit@rabbitmq-$number.{{ $domain }}
             [ "$peer" != "$RABBITMQ_NODENAME" ] || continue
@@ -141,15 +144,15 @@ spec:
             esac
             break
           done
-          # From the volume: a start that ends before it has joined leaves the node's folder there.
+          # The seed is stored on the volume, so it still applies after an interrupted first start.
           [ ! -e /var/lib/rabbitmq/seed.conf ] || cat /var/lib/rabbitmq/seed.conf >>"$HOME/rabbitmq.conf"
           exec rabbitmq-server
         env:
         - name: POD_NAME
           valueFrom:
             fieldRef: {fieldPath: metadata.name}
-        {{- include "etn.env" (list . "ADMIN_USERNAME" "rabbitmqAdmin" "username") | nindent 8 }}
-        {{- include "etn.env" (list . "ADMIN_PASSWORD" "rabbitmqAdmin" "password") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "ADMIN_USERNAME" "rabbitmqAdmin" "username") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "ADMIN_PASSWORD" "rabbitmqAdmin" "password") | nindent 8 }}
         - {name: HOME, value: /run/rabbitmq}
         - {name: LANG, value: C.UTF-8}
         - {name: RABBITMQ_NODENAME, value: rabbit@$(POD_NAME).{{ $domain }}}
@@ -161,7 +164,7 @@ spec:
         - {name: RABBITMQ_LOGS, value: "-"}
         - {name: RABBITMQ_LOG_BASE, value: /tmp}
         - {name: ERL_CRASH_DUMP_SECONDS, value: "0"}
-        # Two schedulers that sleep when there is nothing to do, whatever the node's cores.
+        # Use two Erlang schedulers without busy waiting, regardless of the node's CPU count.
         - {name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, value: +S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none}
         ports:
         - {name: amqp, containerPort: 5672}
@@ -169,8 +172,8 @@ spec:
         - {name: metrics, containerPort: 15692}
         - {name: epmd, containerPort: 4369}
         - {name: distribution, containerPort: 25672}
-        # A node that waits for its majority closes AMQP but is alive.
-        {{- include "etn.tcp" (dict "ready" "amqp" "live" "distribution" "delay" 10) | nindent 8 }}
+        # Liveness uses the distribution port, because a paused minority node closes its AMQP port.
+        {{- include "etn.tcpProbes" (dict "ready" "amqp" "live" "distribution" "delay" 10) | nindent 8 }}
         resources:
           {{- toYaml $v.resources | nindent 10 }}
         volumeMounts:
@@ -188,12 +191,12 @@ spec:
         configMap: {name: rabbitmq}
       - name: cookie
         secret:
-          secretName: {{ include "etn.secret" (list . "rabbitmqCookie") }}
+          secretName: {{ include "etn.secretName" (list . "rabbitmqCookie") }}
   volumeClaimTemplates:
   - metadata:
       name: data
     spec:
-      {{- include "etn.claim" $v.storage | nindent 6 }}
+      {{- include "etn.volumeClaimSpec" $v.storage | nindent 6 }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

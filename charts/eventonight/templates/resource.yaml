@@ -2,7 +2,7 @@
 {{- $v := .Values }}
 {{- $product := include "etn.product" . | fromYaml }}
 {{- $messaging := $product.messaging }}
-# What the operator makes true: services, broker, realm, databases.
+# The desired state that the operator reconciles: services, broker, realm and databases.
 apiVersion: eventonight.io/v1alpha1
 kind: EvenToNight
 metadata:
@@ -55,14 +55,14 @@ spec:
       managementURL: {{ $v.rabbitmq.external.managementURL }}
       url: {{ $v.rabbitmq.external.url }}
       {{- end }}
-      {{- include "etn.ca" $v.rabbitmq.external | nindent 6 }}
-      adminSecretRef: {name: {{ include "etn.secret" (list . "rabbitmqAdmin") }}}
+      {{- include "etn.caSecretRef" $v.rabbitmq.external | nindent 6 }}
+      adminSecretRef: {name: {{ include "etn.secretName" (list . "rabbitmqAdmin") }}}
     {{- toYaml $messaging | nindent 4 }}
   identity:
     keycloak:
       url: {{ $v.keycloak.enabled | ternary "http://keycloak:8080" $v.keycloak.external.url }}
-      {{- include "etn.ca" $v.keycloak.external | nindent 6 }}
-      adminSecretRef: {name: {{ include "etn.secret" (list . "keycloakAdmin") }}}
+      {{- include "etn.caSecretRef" $v.keycloak.external | nindent 6 }}
+      adminSecretRef: {name: {{ include "etn.secretName" (list . "keycloakAdmin") }}}
     realm:
       {{- $port := ternary $v.mail.port 1025 (not (empty $v.mail.host)) | int }}
       {{- $mail := dict "host" ($v.mail.host | default "portal") "port" $port "sender" $v.mail.sender }}
@@ -77,7 +77,7 @@ spec:
       {{- toYaml (mergeOverwrite $realm (deepCopy $v.realm)) | nindent 6 }}
     {{- $identity := toYaml $product.identity }}
     {{- if not $v.keycloak.enabled }}
-    # Keycloak is elsewhere: it finds services by the addresses that everybody has.
+    # An external Keycloak reaches the services through their public URLs.
     {{- range $product.services }}
     {{- $public := printf "%s://%s.%s/" $v.scheme .name $v.host }}
     {{- $identity = replace (printf "http://%s:%d/" .name (int .port)) $public $identity }}
@@ -90,23 +90,23 @@ spec:
       {{- if $v.mongodb.enabled }}
       members: {{ $v.mongodb.members }}
       statefulSet: {name: mongodb}
-      keyfileSecretRef: {name: {{ include "etn.secret" (list . "mongodbKeyfile") }}}
+      keyfileSecretRef: {name: {{ include "etn.secretName" (list . "mongodbKeyfile") }}}
       {{- else }}
       members: {{ len $v.mongodb.external.hosts }}
       hosts:
       {{- toYaml $v.mongodb.external.hosts | nindent 6 }}
       tls: {{ $v.mongodb.external.tls }}
       {{- end }}
-      {{- include "etn.ca" $v.mongodb.external | nindent 6 }}
-      adminSecretRef: {name: {{ include "etn.secret" (list . "mongodbAdmin") }}}
+      {{- include "etn.caSecretRef" $v.mongodb.external | nindent 6 }}
+      adminSecretRef: {name: {{ include "etn.secretName" (list . "mongodbAdmin") }}}
       databases:
       {{- toYaml $product.databases | nindent 6 }}
   objectStore:
     endpoint: {{ $v.s3.enabled | ternary "http://s3:8333" $v.s3.external.endpoint }}
-    {{- include "etn.ca" $v.s3.external | nindent 4 }}
+    {{- include "etn.caSecretRef" $v.s3.external | nindent 4 }}
     bucket: {{ $v.s3.bucket }}
-    secretRef: {name: {{ include "etn.secret" (list . "s3") }}}
-  {{- /* The demo accounts have no verified addresses. */}}
+    secretRef: {name: {{ include "etn.secretName" (list . "s3") }}}
+  {{- /* The demo accounts have no verified email addresses. */}}
   abuseProtection:
     {{- toYaml (mergeOverwrite (dict "requireVerifiedEmail" (not $v.seed.enabled)) (deepCopy $v.abuseProtection)) | nindent 4 }}
   payments:
@@ -115,7 +115,7 @@ spec:
     url: http://payments:8090
     {{- end }}
     {{- if ne $v.payments.provider "none" }}
-    secretRef: {name: {{ include "etn.secret" (list . "payments") }}}
+    secretRef: {name: {{ include "etn.secretName" (list . "payments") }}}
     {{- end }}
   {{- with $v.secrets.wallet }}
   wallet:
@@ -147,7 +147,7 @@ spec:
   cache:
     url: {{ $v.redis.enabled | ternary "redis://redis:6379/0" $v.redis.external.url }}
     {{- if or $v.redis.enabled $v.secrets.redis }}
-    secretRef: {name: {{ include "etn.secret" (list . "redis") }}}
+    secretRef: {name: {{ include "etn.secretName" (list . "redis") }}}
     {{- end }}
-    {{- include "etn.ca" $v.redis.external | nindent 4 }}
+    {{- include "etn.caSecretRef" $v.redis.external | nindent 4 }}
   {{- end }}

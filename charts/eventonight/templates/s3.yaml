@@ -1,35 +1,35 @@
 {{- if .Values.s3.enabled }}
-{{- $part := list . "s3" }}
+{{- $component := list . "s3" }}
 {{- $v := .Values.s3 }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: s3, port: 8333}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   serviceName: s3
   replicas: 1
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
-      {{- include "etn.pod" (append $part 1000) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 1000) | nindent 6 }}
       terminationGracePeriodSeconds: 60
       containers:
       - name: weed
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command: [sh, -ec]
         args:
         - |
@@ -37,14 +37,14 @@ spec:
           printf '{"identities": [{"name": "media", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Admin", "Read", "Write", "List", "Tagging"]}]}' \
             "$ACCESS_KEY" "$SECRET_KEY" >/tmp/s3.json
           unset ACCESS_KEY SECRET_KEY
-          # Master, volume and filer ask nobody for a password, so they answer this pod only.
+          # The master, volume and filer servers have no authentication, so they bind to loopback.
           exec weed -logtostderr=true server -s3 -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 \
             -s3.ip.bind=0.0.0.0 -s3.port=8333 -s3.config=/tmp/s3.json -s3.port.iceberg=0 -s3.port.lance=0 \
             -metricsIp=0.0.0.0 -metricsPort=9327 \
             -master.telemetry=false -master.volumeSizeLimitMB=256 -volume.max=0 -volume.preStopSeconds=0
         env:
-        {{- include "etn.env" (list . "ACCESS_KEY" "s3" "accessKey") | nindent 8 }}
-        {{- include "etn.env" (list . "SECRET_KEY" "s3" "secretKey") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "ACCESS_KEY" "s3" "accessKey") | nindent 8 }}
+        {{- include "etn.secretEnv" (list . "SECRET_KEY" "s3" "secretKey") | nindent 8 }}
         - {name: HOME, value: /tmp}
         lifecycle:
           postStart:
@@ -53,7 +53,7 @@ spec:
               - sh
               - -ec
               - |
-                # The pod is not ready before the bucket is there.
+                # The pod does not become ready until this hook has created the bucket.
                 for _ in $(seq 60); do
                   echo 's3.bucket.create -name {{ $v.bucket }}' | weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888 >/dev/null 2>&1 || true
                   case $(echo s3.bucket.list | weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888 2>/dev/null) in
@@ -61,7 +61,7 @@ spec:
                   esac
                   sleep 1
                 done
-                echo 'the bucket could not be made' && exit 1
+                echo 'could not create the bucket' && exit 1
         ports:
         - {name: s3, containerPort: 8333}
         - {name: metrics, containerPort: 9327}
@@ -90,7 +90,7 @@ spec:
   - metadata:
       name: data
     spec:
-      {{- include "etn.claim" $v.storage | nindent 6 }}
+      {{- include "etn.volumeClaimSpec" $v.storage | nindent 6 }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

@@ -1,8 +1,10 @@
-{{- /* Made once, at random. What is in the cluster already is kept as it is, and used as it is where another
-release left it behind: Helm would refuse to touch that one. */}}
+{{- /*
+Generate random credentials once and reuse existing values afterwards. A Secret left by another
+release is used but not rendered, because Helm rejects objects that it does not own.
+*/}}
 {{- $root := . }}
 {{- $v := .Values }}
-{{- $wanted := dict
+{{- $secrets := dict
   "mongodbAdmin" (dict "needed" $v.mongodb.enabled "data" (dict "username" "admin" "password" (randAlphaNum 32)))
   "mongodbKeyfile" (dict "needed" $v.mongodb.enabled "data" (dict "key" (randAlphaNum 256)))
   "rabbitmqAdmin" (dict "needed" $v.rabbitmq.enabled "data" (dict "username" "admin" "password" (randAlphaNum 32)))
@@ -13,29 +15,29 @@ release left it behind: Helm would refuse to touch that one. */}}
   "payments" (dict "needed" (eq $v.payments.provider "simulated") "data" (dict "secretKey" (printf "sk_test_%s" (randAlphaNum 32)) "webhookSecret" (printf "whsec_%s" (randAlphaNum 32))))
   "redis" (dict "needed" $v.redis.enabled "data" (dict "username" "default" "password" (randAlphaNum 32)))
 }}
-{{- range $key, $one := $wanted }}
-{{- if and $one.needed (not (index $v.secrets $key)) }}
-{{- $name := include "etn.secret" (list $root $key) }}
-{{- $there := lookup "v1" "Secret" $root.Release.Namespace $name }}
-{{- $found := $there.data | default dict }}
-{{- $owner := get (($there.metadata).annotations | default dict) "meta.helm.sh/release-name" }}
-{{- if and $there (ne $owner $root.Release.Name) }}
-{{- range $field, $_ := $one.data }}
-{{- if not (hasKey $found $field) }}{{ fail (printf "the Secret %s is there and has no key %s: complete it, delete it, or name another in secrets.%s" $name $field $key) }}{{ end }}
+{{- range $key, $secret := $secrets }}
+{{- if and $secret.needed (not (index $v.secrets $key)) }}
+{{- $name := include "etn.secretName" (list $root $key) }}
+{{- $existing := lookup "v1" "Secret" $root.Release.Namespace $name }}
+{{- $existingData := $existing.data | default dict }}
+{{- $owner := get (($existing.metadata).annotations | default dict) "meta.helm.sh/release-name" }}
+{{- if and $existing (ne $owner $root.Release.Name) }}
+{{- range $field, $_ := $secret.data }}
+{{- if not (hasKey $existingData $field) }}{{ fail (printf "the Secret %s exists but has no key %s: add the key, delete the Secret, or set secrets.%s" $name $field $key) }}{{ end }}
 {{- end }}
 {{- else }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "etn.meta" (list $root $name) | nindent 2 }}
+  {{- include "etn.metadata" (list $root $name) | nindent 2 }}
   annotations:
-    # Volumes outlive the release, and so must what opens them.
+    # Volumes survive an uninstall, so their credentials must survive too.
     helm.sh/resource-policy: keep
 type: Opaque
 data:
-  {{- range $field, $fresh := $one.data }}
-  {{ $field }}: {{ get $found $field | default ($fresh | b64enc) }}
+  {{- range $field, $fresh := $secret.data }}
+  {{ $field }}: {{ get $existingData $field | default ($fresh | b64enc) }}
   {{- end }}
 {{- end }}
 {{- end }}

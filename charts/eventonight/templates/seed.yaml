@@ -1,9 +1,9 @@
 {{- define "etn.seedPod" -}}
-{{- $part := list . "seed" -}}
+{{- $component := list . "seed" -}}
 metadata:
-  {{- include "etn.podmeta" $part | nindent 2 }}
+  {{- include "etn.podMetadata" $component | nindent 2 }}
 spec:
-  {{- include "etn.pod" (append $part 10001) | nindent 2 }}
+  {{- include "etn.podSpec" (append $component 10001) | nindent 2 }}
   restartPolicy: OnFailure
   containers:
   - name: seed
@@ -26,12 +26,14 @@ spec:
     emptyDir: {sizeLimit: 256Mi}
 {{- end }}
 {{- if .Values.seed.enabled }}
-{{- /* A Job cannot be changed, so another pod is another Job. What is there is left alone. */}}
+{{- /*
+Jobs are immutable, so the name has a hash of the pod template. Seeding skips existing data.
+*/}}
 {{- $pod := include "etn.seedPod" . }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "etn.meta" (list . (printf "seed-%s" (sha256sum $pod | trunc 8))) | nindent 2 }}
+  {{- include "etn.metadata" (list . (printf "seed-%s" (sha256sum $pod | trunc 8))) | nindent 2 }}
 spec:
   backoffLimit: 6
   activeDeadlineSeconds: 1800

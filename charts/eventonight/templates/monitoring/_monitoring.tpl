@@ -1,7 +1,7 @@
-{{/* What the chart's own Prometheus and that of the Prometheus operator are told alike. */}}
+{{/* Templates shared by the bundled Prometheus and the Prometheus Operator resources. */}}
 
-{{/* By part, the name of the port that has its metrics. */}}
-{{- define "etn.targets" -}}
+{{/* The name of each component's metrics port. */}}
+{{- define "etn.scrapeTargets" -}}
 gateway: metrics
 {{- range (include "etn.product" . | fromYaml).services }}
 {{ .name }}: http
@@ -17,7 +17,7 @@ s3: metrics
 {{- end }}
 {{- end }}
 
-{{/* All groups of rules, each alert with the address of its page. */}}
+{{/* All rule groups, with runbook URLs prefixed by `monitoring.runbooks`. */}}
 {{- define "etn.rules" -}}
 {{- range $path, $_ := .Files.Glob "files/rules/*.yaml" }}
 {{- $rules := $.Files.Get $path | replace "runbook_url: docs/" (printf "runbook_url: %sdocs/" $.Values.monitoring.runbooks) }}

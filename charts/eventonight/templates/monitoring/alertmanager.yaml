@@ -1,14 +1,14 @@
 {{- define "etn.alertmanager.configuration" -}}
 {{- $mail := .Values.mail -}}
 route:
-  receiver: people
+  receiver: on-call
   group_by: [alertname]
   group_wait: 5s
-  # An alert waits as long where one of its name has ended within a quarter of an hour.
+  # Also delays an alert if one with the same name was resolved in the last 15 minutes.
   group_interval: 15s
   repeat_interval: 4h
 receivers:
-- name: people
+- name: on-call
   {{- with .Values.alertmanager.webhook }}
   webhook_configs:
   - {url: {{ quote . }}, max_alerts: 100}
@@ -20,10 +20,10 @@ receivers:
     html: ""
     text: |
       {{ `{{ range .Alerts }}{{ .Status }}, in {{ .Labels.namespace }}: {{ .Annotations.summary }}
-      What to do: {{ .Annotations.runbook_url }}
+      Runbook: {{ .Annotations.runbook_url }}
       {{ end }}` }}
   {{- end }}
-# Last, as the container adds the login.
+# `global` must be last, because the container appends the SMTP credentials.
 global:
   smtp_from: {{ quote $mail.sender }}
   smtp_smarthost: {{ empty $mail.host | ternary "portal:1025" (printf "%s:%d" $mail.host (int $mail.port)) | quote }}
@@ -31,54 +31,54 @@ global:
 {{- end }}
 
 {{- if .Values.prometheus.enabled }}
-{{- $part := list . "alertmanager" }}
+{{- $component := list . "alertmanager" }}
 {{- $v := .Values.alertmanager }}
 {{- $configuration := include "etn.alertmanager.configuration" . }}
 {{- $login := and $v.mailTo .Values.secrets.mail }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 9093}
 ---
-# A webhook's address is often its password.
+# Stored in a Secret, because a webhook URL often contains a token.
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 data:
   alertmanager.yaml: {{ printf "%s\n" $configuration | b64enc }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   serviceName: alertmanager
   replicas: 1
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
       annotations:
         checksum/configuration: {{ sha256sum $configuration }}
     spec:
-      {{- include "etn.pod" (append $part 65534) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 65534) | nindent 6 }}
       containers:
       - name: alertmanager
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command: [sh, -ec]
         args:
         - |
           cat /configuration/alertmanager.yaml >/tmp/alertmanager.yaml
           {{- if $login }}
-          # Alertmanager reads a password from a file, but no name.
+          # Alertmanager can read the SMTP password from a file, but not the username.
           printf '  smtp_auth_password_file: /login/password\n  smtp_auth_username: |-\n    ' |
             cat - /login/username >>/tmp/alertmanager.yaml
           {{- end }}
@@ -109,7 +109,7 @@ spec:
   - metadata:
       name: data
     spec:
-      {{- include "etn.claim" $v.storage | nindent 6 }}
+      {{- include "etn.volumeClaimSpec" $v.storage | nindent 6 }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

@@ -6,7 +6,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" (list $root (printf "dashboard-%s" (base $path | trimSuffix ".json"))) | nindent 2 }}
+  {{- include "etn.metadata" (list $root (printf "dashboard-%s" (base $path | trimSuffix ".json"))) | nindent 2 }}
     grafana_dashboard: "1"
 data:
   {{ base $path }}: |

@@ -1,12 +1,12 @@
 {{- $root := . }}
 {{- $v := .Values.monitoring }}
 {{- if $v.enabled }}
-{{- range $name, $port := include "etn.targets" . | fromYaml }}
+{{- range $name, $port := include "etn.scrapeTargets" . | fromYaml }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "etn.meta" (list $root $name) | nindent 2 }}
+  {{- include "etn.metadata" (list $root $name) | nindent 2 }}
     {{- with $v.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -26,18 +26,20 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "etn.meta" (list . "eventonight") | nindent 2 }}
+  {{- include "etn.metadata" (list . "eventonight") | nindent 2 }}
     {{- with $v.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   groups:
-  {{- /* That Prometheus also has other releases, and other people's Traefik and RabbitMQ. */}}
-  {{- $here := printf `label_replace(vector(1), "namespace", %q, "", "")` .Release.Namespace }}
+  {{- /*
+  A shared Prometheus also scrapes other installations, so limit each rule to this namespace.
+  */}}
+  {{- $namespaceFilter := printf `label_replace(vector(1), "namespace", %q, "", "")` .Release.Namespace }}
   {{- $groups := include "etn.rules" . | fromYamlArray }}
   {{- range $groups }}
   {{- range .rules }}
-  {{- $_ := set . "expr" (printf "(%s) and on (namespace) %s" .expr $here) }}
+  {{- $_ := set . "expr" (printf "(%s) and on (namespace) %s" .expr $namespaceFilter) }}
   {{- end }}
   {{- end }}
   {{- toYaml $groups | nindent 2 }}

@@ -1,6 +1,8 @@
-{{/* The operator's own chart tells the Prometheus operator of it. */}}
+{{/*
+The bundled Prometheus also scrapes the operator and Alertmanager, which have no PodMonitor.
+*/}}
 {{- define "etn.prometheus.targets" -}}
-{{ include "etn.targets" . }}
+{{ include "etn.scrapeTargets" . }}
 eventonight-operator: http
 alertmanager: http
 {{- end }}
@@ -31,29 +33,29 @@ rules.yaml: |
 {{- end }}
 
 {{- if .Values.prometheus.enabled }}
-{{- $part := list . "prometheus" }}
+{{- $component := list . "prometheus" }}
 {{- $v := .Values.prometheus }}
 {{- $files := include "etn.prometheus.files" . }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   selector:
-    {{- include "etn.selector" $part | nindent 4 }}
+    {{- include "etn.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 9090}
 {{- range $name, $port := include "etn.prometheus.targets" . | fromYaml }}
 ---
-# Pods are discovered by DNS, for which Prometheus needs no rights in the cluster.
+# Headless Service for DNS discovery, so Prometheus needs no Kubernetes API permissions.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "etn.meta" (list $ (printf "%s-metrics" $name)) | nindent 2 }}
+  {{- include "etn.metadata" (list $ (printf "%s-metrics" $name)) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{ include "etn.peer" (trimPrefix "eventonight-" $name) }}
+  selector: {{ include "etn.peerLabels" (trimPrefix "eventonight-" $name) }}
   ports:
   - {name: metrics, port: 9090, targetPort: {{ $port }}}
 {{- end }}
@@ -61,37 +63,37 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 data:
   {{- $files | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "etn.meta" $part | nindent 2 }}
+  {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   serviceName: prometheus
   replicas: 1
   selector:
     matchLabels:
-      {{- include "etn.selector" $part | nindent 6 }}
+      {{- include "etn.selector" $component | nindent 6 }}
   template:
     metadata:
-      {{- include "etn.podmeta" $part | nindent 6 }}
+      {{- include "etn.podMetadata" $component | nindent 6 }}
       annotations:
         checksum/configuration: {{ sha256sum $files }}
     spec:
-      {{- include "etn.pod" (append $part 65534) | nindent 6 }}
+      {{- include "etn.podSpec" (append $component 65534) | nindent 6 }}
       containers:
       - name: prometheus
-        {{- include "etn.container" $part | nindent 8 }}
+        {{- include "etn.container" $component | nindent 8 }}
         command:
         - prometheus
         - --config.file=/configuration/prometheus.yaml
         - --storage.tsdb.path=/prometheus
         - --storage.tsdb.retention.time={{ $v.retention }}
         # Compaction needs the rest of the volume.
-        - --storage.tsdb.retention.size={{ mulf (include "etn.amount" $v.storage.size) 0.8 | int64 }}B
+        - --storage.tsdb.retention.size={{ mulf (include "etn.parseQuantity" $v.storage.size) 0.8 | int64 }}B
         - --enable-feature=exemplar-storage
         - --log.level=warn
         ports:
@@ -109,7 +111,7 @@ spec:
   - metadata:
       name: data
     spec:
-      {{- include "etn.claim" $v.storage | nindent 6 }}
+      {{- include "etn.volumeClaimSpec" $v.storage | nindent 6 }}
 ---
-{{ include "etn.budget" $part }}
+{{ include "etn.podDisruptionBudget" $component }}
 {{- end }}

@@ -1,1 +1,0 @@
-"""Traefik in front of all services: its configuration, and how it is started."""

@@ -1,1 +1,0 @@
-"""Prometheus beside the stack, and the alerts on what people are promised."""

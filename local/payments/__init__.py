@@ -1,1 +1,0 @@
-"""The simulated payment provider: the part of Stripe's API that is used here, with its own page."""

@@ -1,0 +1,1 @@
+"""The state directory of the local stack: paths, secrets and the provisioning inventory."""

@@ -1,0 +1,1 @@
+"""Stand-ins for external services: a payment provider and an SMTP mail catcher."""

@@ -1,0 +1,96 @@
+"""Storage of the mail catcher. Received emails are saved as files and never forwarded."""
+
+import email
+import email.policy
+import functools
+import time
+import uuid
+from collections.abc import Iterator
+from email.message import EmailMessage
+from pathlib import Path
+
+import msgspec
+from aiosmtpd.smtp import SMTP, Envelope, Session
+
+MAX_MAILS = 500
+MAX_MAIL_BYTES = 5_000_000
+
+
+class Mail(msgspec.Struct, frozen=True):
+    """An email received by the mail catcher."""
+
+    id: str
+    received: str
+    sender: str
+    to: str
+    subject: str
+    text: str
+    html: str
+    attachments: tuple[str, ...] = ()
+
+
+class Mailbox:
+    """A directory of the most recently received emails.
+
+    Args:
+        folder: Holds one `.eml` file per email. File names sort by arrival time.
+    """
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        folder.mkdir(parents=True, exist_ok=True)
+
+    def add(self, content: bytes) -> None:
+        """Store an email and delete the oldest ones beyond `MAX_MAILS`."""
+        name = f"{time.time_ns():020d}-{uuid.uuid4().hex[:8]}.eml"
+        (self._folder / name).write_bytes(content)
+        for old in sorted(self._folder.glob("*.eml"))[:-MAX_MAILS]:
+            old.unlink(missing_ok=True)
+
+    def newest(self, *, to: str = "", limit: int = 50) -> list[Mail]:
+        """Return the newest emails first, optionally filtered by a substring of the recipient."""
+        matches = (mail for mail in self._all() if not to or to.lower() in mail.to.lower())
+        return [mail for mail, _ in zip(matches, range(limit), strict=False)]
+
+    def get(self, mail_id: str) -> Mail | None:
+        """Return the email with this ID, or None."""
+        return next((mail for mail in self._all() if mail.id == mail_id), None)
+
+    def _all(self) -> Iterator[Mail]:
+        for path in sorted(self._folder.glob("*.eml"), reverse=True):
+            yield _read(path)
+
+    def smtp(self) -> SMTP:
+        """Return an SMTP protocol instance that stores every email in this mailbox."""
+        return SMTP(_Catcher(self), data_size_limit=MAX_MAIL_BYTES, enable_SMTPUTF8=True)
+
+
+class _Catcher:
+    def __init__(self, mailbox: Mailbox) -> None:
+        self._mailbox = mailbox
+
+    async def handle_DATA(self, _server: SMTP, _session: Session, envelope: Envelope) -> str:  # noqa: N802 - aiosmtpd's name
+        content = envelope.content or b""
+        self._mailbox.add(content if isinstance(content, bytes) else content.encode())
+        return "250 OK"
+
+
+@functools.lru_cache(maxsize=MAX_MAILS)
+def _read(path: Path) -> Mail:
+    """Parse an email file. Cached, because files never change and parsing all takes seconds."""
+    message = email.message_from_bytes(path.read_bytes(), policy=email.policy.default)
+    return Mail(
+        id=path.stem,
+        received=time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(int(path.stem[:20]) / 1e9)),
+        sender=str(message.get("From", "")),
+        to=str(message.get("To", "")),
+        subject=str(message.get("Subject", "")),
+        text=_body(message, "plain"),
+        html=_body(message, "html"),
+        attachments=tuple(part.get_filename("") for part in message.iter_attachments()),
+    )
+
+
+def _body(message: EmailMessage, kind: str) -> str:
+    part = message.get_body(preferencelist=(kind,))
+    return str(part.get_content()) if part is not None else ""

@@ -1,0 +1,115 @@
+"""HTTP and SMTP servers of the mail catcher."""
+
+import asyncio
+import re
+from collections.abc import Sequence
+from html import escape
+from typing import Any
+
+from granian.constants import Interfaces
+from granian.server.embed import Server
+from litestar import HttpMethod, Litestar, MediaType, Request, Response, get, route
+from litestar.exceptions import NotFoundException
+from litestar.handlers import HTTPRouteHandler
+from litestar.params import FromPath, FromQuery
+from litestar.types import Message, Scope
+
+from simulators.layout import page
+from simulators.limits import limit_url_length
+from simulators.mail.mailbox import MAX_MAILS, Mail, Mailbox
+
+READ_METHODS = (HttpMethod.GET, HttpMethod.HEAD)
+HEADERS = [(b"x-content-type-options", b"nosniff"), (b"cache-control", b"no-store")]
+_LINK = re.compile(r"https?://[^\s<>\"]+")
+
+
+def mail_list(mails: list[Mail]) -> str:
+    """Render the list of received emails."""
+    rows = "".join(
+        f"<tr><td>{mail.received}</td><td>{escape(mail.to)}</td>"
+        f"<td><a href='/{mail.id}'>{escape(mail.subject or '(no subject)')}</a></td></tr>"
+        for mail in mails
+    )
+    return page(
+        "Caught mail",
+        "<header><h1>Caught mail</h1>"
+        f"<p>Nothing leaves this machine. The newest {MAX_MAILS} are kept.</p></header>"
+        "<div class=scroll><table><thead><tr><th scope=col>Received<th scope=col>To"
+        f"<th scope=col>Subject</tr></thead><tbody>{rows}</tbody></table></div>",
+    )
+
+
+def mail_page(mail: Mail) -> str:
+    """Render an email's plain text with clickable links. Its HTML body is never rendered."""
+    text = _LINK.sub(lambda match: f"<a href='{match[0]}'>{match[0]}</a>", escape(mail.text))
+    attachments = "".join(f"<p>Attachment: {escape(name)}</p>" for name in mail.attachments)
+    return page(
+        mail.subject,
+        f"<header><p><a href='/'>All mail</a></p><h1>{escape(mail.subject)}</h1>"
+        f"<p>From {escape(mail.sender)} to {escape(mail.to)}, {mail.received}</p></header>"
+        f"<pre>{text}</pre>{attachments}",
+    )
+
+
+@get("/health", sync_to_thread=False)
+def health() -> dict[str, str]:
+    """Report that the server is alive."""
+    return {"status": "ok"}
+
+
+def build(mailbox: Mailbox, extra_routes: Sequence[HTTPRouteHandler] = ()) -> Litestar:
+    """Build the mail catcher's application. The gateway maps `mail.HOST` to `/mail`."""
+
+    @route("/mail", http_method=READ_METHODS, media_type=MediaType.HTML, sync_to_thread=True)
+    def mails() -> str:
+        return mail_list(mailbox.newest(limit=MAX_MAILS))
+
+    @route("/mail/api", http_method=READ_METHODS, sync_to_thread=True)
+    def mails_as_data(to: FromQuery[str] = "", limit: FromQuery[int] = 50) -> list[Mail]:
+        return mailbox.newest(to=to, limit=min(max(limit, 1), 500))
+
+    @route(
+        "/mail/{mail_id:str}",
+        http_method=READ_METHODS,
+        media_type=MediaType.HTML,
+        sync_to_thread=True,
+    )
+    def show_mail(mail_id: FromPath[str]) -> str:
+        mail = mailbox.get(mail_id)
+        if mail is None:
+            raise NotFoundException("no such mail")
+        return mail_page(mail)
+
+    return Litestar(
+        [health, mails, mails_as_data, show_mail, *extra_routes],
+        before_send=[_add_security_headers],
+        exception_handlers={NotFoundException: _no_such_page},
+        openapi_config=None,
+        logging_config=None,
+    )
+
+
+def _no_such_page(_: Request[Any, Any, Any], error: NotFoundException) -> Response[str]:
+    body = page(
+        "No such page",
+        "<header><h1>No such page</h1><p><a href='/'>Back to the first one</a></p></header>",
+    )
+    return Response(body, media_type=MediaType.HTML, status_code=error.status_code)
+
+
+async def _add_security_headers(message: Message, _: Scope) -> None:
+    """Add the `no-store` and `nosniff` headers, because the pages contain credentials."""
+    if message["type"] == "http.response.start":
+        message["headers"] = [*message["headers"], *HEADERS]
+
+
+async def serve(
+    app: Litestar, mailbox: Mailbox, *, bind: str = "127.0.0.1", port: int, smtp_port: int
+) -> None:
+    """Run the HTTP and SMTP servers until cancelled."""
+    loop = asyncio.get_running_loop()
+    catcher = await loop.create_server(mailbox.smtp, bind, smtp_port)
+    served = limit_url_length(app)
+    server = Server(served, address=bind, port=port, interface=Interfaces.ASGI, log_enabled=False)
+    async with catcher:
+        await server.serve()

@@ -1,0 +1,55 @@
+"""Webhook delivery with Stripe-style signatures, retried for up to three days."""
+
+import asyncio
+import hashlib
+import hmac
+import time
+from http import HTTPStatus
+
+import aiohttp
+
+from simulators.payments.store import Store
+
+IN_FLIGHT = 32
+TIMEOUT_SECONDS = 10.0
+POLL_SECONDS = 0.02
+
+
+class Webhooks:
+    """Sender of queued webhook events.
+
+    Args:
+        store: The event queue.
+        url: The webhook endpoint.
+        secret: The signing secret.
+    """
+
+    def __init__(self, store: Store, url: str, secret: str) -> None:
+        self._store = store
+        self._url = url
+        self._secret = secret.encode()
+
+    async def run(self) -> None:
+        """Deliver webhook events until cancelled."""
+        async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(TIMEOUT_SECONDS)) as client:
+            while True:
+                events = self._store.due(IN_FLIGHT)
+                await asyncio.gather(*(self._deliver(client, *event) for event in events))
+                if not events:
+                    await asyncio.sleep(POLL_SECONDS)
+
+    async def _deliver(self, client: aiohttp.ClientSession, event_id: str, body: str) -> None:
+        headers = {"stripe-signature": self.signature(body), "content-type": "application/json"}
+        try:
+            async with client.post(self._url, data=body, headers=headers) as response:
+                await response.read()
+        except (aiohttp.ClientError, TimeoutError):
+            return
+        if response.status < HTTPStatus.MULTIPLE_CHOICES:
+            self._store.remove_event(event_id)
+
+    def signature(self, body: str) -> str:
+        """Return the `Stripe-Signature` header for a body: a timestamp and an HMAC-SHA256."""
+        now = int(time.time())
+        signed = hmac.digest(self._secret, f"{now}.{body}".encode(), hashlib.sha256)
+        return f"t={now},v1={signed.hex()}"
