@@ -1,1 +1,1 @@
-"""Events: drafting, publishing, finding."""
+"""The events service: drafts, publication, search, feeds and calendars."""

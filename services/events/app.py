@@ -1,23 +1,30 @@
-"""Wires the events service."""
+"""Builds the events service from its storage, gateways and use cases."""
 
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
+from services.events.application.cancellation import EventCanceller
 from services.events.application.collaborations import CollaborationUseCases
-from services.events.application.events import EventUseCases
+from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
-from services.events.application.ports import POSTER, Privacy, Profile
+from services.events.application.models import Privacy, Profile
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
 from services.events.gateways.media import HttpPosterAccess
 from services.events.gateways.ticketing import HttpOrders
 from services.events.http.api import API
-from services.events.http.controllers import MediaAddress
-from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendars
-from services.events.storage.events import COLLECTION, INDEXES, PROFILES, MongoEvents
+from services.events.http.controllers import MediaUrl
+from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendarSecrets
+from services.events.storage.events import (
+    COLLECTION,
+    INDEXES,
+    PRIVACY_SETTINGS,
+    PROFILES,
+    MongoEvents,
+)
 from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
-from services.events.storage.tastes import TASTE_INDEXES, MongoTastes
+from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRelations
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.http.cursors import Cursors
 from services.kit.runtime.settings import Url
@@ -34,58 +41,96 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 
 
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the events service without opening any connections."""
     context = PictureContext("events", settings)
     database = context.database
-    ports = context.ports
     events = MongoEvents(database)
-    profiles = MongoReplica(database, PROFILES, Profile)
-    commits = GroupCommit(database)
-    cursor_key = SharedKey(database, "cursors")
-    tastes = MongoTastes(database)
-    calendars = MongoCalendars(database)
     user_events = MongoUserEvents(database)
-    use_cases = EventUseCases(
-        events,
-        profiles,
-        context.pictures,
-        group_commit=commits,
-        orders=HttpOrders(settings.ticketing_url, context.tokens, context.client),
-        poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
-        tastes=tastes,
-        **ports,
-    )
-    hidden = MongoReplica(database, "privacy", Privacy)
+    profiles = MongoReplica(database, PROFILES, Profile)
+    privacy = MongoReplica(database, PRIVACY_SETTINGS, Privacy)
+    relations = MongoUserRelations(database)
+    feeds = MongoFeeds(database)
+    calendar_secrets = MongoCalendarSecrets(database)
+    group_commit = GroupCommit(database)
+    cursor_key = SharedKey(database, "cursors")
     cursors = Cursors(cursor_key)
-    feed = FeedUseCases(events, MongoFeeds(database), tastes, profiles, hidden, cursors)
-    background = BackgroundChanges(events, context.outbox, database.transaction)
-    data = UserData(user_events, use_cases, background, feed, calendars)
-    erasures = context.erasure(data), context.event_erasure(feed.forget)
-    rescheduling = context.multi_pass("rescheduling", feed.moved)
-    handled = messaging.UseCases(background, feed, data, *erasures, rescheduling)
+
+    canceller = EventCanceller(events=events, outbox=context.outbox)
+    event_use_cases = EventUseCases(
+        events=events,
+        profiles=profiles,
+        relations=relations,
+        canceller=canceller,
+        orders=HttpOrders(settings.ticketing_url, context.tokens, context.client),
+        posters=context.pictures,
+        poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
+        outbox=context.outbox,
+        intents=context.intents,
+        transaction=database.transaction,
+        group_commit=group_commit,
+    )
+    collaborations = CollaborationUseCases(
+        events=events,
+        user_events=user_events,
+        relations=relations,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
+    search = SearchEvents(events=events, cursors=cursors)
+    feed = FeedUseCases(
+        events=events,
+        feeds=feeds,
+        relations=relations,
+        profiles=profiles,
+        privacy=privacy,
+        cursors=cursors,
+    )
+    calendars = CalendarUseCases(
+        base_url=f"{settings.public_url('events')}/calendar",
+        events=events,
+        relations=relations,
+        profiles=profiles,
+        calendar_secrets=calendar_secrets,
+    )
+    background = BackgroundChanges(
+        events=events, outbox=context.outbox, transaction=database.transaction
+    )
+    user_data = UserData(
+        events=events,
+        user_events=user_events,
+        canceller=canceller,
+        background=background,
+        feeds=feeds,
+        relations=relations,
+        profiles=profiles,
+        privacy=privacy,
+        calendar_secrets=calendar_secrets,
+    )
+    message_use_cases = messaging.UseCases(
+        background=background,
+        feed=feed,
+        profiles=profiles,
+        privacy=privacy,
+        user_data=user_data,
+        erasure=context.erasure(user_data),
+        event_erasure=context.event_erasure(feed.erase_event),
+        rescheduling=context.chunked_job("rescheduling", feed.update_attendance_end),
+    )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled, commits),
-        export=data.export,
+        context.consumers(messaging.subscriptions, message_use_cases, group_commit),
+        export=user_data.export,
         dependencies={
-            "events": use_cases,
-            "collaborations": CollaborationUseCases(
-                events=events,
-                user_events=user_events,
-                tastes=tastes,
-                outbox=context.outbox,
-                transaction=database.transaction,
-            ),
-            "search": SearchEvents(events=events, cursors=cursors),
+            "events": event_use_cases,
+            "collaborations": collaborations,
+            "search": search,
             "feed": feed,
-            "calendars": CalendarUseCases(
-                f"{settings.public_url('events')}/calendar", events, tastes, profiles, calendars
-            ),
-            "media": MediaAddress(settings.public_url("media")),
+            "calendars": calendars,
+            "media": MediaUrl(settings.public_url("media")),
         },
         prepare=[cursor_key.prepare, events.index_maintenance.prepare],
         jobs={"completion": background.run_completion, **events.jobs},
-        indexes={**INDEXES, **FEED_INDEXES, **TASTE_INDEXES, **CALENDAR_INDEXES},
-        recovery_handlers={POSTER: use_cases.poster.recover},
+        indexes={**INDEXES, **FEED_INDEXES, **RELATION_INDEXES, **CALENDAR_INDEXES},
+        recovery_handlers={POSTER_INTENT: event_use_cases.poster.recover},
         cached={COLLECTION: ""},
     )

@@ -1,4 +1,4 @@
-"""The messages that events consumes."""
+"""Handlers for the broker messages that the events service consumes."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -28,34 +28,37 @@ from services.contracts.messages import (
 )
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
-from services.events.application.ports import Privacy, Profile, TicketType, Tie, TieKind
+from services.events.application.models import Privacy, Profile, Relation, RelationKind, TicketType
 from services.events.application.user_data import UserData
+from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import parse_instant
+from services.kit.storage.ports import Replica
 
 
 class UseCases(NamedTuple):
-    """What the handlers call."""
+    """The dependencies of the message handlers."""
 
     background: BackgroundChanges
     feed: FeedUseCases
+    profiles: Replica[Profile]
+    privacy: Replica[Privacy]
     user_data: UserData
     erasure: Erasure
-    event_erasure: MultiPass
-    rescheduling: MultiPass
+    event_erasure: ChunkedJob
+    rescheduling: ChunkedJob
 
 
-# On busy processors one reader is hardly faster than what comes in, and a backlog would last.
+# The queue is partitioned because, under CPU load, one consumer is too slow to clear a backlog.
 subscriptions = Subscriptions[UseCases]("events-service-queue", owner="events", partitions=4)
 
 
 @subscriptions.on(UserCreated, UserUpdated)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     profile = Profile(message.role, message.name, tuple(message.interests or ()))
-    await use_cases.feed.profiles.put(message.id, profile, delivery.version)
+    await use_cases.profiles.put(message.id, profile, delivery.version)
 
 
 @subscriptions.on(UserDeleted)
@@ -90,57 +93,61 @@ async def _likes_changed(
     use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
 ) -> None:
     likes = [(_like(message, delivery), delivery.version) for message, delivery in batch]
-    await use_cases.background.count_likes(await use_cases.feed.keep_likes(likes))
+    await use_cases.background.count_likes(await use_cases.feed.record_likes(likes))
 
 
-def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Tie:
+def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Relation:
     at = parse_instant(delivery.occurred_at)
     since, until = (at, None) if isinstance(message, LikeCreated) else (None, at)
-    return Tie(TieKind.LIKE, message.user_id, message.event_id, until, since=since)
+    return Relation(RelationKind.LIKE, message.user_id, message.event_id, until, since=since)
 
 
 @subscriptions.on(OrderConfirmed, grouped=True)
 async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
     await use_cases.background.count_order(message.event_id, parse_instant(delivery.occurred_at))
-    tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id)
-    await use_cases.feed.keep(tie, _version_across_orders(delivery))
+    relation = Relation(RelationKind.ATTENDANCE, message.user_id, message.event_id)
+    await use_cases.feed.record_relation(relation, _version_across_orders(delivery))
 
 
 @subscriptions.on(OrderRefunded, grouped=True)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
-        tie = Tie(TieKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=True)
-        await use_cases.feed.keep(tie, _version_across_orders(delivery))
+        relation = Relation(
+            RelationKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=True
+        )
+        await use_cases.feed.record_relation(relation, _version_across_orders(delivery))
 
 
 def _version_across_orders(delivery: Delivery) -> int:
-    """Return the message's time in milliseconds: each order of a buyer counts its own versions."""
+    """Return the message time in ms as a version, since versions of two orders are unrelated."""
     return round(parse_instant(delivery.occurred_at).timestamp() * 1_000)
 
 
 @subscriptions.on(FollowCreated, FollowDeleted)
 async def _follow_changed(use_cases: UseCases, message: Follow, delivery: Delivery) -> None:
     until = parse_instant(delivery.occurred_at) if isinstance(message, FollowDeleted) else None
-    tie = Tie(TieKind.FOLLOW, message.follower_id, message.followed_id, until)
-    await use_cases.feed.keep(tie, delivery.version)
+    relation = Relation(RelationKind.FOLLOW, message.follower_id, message.followed_id, until)
+    await use_cases.feed.record_relation(relation, delivery.version)
 
 
 @subscriptions.on(BlockCreated, BlockDeleted)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     until = parse_instant(delivery.occurred_at) if isinstance(message, BlockDeleted) else None
-    tie = Tie(TieKind.BLOCK, message.blocker_id, message.blocked_id, until)
-    await use_cases.feed.keep(tie, delivery.version)
+    relation = Relation(RelationKind.BLOCK, message.blocker_id, message.blocked_id, until)
+    await use_cases.feed.record_relation(relation, delivery.version)
 
 
 @subscriptions.on(PrivacyUpdated)
-async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery) -> None:
-    hidden = Privacy(message.hides_attendance, message.shows_future_attendance)
-    await use_cases.feed.privacy.put(message.user_id, hidden, delivery.version)
+async def _privacy_updated(
+    use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery
+) -> None:
+    privacy = Privacy(message.hides_attendance, message.shows_future_attendance)
+    await use_cases.privacy.put(message.user_id, privacy, delivery.version)
 
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, _: EventPublished, __: Delivery) -> None:
-    await use_cases.feed.renew()
+    await use_cases.feed.invalidate_all()
 
 
 @subscriptions.on(EventUpdated)

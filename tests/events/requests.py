@@ -1,4 +1,4 @@
-"""How the routes of events are called."""
+"""Builds a valid request for each events route, for the authorization tests."""
 
 import json
 from urllib.parse import urlsplit
@@ -38,7 +38,7 @@ async def _change(scene: Scene, asked: Asked) -> Call:
 
 
 @request("events DELETE /{event_id}")
-async def _retire(scene: Scene, asked: Asked) -> Call:
+async def _delete(scene: Scene, asked: Asked) -> Call:
     return Call(f"/{await scene.event(asked.case, fresh=asked.allowed)}")
 
 
@@ -65,7 +65,7 @@ async def _details(scene: Scene, _: Asked) -> Call:
 
 
 @request("events GET /organizations/{organization_id}/calendar")
-async def _programme(scene: Scene, _: Asked) -> Call:
+async def _organization_calendar(scene: Scene, _: Asked) -> Call:
     return Call(f"/organizations/{scene.owner.id}/calendar")
 
 
@@ -77,6 +77,6 @@ async def _calendar(scene: Scene, asked: Asked) -> Call:
 
 
 @request("events GET /calendar/{secret}")
-async def _nights(scene: Scene, _: Asked) -> Call:
-    answer = await scene.client.events("POST", "/calendar", headers=scene.owner.auth)
-    return Call(urlsplit(answer.json()["url"]).path)
+async def _personal_calendar(scene: Scene, _: Asked) -> Call:
+    response = await scene.client.events("POST", "/calendar", headers=scene.owner.auth)
+    return Call(urlsplit(response.json()["url"]).path)

@@ -8,37 +8,39 @@ import pytest
 from error_assertions import refusal
 from services.contracts.errors import InvalidError
 from services.events.domain import event
-from services.events.domain.event import Draft, Event, Location, Status
+from services.events.domain.event import Event, EventValues, Location, Status
 from services.events.domain.search import criteria
 
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)
 PLACE = Location(name="Piazza")
 
 
-def make(status: Status = Status.DRAFT, **fields: Any) -> Event:
-    whole: dict[str, Any] = {
+def make_event(status: Status = Status.DRAFT, **fields: Any) -> Event:
+    defaults: dict[str, Any] = {
         "title": "Notte",
         "location": PLACE,
         "date": datetime.fromisoformat("2026-07-01T22:00"),
     }
-    return Event(id="e", creator_id="c", status=status, created_at=NOW, **{**whole, **fields})
+    return Event(id="e", creator_id="c", status=status, created_at=NOW, **{**defaults, **fields})
 
 
 @pytest.mark.parametrize("field", ["title", "location", "date"])
-def test_nothing_incomplete_is_published(field: str) -> None:
+def test_publishing_with_missing_field_is_rejected(field: str) -> None:
     with pytest.raises(InvalidError) as caught:
-        make(Status.DRAFT, **{field: None}).moved(Status.PUBLISHED, NOW)
+        make_event(Status.DRAFT, **{field: None}).with_status(Status.PUBLISHED, NOW)
     assert caught.value.field == field
 
 
-def test_nothing_past_is_published() -> None:
+def test_publishing_past_event_is_rejected() -> None:
     with pytest.raises(InvalidError, match="future"):
-        make(date=datetime.fromisoformat("2026-06-01T12:00")).moved(Status.PUBLISHED, NOW)
+        make_event(date=datetime.fromisoformat("2026-06-01T12:00")).with_status(
+            Status.PUBLISHED, NOW
+        )
 
 
 @pytest.mark.parametrize("old", list(Status))
 @pytest.mark.parametrize("new", list(Status))
-def test_moves_are_those_of_the_contract(old: Status, new: Status) -> None:
+def test_only_documented_status_transitions_are_allowed(old: Status, new: Status) -> None:
     allowed = {
         ("DRAFT", "DRAFT"),
         ("DRAFT", "PUBLISHED"),
@@ -47,41 +49,41 @@ def test_moves_are_those_of_the_contract(old: Status, new: Status) -> None:
         ("CANCELLED", "CANCELLED"),
     }
     if (old, new) in allowed:
-        assert make(old).moved(new, NOW).status == new
+        assert make_event(old).with_status(new, NOW).status == new
     else:
         with pytest.raises(InvalidError):
-            make(old).moved(new, NOW)
+            make_event(old).with_status(new, NOW)
 
 
-def test_a_published_event_is_completed_once_its_date_has_passed() -> None:
-    published = make(Status.PUBLISHED)
+def test_published_event_is_completed_after_its_date() -> None:
+    published = make_event(Status.PUBLISHED)
     assert published.status_at(NOW) is Status.PUBLISHED
     assert published.status_at(NOW + timedelta(days=40)) is Status.COMPLETED
     with pytest.raises(InvalidError):
-        Draft(status=Status.PUBLISHED).applied_to(published, NOW + timedelta(days=40))
+        EventValues(status=Status.PUBLISHED).applied_to(published, NOW + timedelta(days=40))
 
 
 SOON = datetime.fromisoformat("2026-07-02T22:00")
 YESTERDAY = datetime.fromisoformat("2026-05-31")
-CANNOT = "status: {} cannot become {}"
-OVER = "status: a completed event is not changed any more"
+TRANSITION_ERROR = "status: {} cannot become {}"
+COMPLETED_ERROR = "status: a completed event is not changed any more"
 
 
 @pytest.mark.parametrize("date", [SOON, YESTERDAY, None])
 @pytest.mark.parametrize("new", list(Status))
 @pytest.mark.parametrize("old", list(Status))
 @pytest.mark.parametrize("passed", [False, True])
-def test_an_update_tells_a_wrong_status_from_a_wrong_date(
+def test_update_error_distinguishes_invalid_status_from_invalid_date(
     old: Status, new: Status, date: datetime | None, *, passed: bool
 ) -> None:
-    event = make(old, date=YESTERDAY if passed else SOON)
+    event = make_event(old, date=YESTERDAY if passed else SOON)
     present = Status.COMPLETED if passed and old is Status.PUBLISHED else old
-    draft = Draft(status=new, date=date)
+    draft = EventValues(status=new, date=date)
     moves = {("DRAFT", "DRAFT"), ("DRAFT", "PUBLISHED"), ("CANCELLED", "CANCELLED")}
     moves |= {("PUBLISHED", "PUBLISHED"), ("PUBLISHED", "CANCELLED")}
     if (present, new) not in moves:
         over = present is Status.COMPLETED
-        expected = "status", OVER if over else CANNOT.format(present, new)
+        expected = "status", COMPLETED_ERROR if over else TRANSITION_ERROR.format(present, new)
     elif new is Status.PUBLISHED and date is None:
         expected = "date", "date: is needed to publish"
     elif new is Status.PUBLISHED and date == YESTERDAY:
@@ -93,36 +95,36 @@ def test_an_update_tells_a_wrong_status_from_a_wrong_date(
     assert refusal(lambda: draft.applied_to(event, NOW)) == expected
 
 
-def test_an_update_keeps_and_removes_as_the_contract_says() -> None:
-    old = make(tags=("Party",), description="d", collaborator_ids=("x",))
-    changed = Draft(status=Status.DRAFT).applied_to(old, NOW)
+def test_update_with_omitted_fields_keeps_texts_and_removes_tags_and_date() -> None:
+    old = make_event(tags=("Party",), description="d", collaborator_ids=("x",))
+    changed = EventValues(status=Status.DRAFT).applied_to(old, NOW)
     assert (changed.title, changed.description, changed.location) == ("Notte", "d", PLACE)
     assert (changed.tags, changed.date, changed.collaborator_ids) == ((), None, ("x",))
     assert changed.version == old.version + 1
-    empty = Draft(status=Status.DRAFT, collaborator_ids=())
+    empty = EventValues(status=Status.DRAFT, collaborator_ids=())
     assert empty.applied_to(old, NOW).collaborator_ids == ()
 
 
-def test_an_update_clears_what_a_draft_can_do_without() -> None:
+def test_update_can_clear_title_and_location_only_on_draft() -> None:
     cleared = frozenset({"title", "description", "location"})
-    old = make(description="d")
-    draft = Draft(status=Status.DRAFT, cleared=cleared).applied_to(old, NOW)
+    old = make_event(description="d")
+    draft = EventValues(status=Status.DRAFT, cleared=cleared).applied_to(old, NOW)
     assert (draft.title, draft.description, draft.location) == (None, None, None)
     public: dict[str, Any] = {"status": Status.PUBLISHED, "date": old.date}
-    plain = Draft(**public, cleared=frozenset({"description"})).applied_to(old, NOW)
+    plain = EventValues(**public, cleared=frozenset({"description"})).applied_to(old, NOW)
     assert (plain.title, plain.description) == ("Notte", None)
     for name in ("title", "location"):
-        bare = Draft(**public, cleared=frozenset({name}))
-        words = f"{name}: only a draft can do without"
-        assert refusal(partial(bare.applied_to, old, NOW)) == (name, words)
+        bare = EventValues(**public, cleared=frozenset({name}))
+        message = f"{name}: only a draft can do without"
+        assert refusal(partial(bare.applied_to, old, NOW)) == (name, message)
 
 
-def test_tags_are_33_and_unknown_ones_are_dropped() -> None:
+def test_tags_are_normalized_and_unknown_tags_dropped() -> None:
     assert len(event.TAG_BY_NAME) == 33
     assert event.tags([" live MUSIC", "nope", "Live Music"]) == ("Live Music",)
 
 
-def test_coordinates_out_of_range_are_dropped_and_codes_upper_cased() -> None:
+def test_location_drops_invalid_coordinates_and_uppercases_country_code() -> None:
     place = event.location(Location(city=" Rimini ", country_code="it", lat=91, lon=3))
     assert place == Location(city="Rimini", country_code="IT")
     assert event.location(Location(name=" ")) is None
@@ -130,7 +132,7 @@ def test_coordinates_out_of_range_are_dropped_and_codes_upper_cased() -> None:
         event.location(Location(road="Via"))
 
 
-def test_popularity_is_recency_until_there_are_votes() -> None:
+def test_popularity_favors_newer_event_until_older_one_gets_votes() -> None:
     old = event.first_popularity(NOW)
     new = event.first_popularity(NOW + timedelta(days=1))
     assert new > old
@@ -142,19 +144,19 @@ def test_popularity_is_recency_until_there_are_votes() -> None:
 
 
 @pytest.mark.parametrize("text", ["x", "1", "91,0", "0,181", "nan,0", "1,2,3"])
-def test_a_wrong_position_is_named(text: str) -> None:
+def test_invalid_near_parameter_reports_field(text: str) -> None:
     with pytest.raises(InvalidError) as caught:
         criteria.near(text)
     assert caught.value.field == "near"
 
 
 @pytest.mark.parametrize("text", ["x", "-1,2", "5,1", "nan,1", "inf,inf"])
-def test_a_wrong_price_is_named(text: str) -> None:
+def test_invalid_price_parameter_reports_field(text: str) -> None:
     with pytest.raises(InvalidError) as caught:
         criteria.price(text)
     assert caught.value.field == "price"
 
 
-def test_a_price_may_be_open() -> None:
+def test_price_range_accepts_infinity_as_maximum() -> None:
     assert criteria.price("10,Infinity") == (10, math.inf)
     assert criteria.price("") is None

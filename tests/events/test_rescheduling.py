@@ -5,16 +5,19 @@ from datetime import timedelta
 
 import pytest
 
-from events.test_use_cases import CLUB, NIGHT, Context
+from events.test_use_cases import CLUB, PUBLISHED, Context
 from services.contracts.errors import InvalidError
 from services.contracts.messages import OrderConfirmed
-from services.events.domain.event import Draft, Status, naive
+from services.events.domain.event import EventValues, Status, naive
 
 
-def scheduled(context: Context, start_hours: float, duration_hours: float = 6) -> Draft:
+def scheduled(context: Context, start_hours: float, duration_hours: float = 6) -> EventValues:
     start = naive(context.clock()) + timedelta(hours=start_hours)
     return replace(
-        NIGHT, date=start, end_date=start + timedelta(hours=duration_hours), collaborator_ids=None
+        PUBLISHED,
+        date=start,
+        end_date=start + timedelta(hours=duration_hours),
+        collaborator_ids=None,
     )
 
 
@@ -54,6 +57,12 @@ async def test_cancelling_event_with_orders_keeps_title_and_date() -> None:
     context = Context()
     event_id = await context.create()
     await context.handle(OrderConfirmed(order_id="o", user_id="anna", event_id=event_id))
-    await context.use_cases.update(CLUB, event_id, Draft(status=Status.CANCELLED, title="Other"))
+    await context.use_cases.update(
+        CLUB, event_id, EventValues(status=Status.CANCELLED, title="Other")
+    )
     event = await context.stored(event_id)
-    assert (event.status, event.title, event.date) == (Status.CANCELLED, NIGHT.title, NIGHT.date)
+    assert (event.status, event.title, event.date) == (
+        Status.CANCELLED,
+        PUBLISHED.title,
+        PUBLISHED.date,
+    )

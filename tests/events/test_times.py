@@ -1,4 +1,4 @@
-"""How long nights last, whose day they belong to, and what tonight means."""
+"""Tests of event end times, time zones and the "tonight" and "weekend" ranges."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -8,12 +8,12 @@ from msgspec.structs import asdict
 from error_assertions import refusal
 from services.contracts import nights, texts
 from services.events.domain import times
-from services.events.domain.event import Draft, Event, Location, Status
+from services.events.domain.event import Event, EventValues, Location, Status
 from services.events.domain.search import facets
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import DateRange
 from services.events.domain.search.relaxation import relaxations
-from services.events.domain.times import Stretch
+from services.events.domain.times import TimeRange
 
 ROME = "Europe/Rome"
 
@@ -22,7 +22,7 @@ def at(text: str) -> datetime:
     return datetime.fromisoformat(text)
 
 
-def night(date: str | None, end: str | None = None, zone: str | None = ROME) -> Event:
+def make_event(date: str | None, end: str | None = None, zone: str | None = ROME) -> Event:
     return Event(
         id="e",
         creator_id="c",
@@ -41,33 +41,35 @@ def night(date: str | None, end: str | None = None, zone: str | None = ROME) -> 
     [
         ("2026-06-05T20:00", ROME, "2026-06-06T04:00"),  # 22:00 to 06:00
         ("2026-06-05T20:00", None, "2026-06-06T06:00"),
-        ("2026-06-06T01:00", ROME, "2026-06-06T05:00"),  # 03:00, four hours at least
+        ("2026-06-06T01:00", ROME, "2026-06-06T05:00"),  # A 03:00 start lasts four hours.
         ("2026-06-06T03:59", ROME, "2026-06-06T07:59"),
-        ("2026-06-06T04:00", ROME, "2026-06-07T04:00"),  # 06:00 begins the next day
-        ("2026-10-24T20:00", ROME, "2026-10-25T05:00"),  # the night of 25 hours
-        ("2026-03-28T21:00", ROME, "2026-03-29T04:00"),  # the night of 23 hours
+        ("2026-06-06T04:00", ROME, "2026-06-07T04:00"),  # 06:00 belongs to the new day.
+        ("2026-10-24T20:00", ROME, "2026-10-25T05:00"),  # Daylight saving time ends.
+        ("2026-03-28T21:00", ROME, "2026-03-29T04:00"),  # Daylight saving time starts.
         ("2026-06-06T02:00", "America/New_York", "2026-06-06T10:00"),
         ("2026-06-05T12:00", "Asia/Kolkata", "2026-06-06T00:30"),
     ],
 )
-def test_a_night_without_an_end_lasts_until_six_in_its_place(
+def test_event_without_end_date_ends_at_6am_local_time(
     date: str, zone: str | None, expected: str
 ) -> None:
-    assert night(date, zone=zone).ends_at == at(expected)
+    assert make_event(date, zone=zone).ends_at == at(expected)
 
 
-def test_a_night_with_an_end_lasts_until_then() -> None:
-    longest = night("2026-10-24T20:00", "2026-10-25T04:00")
+def test_event_with_end_date_ends_at_that_date() -> None:
+    longest = make_event("2026-10-24T20:00", "2026-10-25T04:00")
     assert longest.ends_at == at("2026-10-25T04:00")
     assert longest.ends_at - at("2026-10-24T20:00") == timedelta(hours=8)
-    assert night(None).ends_at is None
+    assert make_event(None).ends_at is None
 
 
 @pytest.mark.parametrize("status", list(Status))
-def test_an_event_is_on_from_its_date_until_its_end(status: Status) -> None:
-    held = status in {Status.PUBLISHED, Status.COMPLETED}
-    event = Event(**{**asdict(night("2026-06-05T20:00", "2026-06-05T23:00")), "status": status})
-    found = [
+def test_event_is_ongoing_between_start_and_end(status: Status) -> None:
+    takes_place = status in {Status.PUBLISHED, Status.COMPLETED}
+    event = Event(
+        **{**asdict(make_event("2026-06-05T20:00", "2026-06-05T23:00")), "status": status}
+    )
+    ongoing = [
         event.with_current_status(at(moment).replace(tzinfo=UTC)).ongoing
         for moment in (
             "2026-06-05T19:59",
@@ -76,12 +78,12 @@ def test_an_event_is_on_from_its_date_until_its_end(status: Status) -> None:
             "2026-06-05T23:00",
         )
     ]
-    assert found == [False, held, held, False]
-    assert not night(None).ongoing_at(at("2026-06-05T20:00"))
+    assert ongoing == [False, takes_place, takes_place, False]
+    assert not make_event(None).ongoing_at(at("2026-06-05T20:00"))
 
 
-def test_what_is_on_counts_as_completed_as_before() -> None:
-    shown = night("2026-06-05T20:00").with_current_status(
+def test_started_event_without_end_date_is_completed_and_ongoing() -> None:
+    shown = make_event("2026-06-05T20:00").with_current_status(
         at("2026-06-05T21:00").replace(tzinfo=UTC)
     )
     assert (shown.status, shown.ongoing) == (Status.COMPLETED, True)
@@ -96,7 +98,7 @@ def test_what_is_on_counts_as_completed_as_before() -> None:
         ("2026-06-06T04:00", "2026-06-06"),
     ],
 )
-def test_a_night_past_midnight_belongs_to_the_day_it_began(moment: str, day: str) -> None:
+def test_night_of_date_before_6am_is_previous_day(moment: str, day: str) -> None:
     assert nights.night_of(at(moment), ROME).isoformat() == day
 
 
@@ -114,13 +116,11 @@ def test_a_night_past_midnight_belongs_to_the_day_it_began(moment: str, day: str
         ("weekend", "2026-06-08T04:00", "2026-06-12T16:00", "2026-06-15T03:59:59.999"),
     ],
 )
-def test_tonight_and_the_weekend_are_what_is_left_of_them(
-    name: str, now: str, start: str, end: str
-) -> None:
-    assert times.stretch(name, at(now), ROME) == Stretch(at(start), at(end))
+def test_when_range_covers_only_remaining_time(name: str, now: str, start: str, end: str) -> None:
+    assert times.time_range(name, at(now), ROME) == TimeRange(at(start), at(end))
 
 
-def test_stretches_and_zones_are_named() -> None:
+def test_when_and_time_zone_parameters_reject_unknown_names() -> None:
     assert times.when("tonight") == "tonight"
     assert times.when(" ") is times.when(None) is None
     expected = ("when", "when: expected one of now, tonight, weekend")
@@ -138,46 +138,46 @@ def test_stretches_and_zones_are_named() -> None:
         "localtime",
         "Factory",
     ):
-        found = refusal(lambda wrong=wrong: texts.time_zone(wrong))  # type: ignore[misc]
-        assert found == ("timeZone", "timeZone: expected the name of a zone like Europe/Rome")
+        error = refusal(lambda wrong=wrong: texts.time_zone(wrong))  # type: ignore[misc]
+        assert error == ("timeZone", "timeZone: expected the name of a zone like Europe/Rome")
 
 
 @pytest.mark.parametrize(
     "end", ["2026-06-05T20:00", "2026-06-05T19:00", "2026-06-19T20:01", "2027-06-05T20:00"]
 )
-def test_an_end_is_after_the_beginning_and_within_two_weeks(end: str) -> None:
+def test_end_date_must_be_within_14_days_after_start(end: str) -> None:
     expected = ("endDate", "endDate: expected a time after date, at most 14 days later")
     assert refusal(lambda: times.check_end(at("2026-06-05T20:00"), at(end))) == expected
     assert refusal(lambda: times.check_end(None, at(end))) == expected
-    draft = Draft(status=Status.DRAFT, date=at("2026-06-05T20:00"), end_date=at(end))
-    old = Event(**{**asdict(night(None)), "status": Status.DRAFT})
+    draft = EventValues(status=Status.DRAFT, date=at("2026-06-05T20:00"), end_date=at(end))
+    old = Event(**{**asdict(make_event(None)), "status": Status.DRAFT})
     assert refusal(lambda: draft.applied_to(old, old.created_at)) == expected
     times.check_end(at("2026-06-05T20:00"), at("2026-06-19T20:00"))
     times.check_end(None, None)
 
 
-def test_years_are_those_of_people_s_plans() -> None:
+def test_year_outside_1900_to_2999_is_rejected() -> None:
     times.check_year("date", None)
     times.check_year("date", at("2999-12-31T23:59"))
     for wrong in ("1899-12-31T23:59", "3000-01-01T00:00", "9999-12-31T23:59"):
-        found = refusal(lambda wrong=wrong: times.check_year("date", at(wrong)))  # type: ignore[misc]
-        assert found == ("date", "date: expected a year from 1900 to 2999")
+        error = refusal(lambda wrong=wrong: times.check_year("date", at(wrong)))  # type: ignore[misc]
+        assert error == ("date", "date: expected a year from 1900 to 2999")
 
 
 NOW = at("2026-06-01T12:00").replace(tzinfo=UTC)
-OLD = night("2026-07-01T20:00", "2026-07-02T02:00")
+OLD = make_event("2026-07-01T20:00", "2026-07-02T02:00")
 
 
-def test_an_end_that_is_not_named_moves_along() -> None:
+def test_rescheduling_without_end_date_keeps_duration() -> None:
     later = at("2026-07-08T21:00")
-    kept = Draft(status=Status.PUBLISHED, date=later, keeps_length=True)
-    assert kept.applied_to(OLD, NOW).end_date == at("2026-07-09T03:00")
-    gone = Draft(status=Status.PUBLISHED, date=later)
-    assert gone.applied_to(OLD, NOW).end_date is None
-    undated = Draft(status=Status.CANCELLED, keeps_length=True)
+    same_duration = EventValues(status=Status.PUBLISHED, date=later, keeps_duration=True)
+    assert same_duration.applied_to(OLD, NOW).end_date == at("2026-07-09T03:00")
+    end_removed = EventValues(status=Status.PUBLISHED, date=later)
+    assert end_removed.applied_to(OLD, NOW).end_date is None
+    undated = EventValues(status=Status.CANCELLED, keeps_duration=True)
     assert undated.applied_to(OLD, NOW).end_date is None
-    never = night("2026-07-01T20:00")
-    assert kept.applied_to(never, NOW).end_date is None
+    without_end = make_event("2026-07-01T20:00")
+    assert same_duration.applied_to(without_end, NOW).end_date is None
 
 
 @pytest.mark.parametrize(
@@ -190,22 +190,28 @@ def test_an_end_that_is_not_named_moves_along() -> None:
         ({"time_zone": "Asia/Tokyo", "place_zone": "Europe/Paris"}, "Asia/Tokyo"),
     ],
 )
-def test_a_zone_stays_as_long_as_its_place(draft: dict[str, object], zone: str) -> None:
-    whole: dict[str, object] = {"status": Status.PUBLISHED, "date": OLD.date, **draft}
-    assert Draft(**whole).applied_to(OLD, NOW).time_zone == zone  # type: ignore[arg-type]
+def test_time_zone_changes_only_with_new_location_or_explicit_zone(
+    draft: dict[str, object], zone: str
+) -> None:
+    fields: dict[str, object] = {"status": Status.PUBLISHED, "date": OLD.date, **draft}
+    assert EventValues(**fields).applied_to(OLD, NOW).time_zone == zone  # type: ignore[arg-type]
 
 
-def test_days_to_choose_from_are_those_of_the_zone() -> None:
-    found = {one.name: one for one in facets.date_ranges(at("2026-06-05T22:30"), ROME)}
-    assert found["today"] == DateRange("today", at("2026-06-05T22:00"), at("2026-06-06T21:59:59"))
-    assert found["weekend"] == DateRange(
+def test_date_facet_ranges_use_local_days() -> None:
+    ranges = {span.name: span for span in facets.date_ranges(at("2026-06-05T22:30"), ROME)}
+    assert ranges["today"] == DateRange("today", at("2026-06-05T22:00"), at("2026-06-06T21:59:59"))
+    assert ranges["weekend"] == DateRange(
         "weekend", at("2026-06-05T22:30"), at("2026-06-08T03:59:59")
     )
-    longest = {one.name: one for one in facets.date_ranges(at("2026-10-25T12:00"), ROME)}["today"]
+    longest = {span.name: span for span in facets.date_ranges(at("2026-10-25T12:00"), ROME)}[
+        "today"
+    ]
     assert longest == DateRange("today", at("2026-10-24T22:00"), at("2026-10-25T22:59:59"))
 
 
-def test_a_stretch_is_left_out_with_what_it_takes_in_besides() -> None:
-    held = frozenset({Status.PUBLISHED, Status.COMPLETED})
-    asked = Criteria(when="now", stretch=Stretch(at("2026-06-05"), at("2026-06-05")), statuses=held)
-    assert list(relaxations(asked)) == [({"when": ""}, Criteria())]
+def test_relaxing_when_filter_restores_default_statuses() -> None:
+    statuses = frozenset({Status.PUBLISHED, Status.COMPLETED})
+    criteria = Criteria(
+        when="now", time_range=TimeRange(at("2026-06-05"), at("2026-06-05")), statuses=statuses
+    )
+    assert list(relaxations(criteria)) == [({"when": ""}, Criteria())]

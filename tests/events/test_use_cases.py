@@ -1,4 +1,4 @@
-"""The use cases of events on fakes: every refusal, every message, and every crash."""
+"""Tests of the events use cases on in-memory fakes: errors, messages and crash recovery."""
 
 import asyncio
 import itertools
@@ -11,7 +11,7 @@ from unittest.mock import AsyncMock
 import msgspec
 import pytest
 
-from events.fakes import Calendars, Events, Feeds, Orders, PosterAccess, Tastes
+from events.fakes import CalendarSecrets, Events, Feeds, Orders, PosterAccess, UserRelations
 from fakes import (
     ANOTHER_PICTURE,
     NO_PICTURE,
@@ -34,7 +34,7 @@ from services.contracts.errors import (
     UnavailableError,
 )
 from services.contracts.messages import (
-    NOBODY,
+    DELETED_USER_ID,
     EventCreated,
     EventPublished,
     LikeCreated,
@@ -54,35 +54,36 @@ from services.contracts.personal_data import File, Item
 from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
-from services.events.application.events import EventUseCases
+from services.events.application.cancellation import EventCanceller
+from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
-from services.events.application.ports import POSTER, Privacy, Profile
+from services.events.application.models import Privacy, Profile
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
-from services.events.domain.event import Draft, Event, Location, Status
+from services.events.domain.event import Event, EventValues, Location, Status
 from services.events.domain.search.criteria import Criteria
+from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.http.cursors import Cursors
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
-from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import instant_text
 
-DATE = datetime(2026, 5, 9, 21)  # noqa: DTZ001 - dates of events have no zone
-DRAFT = Draft(status=Status.DRAFT, title="Gran Notte")
-NIGHT = Draft(
+DATE = datetime(2026, 5, 9, 21)  # noqa: DTZ001 - event dates are naive UTC
+DRAFT = EventValues(status=Status.DRAFT, title="Gran Notte")
+PUBLISHED = EventValues(
     status=Status.PUBLISHED,
     title="Gran Notte",
     date=DATE,
     location=Location(name="Teatro Verdi", city="Cesena"),
     collaborator_ids=("band",),
 )
-PEOPLE = {"club": ORGANIZATION, "band": ORGANIZATION, "rival": ORGANIZATION, "anna": MEMBER}
+ROLES = {"club": ORGANIZATION, "band": ORGANIZATION, "rival": ORGANIZATION, "anna": MEMBER}
 
 
 def as_caller(user_id: str) -> Identity:
-    return Identity("s", user_id, frozenset({PEOPLE[user_id]}), "web", 0.0)
+    return Identity("s", user_id, frozenset({ROLES[user_id]}), "web", 0.0)
 
 
 CLUB = as_caller("club")
@@ -91,7 +92,7 @@ MEDIA = Identity("s", None, frozenset({SERVICE}), "media", 0.0)
 
 
 class Context:
-    """The use cases of events, and the fakes they stand on."""
+    """The events use cases, wired to in-memory fakes."""
 
     def __init__(self) -> None:
         self.clock = Clock()
@@ -101,39 +102,52 @@ class Context:
         self.outbox = Outbox(self.database)
         self.intents = Intents(self.database)
         self.posters = Pictures(self.database)
-        storage: Any = {
-            "events": self.events,
-            "outbox": self.outbox,
-            "transaction": self.database.transaction,
-            "clock": self.clock,
-        }
+        canceller = EventCanceller(events=self.events, outbox=self.outbox)
         self.orders = Orders()
-        tastes = Tastes(self.database)
+        relations = UserRelations(self.database)
         self.use_cases = EventUseCases(
-            **storage,
+            events=self.events,
+            canceller=canceller,
+            outbox=self.outbox,
+            transaction=self.database.transaction,
+            clock=self.clock,
             profiles=self.profiles,
             posters=self.posters,
             intents=self.intents,
             group_commit=self.database.transaction,
             orders=self.orders,
             poster_access=PosterAccess(),
-            tastes=tastes,
+            relations=relations,
         )
-        self.background = BackgroundChanges(**storage)
+        self.background = BackgroundChanges(
+            events=self.events,
+            outbox=self.outbox,
+            transaction=self.database.transaction,
+            clock=self.clock,
+        )
         cursors = Cursors(lambda: "secret")
         self.privacy: Replica[Privacy] = Replica(self.database)
+        feeds = Feeds(self.database, self.events)
         self.feed = FeedUseCases(
-            self.events,
-            Feeds(self.database, self.events),
-            tastes,
-            self.profiles,
-            self.privacy,
-            cursors,
-            self.clock,
+            events=self.events,
+            feeds=feeds,
+            relations=relations,
+            profiles=self.profiles,
+            privacy=self.privacy,
+            cursors=cursors,
+            clock=self.clock,
         )
-        calendars = Calendars(self.database)
         self.user_data = UserData(
-            self.events, self.use_cases, self.background, self.feed, calendars
+            events=self.events,
+            user_events=self.events,
+            canceller=canceller,
+            background=self.background,
+            feeds=feeds,
+            relations=relations,
+            profiles=self.profiles,
+            privacy=self.privacy,
+            calendar_secrets=CalendarSecrets(self.database),
+            clock=self.clock,
         )
         self.erasure = Erasure(
             "events",
@@ -145,11 +159,13 @@ class Context:
         )
         self.search = SearchEvents(events=self.events, cursors=cursors, clock=self.clock)
 
-    async def create(self, draft: Draft = NIGHT, caller: Identity = CLUB) -> str:
-        """Store an event with a poster, unless it is a draft, and return its id."""
+    async def create(self, draft: EventValues = PUBLISHED, caller: Identity = CLUB) -> str:
+        """Create an event and return its ID. Published events get a poster."""
         poster = None if draft.status is Status.DRAFT else PICTURE
-        alone = replace(draft, collaborator_ids=None)
-        created = await self.use_cases.create(caller, caller.user_id or "", alone, poster)
+        without_collaborators = replace(draft, collaborator_ids=None)
+        created = await self.use_cases.create(
+            caller, caller.user_id or "", without_collaborators, poster
+        )
         if accepted := draft.collaborator_ids:
             event = await self.stored(created.id)
             await self.events.save(msgspec.structs.replace(event, collaborator_ids=accepted))
@@ -165,19 +181,28 @@ class Context:
         return (await self.events.popularities([event_id]))[event_id]
 
     async def sweep(self) -> None:
-        """Finish what a dead process left."""
+        """Run crash recovery for all open intents."""
         await self.intents.sweep(
-            {POSTER: self.use_cases.poster.recover, ERASURE: self.erasure.recover}
+            {POSTER_INTENT: self.use_cases.poster.recover, ERASURE: self.erasure.recover}
         )
 
     async def handle(self, message: Message, version: int = 1, *, second: int = 0) -> None:
         """Handle a message as the consumer does, in one transaction."""
-        of_events = MultiPass(
-            EVENT_ERASURE, self.feed.forget, self.intents, self.database.transaction
+        event_erasure = ChunkedJob(
+            EVENT_ERASURE, self.feed.erase_event, self.intents, self.database.transaction
         )
-        moves = MultiPass("rescheduling", self.feed.moved, self.intents, self.database.transaction)
+        rescheduling = ChunkedJob(
+            "rescheduling", self.feed.update_attendance_end, self.intents, self.database.transaction
+        )
         use_cases = messaging.UseCases(
-            self.background, self.feed, self.user_data, self.erasure, of_events, moves
+            background=self.background,
+            feed=self.feed,
+            profiles=self.profiles,
+            privacy=self.privacy,
+            user_data=self.user_data,
+            erasure=self.erasure,
+            event_erasure=event_erasure,
+            rescheduling=rescheduling,
         )
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
         delivery = Delivery(
@@ -188,16 +213,18 @@ class Context:
 
 @pytest.fixture
 async def context() -> Context:
-    made = Context()
-    for user_id, role in PEOPLE.items():
-        await made.profiles.put(user_id, Profile(role, user_id.title()), 1)
-    return made
+    context = Context()
+    for user_id, role in ROLES.items():
+        await context.profiles.put(user_id, Profile(role, user_id.title()), 1)
+    return context
 
 
 # Creating
 
 
-async def test_create_appends_created_and_published(context: Context) -> None:
+async def test_create_published_event_emits_created_and_published_messages(
+    context: Context,
+) -> None:
     event_id = await context.create()
     created, published = context.outbox.sent
     assert (created.key, created.version) == (published.key, published.version) == (event_id, 1)
@@ -208,55 +235,55 @@ async def test_create_appends_created_and_published(context: Context) -> None:
     assert context.intents.open_kinds == []
 
 
-async def test_create_of_a_draft_appends_created_only(context: Context) -> None:
+async def test_create_draft_emits_only_created_message(context: Context) -> None:
     await context.create(DRAFT)
     assert context.outbox.types == [("event.created", 1)]
 
 
 @pytest.mark.parametrize(
-    ("caller", "creator_id", "draft", "poster", "refusal"),
+    ("caller", "creator_id", "draft", "poster", "error_message"),
     [
-        (BAND, "club", NIGHT, PICTURE, "creatorId: is not yours"),
-        (MEDIA, "club", NIGHT, PICTURE, "creatorId: is not yours"),
-        (as_caller("anna"), "anna", NIGHT, PICTURE, "creatorId: only organizations"),
-        (CLUB, "club", NIGHT, None, "poster: is needed"),
-        (CLUB, "club", NIGHT, NO_PICTURE, "file: expected a picture"),
-        (CLUB, "club", replace(NIGHT, status=Status.CANCELLED), PICTURE, "status: a new event"),
-        (CLUB, "club", replace(NIGHT, status=Status.COMPLETED), PICTURE, "status: a new event"),
-        (CLUB, "club", replace(NIGHT, title=None), PICTURE, "title: is needed"),
-        (CLUB, "club", replace(NIGHT, location=None), PICTURE, "location: is needed"),
-        (CLUB, "club", replace(NIGHT, date=DATE - timedelta(days=9)), PICTURE, "date: must be"),
-        (CLUB, "club", replace(NIGHT, end_date=DATE - timedelta(1)), PICTURE, "endDate"),
+        (BAND, "club", PUBLISHED, PICTURE, "creatorId: is not yours"),
+        (MEDIA, "club", PUBLISHED, PICTURE, "creatorId: is not yours"),
+        (as_caller("anna"), "anna", PUBLISHED, PICTURE, "creatorId: only organizations"),
+        (CLUB, "club", PUBLISHED, None, "poster: is needed"),
+        (CLUB, "club", PUBLISHED, NO_PICTURE, "file: expected a picture"),
+        (CLUB, "club", replace(PUBLISHED, status=Status.CANCELLED), PICTURE, "status: a new event"),
+        (CLUB, "club", replace(PUBLISHED, status=Status.COMPLETED), PICTURE, "status: a new event"),
+        (CLUB, "club", replace(PUBLISHED, title=None), PICTURE, "title: is needed"),
+        (CLUB, "club", replace(PUBLISHED, location=None), PICTURE, "location: is needed"),
+        (CLUB, "club", replace(PUBLISHED, date=DATE - timedelta(days=9)), PICTURE, "date: must be"),
+        (CLUB, "club", replace(PUBLISHED, end_date=DATE - timedelta(1)), PICTURE, "endDate"),
         (CLUB, "club", replace(DRAFT, collaborator_ids=("anna",)), None, "collaboratorIds: not"),
         (CLUB, "club", replace(DRAFT, collaborator_ids=("x",)), None, "collaboratorIds: not"),
     ],
 )
-async def test_create_refuses_and_leaves_nothing(
+async def test_create_with_invalid_request_is_rejected_and_stores_nothing(
     context: Context,
     caller: Identity,
     creator_id: str,
-    draft: Draft,
+    draft: EventValues,
     poster: bytes | None,
-    refusal: str,
+    error_message: str,
 ) -> None:
-    with pytest.raises(RefusedError, match=refusal):
+    with pytest.raises(RefusedError, match=error_message):
         await context.use_cases.create(caller, creator_id, draft, poster)
     assert (context.outbox.sent, context.posters.stored) == ([], {})
     assert context.intents.open_kinds == []
 
 
-@pytest.mark.parametrize(("draft", "poster"), [(NIGHT, PICTURE), (DRAFT, None)])
-async def test_create_with_the_token_of_a_deleted_account_is_refused(
-    context: Context, draft: Draft, poster: bytes | None
+@pytest.mark.parametrize(("draft", "poster"), [(PUBLISHED, PICTURE), (DRAFT, None)])
+async def test_create_by_deleted_account_is_forbidden(
+    context: Context, draft: EventValues, poster: bytes | None
 ) -> None:
     await context.handle(UserDeleted(id="club"))
-    told = context.outbox.types
+    messages_before = context.outbox.types
     with pytest.raises(ForbiddenError, match="this account is gone"):
         await context.use_cases.create(CLUB, "club", draft, poster)
-    assert (context.posters.stored, context.outbox.types) == ({}, told)
+    assert (context.posters.stored, context.outbox.types) == ({}, messages_before)
 
 
-async def test_a_removed_poster_does_not_come_back_by_an_upload_that_failed_before(
+async def test_removed_poster_is_not_restored_by_recovery_of_failed_upload(
     context: Context,
 ) -> None:
     event_id = await context.create()
@@ -271,11 +298,11 @@ async def test_a_removed_poster_does_not_come_back_by_an_upload_that_failed_befo
     assert ((await context.stored(event_id)).poster, context.posters.stored) == (None, {})
 
 
-async def test_create_without_media_stores_the_event_and_tells_of_its_poster(
+async def test_create_with_media_unavailable_stores_event_and_reports_poster_error(
     context: Context,
 ) -> None:
     context.posters.away = True
-    created = await context.use_cases.create(CLUB, "club", NIGHT, PICTURE)
+    created = await context.use_cases.create(CLUB, "club", PUBLISHED, PICTURE)
     assert created.poster_error == "no answer"
     context.posters.away = False
     await context.sweep()
@@ -283,17 +310,17 @@ async def test_create_without_media_stores_the_event_and_tells_of_its_poster(
     assert context.outbox.types[:2] == [("event.created", 1), ("event.published", 1)]
 
 
-async def test_an_update_that_changes_nothing_is_not_told_of(context: Context) -> None:
+async def test_update_without_changes_publishes_no_message(context: Context) -> None:
     event_id = await context.create()
     before = await context.stored(event_id)
-    told = context.outbox.types
-    await context.use_cases.update(CLUB, event_id, NIGHT)
-    assert (await context.stored(event_id), context.outbox.types) == (before, told)
-    await context.use_cases.update(CLUB, event_id, replace(NIGHT, title="Another"))
+    messages_before = context.outbox.types
+    await context.use_cases.update(CLUB, event_id, PUBLISHED)
+    assert (await context.stored(event_id), context.outbox.types) == (before, messages_before)
+    await context.use_cases.update(CLUB, event_id, replace(PUBLISHED, title="Another"))
     assert (await context.stored(event_id)).version == before.version + 1
 
 
-async def test_create_whose_poster_arrives_late_shows_it_after_recovery(context: Context) -> None:
+async def test_create_with_timed_out_upload_sets_poster_after_recovery(context: Context) -> None:
     context.posters.answers_too_late = True
     event_id = await context.create()
     context.posters.answers_too_late = False
@@ -303,7 +330,7 @@ async def test_create_whose_poster_arrives_late_shows_it_after_recovery(context:
     assert context.outbox.types[2:] == [("event.updated", 2)]
 
 
-async def test_create_cut_off_anywhere_is_whole_or_leaves_no_poster(context: Context) -> None:
+async def test_create_crashing_at_any_step_leaves_no_orphaned_poster(context: Context) -> None:
     async for _ in each_crash(context.database, context.create):
         await context.sweep()
         stored = {sent.key for sent in context.outbox.sent}
@@ -311,7 +338,7 @@ async def test_create_cut_off_anywhere_is_whole_or_leaves_no_poster(context: Con
         assert context.intents.open_kinds == []
 
 
-async def test_create_that_was_recovered_meanwhile_stores_nothing(context: Context) -> None:
+async def test_create_fails_if_sweeper_recovers_its_intent_first(context: Context) -> None:
     context.posters.meanwhile = context.sweep
     with pytest.raises(UnavailableError, match="took too long"):
         await context.create()
@@ -321,7 +348,7 @@ async def test_create_that_was_recovered_meanwhile_stores_nothing(context: Conte
 # Reading
 
 
-async def test_get_shows_a_draft_to_who_edits_it_only(context: Context) -> None:
+async def test_get_draft_succeeds_only_for_creator_and_collaborators(context: Context) -> None:
     event_id = await context.create(replace(DRAFT, collaborator_ids=("band",)))
     for visitor in (CLUB, BAND):
         assert (await context.use_cases.get(visitor, event_id)).id == event_id
@@ -339,14 +366,14 @@ async def test_get_and_list_show_a_past_event_as_completed(context: Context) -> 
     assert listed == shown
 
 
-# Rights
+# Permissions
 
 Action = Callable[[Context, Identity, str], Awaitable[object]]
 
 
 def updating(**changes: Any) -> Action:
     return lambda context, caller, event_id: context.use_cases.update(
-        caller, event_id, replace(NIGHT, **changes)
+        caller, event_id, replace(PUBLISHED, **changes)
     )
 
 
@@ -373,11 +400,11 @@ ACTIONS: dict[str, tuple[Action, set[str]]] = {
 
 
 @pytest.mark.parametrize("name", ACTIONS)
-async def test_change_is_for_its_kind_of_caller_and_a_refused_one_changes_nothing(
+async def test_event_change_without_permission_is_forbidden_and_has_no_effect(
     context: Context, name: str
 ) -> None:
     act, allowed = ACTIONS[name]
-    for caller in (MEDIA, *map(as_caller, PEOPLE)):
+    for caller in (MEDIA, *map(as_caller, ROLES)):
         event_id = await context.create()
         before = context.outbox.sent, await context.stored(event_id)
         if caller.user_id in allowed:
@@ -389,7 +416,7 @@ async def test_change_is_for_its_kind_of_caller_and_a_refused_one_changes_nothin
             assert (context.outbox.sent, await context.stored(event_id)) == before
 
 
-async def test_update_and_delete_of_no_event_are_refused_like_somebody_elses(
+async def test_update_and_delete_of_unknown_event_are_forbidden(
     context: Context,
 ) -> None:
     for name in ("edit", "delete"):
@@ -397,14 +424,14 @@ async def test_update_and_delete_of_no_event_are_refused_like_somebody_elses(
             await ACTIONS[name][0](context, CLUB, "x")
 
 
-# Changing
+# Updating
 
 
-async def test_update_appends_what_changed_with_the_next_version(context: Context) -> None:
+async def test_update_emits_messages_with_incremented_version(context: Context) -> None:
     event_id = await context.create(DRAFT)
     await context.use_cases.update(CLUB, event_id, replace(DRAFT, title="Another"))
-    await context.use_cases.update(CLUB, event_id, NIGHT)
-    await context.use_cases.update(CLUB, event_id, replace(NIGHT, status=Status.CANCELLED))
+    await context.use_cases.update(CLUB, event_id, PUBLISHED)
+    await context.use_cases.update(CLUB, event_id, replace(PUBLISHED, status=Status.CANCELLED))
     assert context.outbox.types[1:] == [
         ("event.updated", 2),
         *(("event.updated", 3), ("event.published", 3), ("event.collaborator.invited", 3)),
@@ -415,33 +442,33 @@ async def test_update_appends_what_changed_with_the_next_version(context: Contex
 @pytest.mark.parametrize(
     ("draft", "field"),
     [
-        (replace(NIGHT, status=Status.DRAFT), "status"),
-        (replace(NIGHT, status=Status.COMPLETED), "status"),
-        (replace(NIGHT, date=None), "date"),
-        (replace(NIGHT, date=DATE - timedelta(days=9)), "date"),
-        (replace(NIGHT, collaborator_ids=("anna",)), "collaboratorIds"),
+        (replace(PUBLISHED, status=Status.DRAFT), "status"),
+        (replace(PUBLISHED, status=Status.COMPLETED), "status"),
+        (replace(PUBLISHED, date=None), "date"),
+        (replace(PUBLISHED, date=DATE - timedelta(days=9)), "date"),
+        (replace(PUBLISHED, collaborator_ids=("anna",)), "collaboratorIds"),
     ],
 )
-async def test_update_names_what_a_published_event_may_not_become(
-    context: Context, draft: Draft, field: str
+async def test_invalid_update_of_published_event_reports_field(
+    context: Context, draft: EventValues, field: str
 ) -> None:
     event_id = await context.create()
-    with pytest.raises(InvalidError) as refusal:
+    with pytest.raises(InvalidError) as raised:
         await context.use_cases.update(CLUB, event_id, draft)
-    assert refusal.value.field == field
+    assert raised.value.field == field
     assert (await context.stored(event_id)).version == 1
 
 
-async def test_update_and_poster_of_a_past_event_are_refused(context: Context) -> None:
+async def test_completed_event_rejects_update_and_new_poster(context: Context) -> None:
     event_id = await context.create()
     context.clock.advance(days=9)
     with pytest.raises(InvalidError, match="not changed any more"):
-        await context.use_cases.update(CLUB, event_id, NIGHT)
+        await context.use_cases.update(CLUB, event_id, PUBLISHED)
     with pytest.raises(InvalidError, match="keeps its poster"):
         await context.use_cases.set_poster(CLUB, event_id, ANOTHER_PICTURE)
 
 
-async def test_delete_cancels_what_is_published_and_removes_it_the_second_time(
+async def test_delete_cancels_published_event_and_second_delete_removes_it(
     context: Context,
 ) -> None:
     event_id = await context.create()
@@ -451,16 +478,16 @@ async def test_delete_cancels_what_is_published_and_removes_it_the_second_time(
     assert await context.events.get(event_id) is None
 
 
-async def test_deleting_twice_at_once_only_cancels(context: Context) -> None:
-    """Who clicks twice on "cancel" still has the event, and its guests see what became of it."""
+async def test_two_concurrent_deletes_only_cancel_event(context: Context) -> None:
+    """A double click on "cancel" must not delete the event after cancelling it."""
     event_id = await context.create()
-    both = asyncio.Barrier(2)
+    barrier = asyncio.Barrier(2)
 
-    async def once_both_have_come(work: Callable[[], Awaitable[Any]]) -> Any:
-        await both.wait()
+    async def synchronized_transaction(work: Callable[[], Awaitable[Any]]) -> Any:
+        await barrier.wait()
         return await context.database.transaction(work)
 
-    use_cases = replace(context.use_cases, transaction=once_both_have_come)
+    use_cases = replace(context.use_cases, transaction=synchronized_transaction)
     outcomes = await asyncio.gather(*(use_cases.delete(CLUB, event_id) for _ in range(2)))
     assert outcomes == ["cancelled"] * 2
     assert context.outbox.types[2:] == [("event.cancelled", 2)]
@@ -469,13 +496,13 @@ async def test_deleting_twice_at_once_only_cancels(context: Context) -> None:
 # Posters
 
 
-async def test_set_poster_of_no_event_is_not_found(context: Context) -> None:
+async def test_set_poster_of_unknown_event_raises_not_found(context: Context) -> None:
     with pytest.raises(NotFoundError):
         await context.use_cases.set_poster(CLUB, "x", PICTURE)
 
 
 @pytest.mark.parametrize("poster", [ANOTHER_PICTURE, None], ids=["another", "the default"])
-async def test_set_poster_cut_off_anywhere_agrees_with_the_event_after_recovery(
+async def test_set_poster_crashing_at_any_step_is_consistent_after_recovery(
     context: Context, poster: bytes | None
 ) -> None:
     async def change() -> None:
@@ -484,20 +511,18 @@ async def test_set_poster_cut_off_anywhere_agrees_with_the_event_after_recovery(
     event_id = await context.create()
     async for _ in each_crash(context.database, change):
         await context.sweep()
-        named = (await context.stored(event_id)).poster
-        assert (named is None) == (event_id not in context.posters.stored)
+        poster_url = (await context.stored(event_id)).poster
+        assert (poster_url is None) == (event_id not in context.posters.stored)
         await context.use_cases.set_poster(CLUB, event_id, PICTURE)
     assert context.posters.stored.get(event_id) == poster
     assert context.intents.open_kinds == []
 
 
-@pytest.mark.parametrize("fault", ["away", "no picture"])
-async def test_set_poster_that_cannot_be_stored_keeps_the_one_before(
-    context: Context, fault: str
-) -> None:
+@pytest.mark.parametrize("fault", ["unavailable", "no picture"])
+async def test_failed_poster_upload_keeps_previous_poster(context: Context, fault: str) -> None:
     event_id = await context.create()
     before = await context.stored(event_id)
-    context.posters.away = fault == "away"
+    context.posters.away = fault == "unavailable"
     with pytest.raises(RefusedError):
         await context.use_cases.set_poster(CLUB, event_id, NO_PICTURE)
     context.posters.away = False
@@ -506,7 +531,7 @@ async def test_set_poster_that_cannot_be_stored_keeps_the_one_before(
     assert context.posters.stored[event_id] == PICTURE
 
 
-async def test_set_poster_of_an_event_deleted_meanwhile_leaves_no_picture(
+async def test_set_poster_during_event_deletion_leaves_no_image(
     context: Context,
 ) -> None:
     event_id = await context.create(DRAFT)
@@ -517,7 +542,7 @@ async def test_set_poster_of_an_event_deleted_meanwhile_leaves_no_picture(
     assert context.posters.stored == {}
 
 
-async def test_set_poster_at_once_keeps_event_and_picture_in_agreement(context: Context) -> None:
+async def test_concurrent_poster_changes_keep_event_and_image_consistent(context: Context) -> None:
     event_id = await context.create()
     posters = (ANOTHER_PICTURE, None, PICTURE, None)
     changes = (context.use_cases.set_poster(CLUB, event_id, poster) for poster in posters)
@@ -527,19 +552,19 @@ async def test_set_poster_at_once_keeps_event_and_picture_in_agreement(context: 
     assert (await context.stored(event_id)).version == 1 + len(posters)
 
 
-async def test_remove_poster_works_while_media_is_away(context: Context) -> None:
+async def test_remove_poster_succeeds_while_media_is_unavailable(context: Context) -> None:
     event_id = await context.create()
     context.posters.away = True
     await context.use_cases.set_poster(CLUB, event_id, None)
     assert (await context.stored(event_id)).poster is None
 
 
-# What no request does
+# Background changes
 
 
 async def test_complete_past_completes_each_past_event_once(context: Context) -> None:
     past = await context.create()
-    await context.create(replace(NIGHT, date=DATE + timedelta(days=30)))
+    await context.create(replace(PUBLISHED, date=DATE + timedelta(days=30)))
     assert await context.background.complete_past() == 0
     context.clock.advance(days=9)
     assert [await context.background.complete_past() for _ in range(2)] == [1, 0]
@@ -547,7 +572,7 @@ async def test_complete_past_completes_each_past_event_once(context: Context) ->
     assert (sent.key, sent.version, sent.message.routing_key) == (past, 2, "event.completed")
 
 
-async def test_completion_rests_until_the_next_full_second(
+async def test_idle_completion_job_sleeps_until_next_full_second(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(asyncio, "sleep", sleep := AsyncMock(side_effect=InterruptedError))
@@ -557,7 +582,7 @@ async def test_completion_rests_until_the_next_full_second(
     sleep.assert_awaited_once_with(0.25)
 
 
-async def test_ticket_messages_make_an_event_cost_and_free_again(context: Context) -> None:
+async def test_ticket_type_messages_update_is_free(context: Context) -> None:
     event_id = await context.create()
     free = []
     for message in (
@@ -572,14 +597,14 @@ async def test_ticket_messages_make_an_event_cost_and_free_again(context: Contex
     assert free == [False, False, True, True, True]
 
 
-async def test_likes_and_orders_raise_popularity_and_orders_more(context: Context) -> None:
+async def test_orders_raise_popularity_more_than_likes(context: Context) -> None:
     liked = await context.create()
     ordered = await context.create()
     before = await context.popularity(liked)
-    who: Any = {"user_id": "anna", "user_name": "Anna", "user_avatar": ""}
+    like_fields: Any = {"user_id": "anna", "user_name": "Anna", "user_avatar": ""}
     for event_id in (liked, "x"):
         await context.handle(
-            LikeCreated(creator_id="club", event_id=event_id, event_name="", **who)
+            LikeCreated(creator_id="club", event_id=event_id, event_name="", **like_fields)
         )
         await context.handle(OrderConfirmed(order_id="o", user_id="anna", event_id=ordered))
     assert before < await context.popularity(liked) < await context.popularity(ordered)
@@ -587,46 +612,48 @@ async def test_likes_and_orders_raise_popularity_and_orders_more(context: Contex
 
 
 @pytest.mark.parametrize("order", list(itertools.permutations([1, 2, 3])))
-async def test_a_like_counts_as_its_newest_message_says_in_any_order(
+async def test_popularity_follows_newest_like_version_in_any_delivery_order(
     context: Context, order: tuple[int, ...]
 ) -> None:
     toggled = await context.create()
     once = await context.create()
-    who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
+    like_fields: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
     for version in order:
-        liked = LikeCreated(user_id="anna", event_id=toggled, **who)
-        taken_back = LikeDeleted(user_id="anna", event_id=toggled)
-        await context.handle(taken_back if version == 2 else liked, version, second=version)
-    await context.handle(LikeCreated(user_id="anna", event_id=once, **who), second=3)
+        liked = LikeCreated(user_id="anna", event_id=toggled, **like_fields)
+        unliked = LikeDeleted(user_id="anna", event_id=toggled)
+        await context.handle(unliked if version == 2 else liked, version, second=version)
+    await context.handle(LikeCreated(user_id="anna", event_id=once, **like_fields), second=3)
     expected = pytest.approx(await context.popularity(once), abs=1e-6)
     assert await context.popularity(toggled) == expected
 
 
-async def test_the_likes_of_who_has_left_count_no_longer(
+async def test_user_deletion_subtracts_likes_from_popularity(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.kit.runtime.write_budget.ROWS_PER_PASS", 10)  # two likes
+    monkeypatch.setattr(
+        "services.kit.runtime.write_budget.ROWS_PER_PASS", 10
+    )  # Two likes per pass.
     event_ids = [await context.create() for _ in range(3)]
     before = [await context.popularity(event_id) for event_id in event_ids]
-    who: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
+    like_fields: Any = {"creator_id": "club", "event_name": "", "user_name": "", "user_avatar": ""}
     for event_id in event_ids:
-        await context.handle(LikeCreated(user_id="anna", event_id=event_id, **who))
+        await context.handle(LikeCreated(user_id="anna", event_id=event_id, **like_fields))
     await context.handle(UserDeleted(id="anna"))
     await context.sweep()
     after = [await context.popularity(event_id) for event_id in event_ids]
     assert after == pytest.approx(before, abs=1e-6)
 
 
-# People
+# User data
 
 
 def profile(kind: type[UserProfile], name: str) -> UserProfile:
-    """Return the message of a new organization by a name."""
+    """Build a profile message for an organization with the given name."""
     email = "new@example.com"
     return kind(id="new", username="new", name=name, email=email, avatar="", role=ORGANIZATION)
 
 
-async def test_user_messages_keep_the_latest_version_whatever_their_order(
+async def test_profile_replica_keeps_newest_version_in_any_delivery_order(
     context: Context,
 ) -> None:
     await context.handle(profile(UserUpdated, "third"), version=3)
@@ -637,13 +664,13 @@ async def test_user_messages_keep_the_latest_version_whatever_their_order(
     assert known.name == "third"
 
 
-async def test_user_message_after_the_deletion_brings_nobody_back(context: Context) -> None:
+async def test_late_profile_update_does_not_restore_deleted_user(context: Context) -> None:
     await context.handle(UserDeleted(id="new"), version=3)
     await context.handle(profile(UserUpdated, "late"), version=2)
     assert await context.profiles.get("new") is None
 
 
-async def test_a_night_is_cancelled_whose_maker_left_before_it_however_late_that_is_heard(
+async def test_delayed_user_deletion_cancels_event_that_ended_in_the_meantime(
     context: Context,
 ) -> None:
     event_id = await context.create()
@@ -652,18 +679,18 @@ async def test_a_night_is_cancelled_whose_maker_left_before_it_however_late_that
     assert (await context.stored(event_id)).status is Status.CANCELLED
 
 
-async def test_deleted_user_leaves_no_draft_and_events_that_name_nobody(context: Context) -> None:
+async def test_user_deletion_removes_drafts_and_anonymizes_events(context: Context) -> None:
     past = await context.create()
     context.clock.advance(days=9)
-    coming = replace(NIGHT, date=DATE + timedelta(days=30))
-    published = await context.create(coming)
+    upcoming = replace(PUBLISHED, date=DATE + timedelta(days=30))
+    published = await context.create(upcoming)
     draft = await context.create(DRAFT)
-    helped = await context.create(replace(coming, collaborator_ids=("club",)), BAND)
+    collaborated = await context.create(replace(upcoming, collaborator_ids=("club",)), BAND)
     count = len(context.outbox.sent)
     await context.handle(UserDeleted(id="club"))
     assert await context.events.get(draft) is None
-    events = [await context.stored(event_id) for event_id in (past, published, helped)]
-    assert [event.creator_id for event in events] == [NOBODY, NOBODY, "band"]
+    events = [await context.stored(event_id) for event_id in (past, published, collaborated)]
+    assert [event.creator_id for event in events] == [DELETED_USER_ID, DELETED_USER_ID, "band"]
     assert [event.status for event in events] == [
         Status.PUBLISHED,
         Status.CANCELLED,
@@ -681,20 +708,18 @@ async def test_deleted_user_leaves_no_draft_and_events_that_name_nobody(context:
 
 
 @pytest.mark.parametrize("is_completed", [False, True])
-async def test_deleted_user_leaves_no_night_that_goes_on(
-    context: Context, *, is_completed: bool
-) -> None:
+async def test_user_deletion_cancels_ongoing_event(context: Context, *, is_completed: bool) -> None:
     event_id = await context.create()
     context.clock.now = DATE.replace(tzinfo=UTC) + timedelta(hours=1)
     if is_completed:
         await context.background.complete_past()
     await context.handle(UserDeleted(id="club"))
     event = await context.stored(event_id)
-    assert (event.status, event.creator_id) == (Status.CANCELLED, NOBODY)
+    assert (event.status, event.creator_id) == (Status.CANCELLED, DELETED_USER_ID)
     assert ("event.cancelled", 2 + is_completed) in context.outbox.types
 
 
-async def test_deleted_user_is_reported_with_what_was_removed_and_kept(context: Context) -> None:
+async def test_erasure_report_counts_removed_and_retained_records(context: Context) -> None:
     await context.create()
     await context.create(DRAFT)
     await context.create(replace(DRAFT, collaborator_ids=("club",)), BAND)
@@ -711,7 +736,7 @@ async def test_deleted_user_is_reported_with_what_was_removed_and_kept(context: 
     assert [(kept.kind, kept.count) for kept in report.kept] == [("events", 1)]
 
 
-async def test_erasure_takes_what_was_under_way_by_a_second_look(context: Context) -> None:
+async def test_second_erasure_pass_deletes_draft_created_during_deletion(context: Context) -> None:
     await context.handle(UserDeleted(id="club"))
     late = Event(id="late", creator_id="club", status=Status.DRAFT, created_at=context.clock())
     await context.events.insert(late, 0.0)
@@ -721,7 +746,7 @@ async def test_erasure_takes_what_was_under_way_by_a_second_look(context: Contex
     assert context.outbox.types == [("user.erased", 1), ("event.deleted", 2)]
 
 
-async def test_export_names_own_events_with_posters_and_those_helped_with(
+async def test_export_includes_own_events_posters_and_collaborations(
     context: Context,
 ) -> None:
     own = await context.create()
@@ -747,78 +772,81 @@ async def test_search_shows_drafts_to_their_organization_only(
     context: Context, visitor: Identity | None, error: type[RefusedError] | None
 ) -> None:
     event_id = await context.create(DRAFT)
-    asked = Criteria(statuses=frozenset({Status.DRAFT}), organization_id="club")
+    criteria = Criteria(statuses=frozenset({Status.DRAFT}), organization_id="club")
     if error is None:
-        found = await context.search.search(visitor, asked, Window(9, 0))
-        assert [event.id for event in found.page.items] == [event_id]
+        result = await context.search.search(visitor, criteria, Window(9, 0))
+        assert [event.id for event in result.page.items] == [event_id]
     else:
         with pytest.raises(error):
-            await context.search.search(visitor, asked, Window(9, 0))
+            await context.search.search(visitor, criteria, Window(9, 0))
 
 
-async def test_search_without_statuses_shows_everything_to_the_organization_only(
+async def test_search_without_statuses_includes_drafts_only_for_owner(
     context: Context,
 ) -> None:
     await context.create(DRAFT)
     await context.create()
-    asked = Criteria(statuses=None, organization_id="club")
-    found = [await context.search.search(one, asked, Window(9, 0)) for one in (CLUB, BAND, None)]
-    assert [len(result.page.items) for result in found] == [2, 1, 1]
+    criteria = Criteria(statuses=None, organization_id="club")
+    results = [
+        await context.search.search(visitor, criteria, Window(9, 0))
+        for visitor in (CLUB, BAND, None)
+    ]
+    assert [len(result.page.items) for result in results] == [2, 1, 1]
 
 
-async def test_search_cursor_leads_to_the_next_page_of_the_same_search(context: Context) -> None:
-    made = {await context.create() for _ in range(3)}
+async def test_search_cursor_continues_only_the_same_search(context: Context) -> None:
+    event_ids = {await context.create() for _ in range(3)}
     first = await context.search.search(None, Criteria(), Window(2, 0))
     rest = await context.search.search(None, Criteria(), Window(2, 0), cursor=first.cursor)
-    assert {event.id for event in [*first.page.items, *rest.page.items]} == made
+    assert {event.id for event in [*first.page.items, *rest.page.items]} == event_ids
     assert rest.cursor is None
     other = Criteria(tags=("Party",))
     with pytest.raises(InvalidError, match="cursor"):
         await context.search.search(None, other, Window(2, 0), cursor=first.cursor)
 
 
-async def test_search_that_finds_nothing_suggests_the_least_change(context: Context) -> None:
+async def test_search_without_results_suggests_filter_to_remove(context: Context) -> None:
     await context.create()
-    asked = Criteria(tags=("Party",), city_lists=(("cesena",),))
-    found = await context.search.search(None, asked, Window(9, 0), facets=("tags",))
-    assert (found.page.items, found.suggestion) == ([], {"tags": ""})
-    assert found.facets is not None
-    assert found.facets.total == 0
+    criteria = Criteria(tags=("Party",), city_lists=(("cesena",),))
+    result = await context.search.search(None, criteria, Window(9, 0), facets=("tags",))
+    assert (result.page.items, result.suggestion) == ([], {"tags": ""})
+    assert result.facets is not None
+    assert result.facets.total == 0
 
 
-async def test_search_for_what_no_event_can_have_finds_nothing_and_says_why(
+async def test_search_with_unparsable_filter_is_empty_and_suggests_removing_it(
     context: Context,
 ) -> None:
     await context.create()
-    asked = Criteria(unreadable=("startDate",))
-    found = await context.search.search(None, asked, Window(9, 0), facets=("tags",))
-    assert (found.page.items, found.suggestion) == ([], {"startDate": ""})
+    criteria = Criteria(unparsable=("startDate",))
+    result = await context.search.search(None, criteria, Window(9, 0), facets=("tags",))
+    assert (result.page.items, result.suggestion) == ([], {"startDate": ""})
 
 
-async def test_search_for_tonight_means_the_night_of_the_place(context: Context) -> None:
+async def test_search_for_tonight_uses_time_zone_of_results(context: Context) -> None:
     context.clock.advance(days=8)
-    await context.create(replace(NIGHT, time_zone="Europe/Rome"))
-    found = await context.search.search(None, Criteria(when="tonight"), Window(9, 0))
-    assert (len(found.page.items), found.zone) == (1, "Europe/Rome")
+    await context.create(replace(PUBLISHED, time_zone="Europe/Rome"))
+    result = await context.search.search(None, Criteria(when="tonight"), Window(9, 0))
+    assert (len(result.page.items), result.zone) == (1, "Europe/Rome")
     context.clock.advance(days=-2)
     assert not (
         await context.search.search(None, Criteria(when="tonight"), Window(9, 0))
     ).page.items
 
 
-async def test_an_event_that_is_postponed_at_its_start_is_not_completed(
+async def test_completion_skips_event_postponed_after_query(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     event_id = await context.create()
 
-    async def found_before(*_: object) -> list[str]:
+    async def stale_query(*_: object) -> list[str]:
         return [event_id]
 
-    monkeypatch.setattr(context.background.events, "past", found_before)
+    monkeypatch.setattr(context.background.events, "due_for_completion", stale_query)
     assert await context.background.complete_past() == 0
 
 
-async def test_a_key_counts_for_its_sender_and_while_its_event_exists(context: Context) -> None:
+async def test_idempotency_key_is_per_creator_and_expires_with_event(context: Context) -> None:
     create = context.use_cases.create
     first = await create(CLUB, "club", DRAFT, None, "k")
     assert await create(CLUB, "club", DRAFT, None, "k") == first
@@ -826,5 +854,5 @@ async def test_a_key_counts_for_its_sender_and_while_its_event_exists(context: C
     with pytest.raises(KeyReusedError):
         await create(CLUB, "club", DRAFT, PICTURE, "k")
     await context.use_cases.delete(CLUB, first.id)
-    # Other contexts keep a tombstone of that id.
+    # The new event needs a new ID, because other services keep a tombstone of the deleted ID.
     assert await create(CLUB, "club", DRAFT, None, "k") != first

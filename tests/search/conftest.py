@@ -5,20 +5,20 @@ import pytest
 
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus
-from search.corpus import COUNT, NOW, Stocked, realistic
+from search.corpus import COUNT, NOW, SearchCorpus, handwritten_events
 from servers import Servers
 from services.events.storage.events import MongoEvents
 from services.kit.storage.mongo import Mongo
 
 
 @pytest.fixture(scope="session")
-async def stocked(servers: Servers) -> AsyncIterator[Stocked]:
+async def corpus(servers: Servers) -> AsyncIterator[SearchCorpus]:
     name = f"t_{uuid.uuid4().hex[:12]}"
     url = f"{await servers.mongodb()}/{name}?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="test")
-    nights = [*Corpus(NOW.replace(tzinfo=None)).nights(COUNT), *realistic()]
+    samples = [*Corpus(NOW.replace(tzinfo=None)).nights(COUNT), *handwritten_events()]
     events = MongoEvents(database)
-    await fill(database, nights)
-    yield Stocked(database, events, nights)
+    await fill(database, samples)
+    yield SearchCorpus(database, events, samples)
     await database.database.client.drop_database(name)
     await database.close()

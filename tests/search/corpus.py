@@ -1,4 +1,4 @@
-"""Realistic events among made-up ones, for tests that only read them."""
+"""A read-only search test corpus of hand-written and generated events, with reference results."""
 
 import csv
 import math
@@ -23,12 +23,12 @@ COUNT = 3_000
 
 
 @dataclass
-class Stocked:
-    """A filled database."""
+class SearchCorpus:
+    """A database loaded with the search test corpus."""
 
     database: Mongo
     events: MongoEvents
-    nights: list[Night]
+    samples: list[Night]
 
 
 def table(name: str) -> list[dict[str, str]]:
@@ -36,37 +36,37 @@ def table(name: str) -> list[dict[str, str]]:
         return list(csv.DictReader(text, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
-def realistic(now: datetime = NOW) -> list[Night]:
-    return [_night(number, row, now) for number, row in enumerate(table("events.tsv"))]
+def handwritten_events(now: datetime = NOW) -> list[Night]:
+    return [_corpus_event(number, row, now) for number, row in enumerate(table("events.tsv"))]
 
 
-def _night(number: int, row: dict[str, str], now: datetime) -> Night:
-    made = now - timedelta(days=30)
+def _corpus_event(number: int, row: dict[str, str], now: datetime) -> Night:
+    created_at = now - timedelta(days=30)
     event = Event(
         id=f"real-{number:03}",
-        creator_id="somebody",
+        creator_id="organizer",
         status=Status.PUBLISHED,
-        created_at=made,
+        created_at=created_at,
         title=row["title"],
         tags=tuple(row["tags"].split(",")),
         location=Location(name=row["place"], city=row["city"]),
         date=(now + timedelta(days=int(row["days"]))).replace(tzinfo=None),
     )
-    return Night(event, first_popularity(made), ())
+    return Night(event, first_popularity(created_at), ())
 
 
-async def first_hit_fits(events: MongoEvents, row: dict[str, str], now: datetime) -> bool:
-    """Tell whether a written query finds first what it should; ``-`` for nothing."""
+async def has_expected_first_hit(events: MongoEvents, row: dict[str, str], now: datetime) -> bool:
+    """Return whether a `queries.tsv` row gets its expected first hit ("-" means no results)."""
     criteria = Criteria(texts=texts({"query": row["query"]}))
-    found = (await events.search(criteria, Window(1, 0), now)).items
-    if row["first hit"] == "-" or not found:
-        return row["first hit"] == "-" and not found
-    return fits(found[0], row["first hit"])
+    hits = (await events.search(criteria, Window(1, 0), now)).items
+    if row["first hit"] == "-" or not hits:
+        return row["first hit"] == "-" and not hits
+    return matches_expectation(hits[0], row["first hit"])
 
 
-def fits(event: Event, expected: str) -> bool:
-    """Tell whether an event is as ``name=value;name=value`` says."""
-    wished = dict(part.split("=", 1) for part in expected.split(";"))
+def matches_expectation(event: Event, expected: str) -> bool:
+    """Return whether an event matches an expectation of the form ``name=value;name=value``."""
+    expectations = dict(part.split("=", 1) for part in expected.split(";"))
     place = event.location or Location()
     return all(
         {
@@ -76,48 +76,53 @@ def fits(event: Event, expected: str) -> bool:
             "tag": value in event.tags,
             "word": value in tokenizer.tokens(event.title),
         }[name]
-        for name, value in wished.items()
+        for name, value in expectations.items()
     )
 
 
-Spot = tuple[float, float]
+Coordinates = tuple[float, float]
 
 
-def coming(nights: Sequence[Night], now: datetime) -> dict[Spot, list[Event]]:
-    """Return the published events that are to come, by where they are."""
-    found: defaultdict[Spot, list[Event]] = defaultdict(list)
-    for night in nights:
-        event = night.event
-        place = night.event.location
+def upcoming_by_position(samples: Sequence[Night], now: datetime) -> dict[Coordinates, list[Event]]:
+    """Group upcoming published events by their coordinates."""
+    by_position: defaultdict[Coordinates, list[Event]] = defaultdict(list)
+    for sample in samples:
+        event = sample.event
+        place = sample.event.location
         if event.status_at(now) is not Status.PUBLISHED or place is None:
             continue
         if place.lat is not None and place.lon is not None:
-            found[place.lat, place.lon].append(event)
-    return dict(found)
+            by_position[place.lat, place.lon].append(event)
+    return dict(by_position)
 
 
 def nearest(
-    events: dict[Spot, list[Event]], here: Spot, limit: int, *, by_title: bool = False
+    events: dict[Coordinates, list[Event]],
+    origin: Coordinates,
+    limit: int,
+    *,
+    by_title: bool = False,
 ) -> list[str]:
-    """Return ids by the contract's rule, by brute force: by distance, ties by sortBy."""
+    """Return the IDs of the nearest events by brute force, breaking ties by date or title."""
 
-    def second(event: Event) -> tuple[object, str]:
+    def tie_breaker(event: Event) -> tuple[object, str]:
         return (fold(event.title or "") if by_title else event.date), event.id
 
     by_distance: defaultdict[float, list[Event]] = defaultdict(list)
-    for spot, there in events.items():
-        by_distance[haversine(here, spot)] += there
-    found: list[str] = []
-    for far in sorted(by_distance):
-        if len(found) >= limit:
+    for point, events_at_position in events.items():
+        by_distance[haversine(origin, point)] += events_at_position
+    event_ids: list[str] = []
+    for distance in sorted(by_distance):
+        if len(event_ids) >= limit:
             break
-        found += [event.id for event in sorted(by_distance[far], key=second)]
-    return found[:limit]
+        event_ids += [event.id for event in sorted(by_distance[distance], key=tie_breaker)]
+    return event_ids[:limit]
 
 
-def haversine(one: Spot, other: Spot) -> float:
-    """The textbook's, on a sphere of radius one."""
-    (la, lo), (lb, lp) = (map(math.radians, place) for place in (one, other))
-    half = math.sin((lb - la) / 2) ** 2
-    half += math.cos(la) * math.cos(lb) * math.sin((lp - lo) / 2) ** 2
+def haversine(start: Coordinates, end: Coordinates) -> float:
+    """Return the haversine distance between two positions on the unit sphere."""
+    lat_a, lon_a = map(math.radians, start)
+    lat_b, lon_b = map(math.radians, end)
+    half = math.sin((lat_b - lat_a) / 2) ** 2
+    half += math.cos(lat_a) * math.cos(lat_b) * math.sin((lon_b - lon_a) / 2) ** 2
     return 2 * math.asin(min(math.sqrt(half), 1.0))

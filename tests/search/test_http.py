@@ -1,4 +1,4 @@
-"""A search on the wire: cursors, facets, cities, and a hint where nothing fits."""
+"""HTTP tests of search: cursors, facets, city lists and suggestions."""
 
 import uuid
 from typing import Any
@@ -10,15 +10,15 @@ from in_process.backend import Backend
 
 
 async def search(events_api: Backend, **query: str) -> dict[str, Any]:
-    answer = await events_api.events("GET", "/search", params=query)
-    assert answer.status_code == 200, answer.text
-    found: dict[str, Any] = answer.json()
-    return found
+    response = await events_api.events("GET", "/search", params=query)
+    assert response.status_code == 200, response.text
+    page: dict[str, Any] = response.json()
+    return page
 
 
 @pytest.fixture(scope="module")
-async def night(events_api: Backend) -> dict[str, str]:
-    """The title and the organization of five events."""
+async def base_query(events_api: Backend) -> dict[str, str]:
+    """Create five events and return the search parameters that match exactly those events."""
     organizer = await events_api.register("organization")
     title = f"Ricerca{uuid.uuid4().hex[:8]}"
     for number in range(5):
@@ -32,69 +32,69 @@ async def night(events_api: Backend) -> dict[str, str]:
     return {"title": title, "organizationId": organizer.id}
 
 
-async def test_a_cursor_goes_on_where_a_page_ended(
-    events_api: Backend, night: dict[str, str]
+async def test_cursor_continues_after_previous_page(
+    events_api: Backend, base_query: dict[str, str]
 ) -> None:
-    whole = await search(events_api, **night, sortBy="date")
+    full_page = await search(events_api, **base_query, sortBy="date")
     titles = []
     cursor = {"offset": "0"}
     for _ in range(3):
-        page = await search(events_api, **night, sortBy="date", limit="2", **cursor)
+        page = await search(events_api, **base_query, sortBy="date", limit="2", **cursor)
         titles += [event["title"] for event in page["items"]]
         assert page["hasMore"] is ("nextCursor" in page)
         cursor = {"cursor": page.get("nextCursor", "")}
-    assert titles == [event["title"] for event in whole["items"]]
+    assert titles == [event["title"] for event in full_page["items"]]
     assert cursor == {"cursor": ""}
-    assert "nextCursor" not in whole
+    assert "nextCursor" not in full_page
 
 
-async def test_a_forged_or_foreign_cursor_is_refused(
-    events_api: Backend, night: dict[str, str]
+async def test_forged_or_mismatched_cursor_returns_400(
+    events_api: Backend, base_query: dict[str, str]
 ) -> None:
-    cursor = (await search(events_api, **night, limit="2"))["nextCursor"]
+    cursor = (await search(events_api, **base_query, limit="2"))["nextCursor"]
     other = "B" if cursor[9] == "A" else "A"
     for query in (
-        {**night, "cursor": cursor[:9] + other + cursor[10:]},
-        {**night, "cursor": cursor, "sortBy": "title"},
-        {**night, "cursor": "made up"},
-        {**night, "cursor": cursor, "offset": "2"},
+        {**base_query, "cursor": cursor[:9] + other + cursor[10:]},
+        {**base_query, "cursor": cursor, "sortBy": "title"},
+        {**base_query, "cursor": "made up"},
+        {**base_query, "cursor": cursor, "offset": "2"},
     ):
-        answer = await events_api.events("GET", "/search", params=query)
-        assert answer.status_code == 400
-        assert "cursor" in answer.json()["error"]
+        response = await events_api.events("GET", "/search", params=query)
+        assert response.status_code == 400
+        assert "cursor" in response.json()["error"]
 
 
-async def test_facets_tell_what_the_same_parameters_would_find(
-    events_api: Backend, night: dict[str, str]
+async def test_facet_counts_match_filtered_results(
+    events_api: Backend, base_query: dict[str, str]
 ) -> None:
-    page = await search(events_api, **night, facets="tags,cities,price,date", limit="1")
+    page = await search(events_api, **base_query, facets="tags,cities,price,date", limit="1")
     assert (page["total"], page["totalIsExact"], len(page["items"])) == (5, True, 1)
     facets = page["facets"]
     assert facets["tags"] == [{"value": "Rock", "count": 4}, {"value": "Pop", "count": 1}]
-    assert {one["value"]: one["count"] for one in facets["cities"]} == {
+    assert {entry["value"]: entry["count"] for entry in facets["cities"]} == {
         "Cesena": 3,
         "Cesenatico": 2,
     }
     assert facets["price"][0] == {"value": "0,0", "count": 5}
-    upcoming = next(one for one in facets["date"] if one["value"] == "upcoming")
+    upcoming = next(entry for entry in facets["date"] if entry["value"] == "upcoming")
     assert upcoming["count"] == 5
-    again = await search(events_api, **night, startDate=upcoming["startDate"], facets="")
+    again = await search(events_api, **base_query, startDate=upcoming["startDate"], facets="")
     assert again["total"] == 5
-    cesena = await search(events_api, **night, cities="cesena", facets="cities")
+    cesena = await search(events_api, **base_query, cities="cesena", facets="cities")
     assert len(cesena["items"]) == cesena["total"] == 3
     assert len(cesena["facets"]["cities"]) == 2
 
 
-async def test_where_nothing_fits_the_least_change_is_named(
-    events_api: Backend, night: dict[str, str]
+async def test_empty_search_suggests_parameter_change(
+    events_api: Backend, base_query: dict[str, str]
 ) -> None:
-    hint = (await search(events_api, **night, price="500,600"))["didYouMean"]
+    hint = (await search(events_api, **base_query, price="500,600"))["didYouMean"]
     assert hint == {"price": ""}
-    hint = (await search(events_api, **night, query="cesena zzyzx"))["didYouMean"]
+    hint = (await search(events_api, **base_query, query="cesena zzyzx"))["didYouMean"]
     assert hint == {"query": "cesena"}
-    hint = (await search(events_api, **night, tags="No such tag"))["didYouMean"]
+    hint = (await search(events_api, **base_query, tags="No such tag"))["didYouMean"]
     assert hint == {"tags": ""}
-    assert "didYouMean" not in await search(events_api, **night)
+    assert "didYouMean" not in await search(events_api, **base_query)
 
 
 @pytest.mark.parametrize(
@@ -105,17 +105,17 @@ async def test_where_nothing_fits_the_least_change_is_named(
         ({"cursor": "x" * 5_000}, "cursor"),
     ],
 )
-async def test_a_wrong_parameter_is_named(
+async def test_invalid_parameter_returns_400_with_field(
     events_api: Backend, query: dict[str, str], field: str
 ) -> None:
-    answer = await events_api.events("GET", "/search", params=query)
-    assert answer.status_code == 400
-    assert field in answer.json()["error"]
+    response = await events_api.events("GET", "/search", params=query)
+    assert response.status_code == 400
+    assert field in response.json()["error"]
 
 
 @pytest.fixture(scope="module")
 async def scripts(events_api: Backend) -> dict[str, str]:
-    """An organization, with an event for each of several scripts and for emoji."""
+    """Create events with emoji and non-Latin titles, and return a filter for their organization."""
     organizer = await events_api.register("organization")
     titles = (
         "🎉 Festa 👨‍👩‍👧",
@@ -140,7 +140,7 @@ UNREADABLE = ("(", "???", "🦑", "\u200b\u200b", "\u0301", "\u3164", "\u2800", 
 
 @pytest.mark.parametrize("name", ["title", "query", "city", "location_name", "cities", "tags"])
 @pytest.mark.parametrize("text", UNREADABLE)
-async def test_a_filter_that_cannot_be_read_finds_nothing(
+async def test_unparsable_text_filter_matches_nothing(
     events_api: Backend, scripts: dict[str, str], name: str, text: str
 ) -> None:
     page = await search(events_api, **scripts, **{name: text}, facets="cities")
@@ -163,20 +163,20 @@ async def test_a_filter_that_cannot_be_read_finds_nothing(
         {"tags": " , "},
     ],
 )
-async def test_neither_does_a_date_or_a_list_that_cannot_be_read(
+async def test_invalid_or_unmatched_date_and_list_filters_match_nothing(
     events_api: Backend, scripts: dict[str, str], query: dict[str, str]
 ) -> None:
     assert (await search(events_api, **{**scripts, **query}))["items"] == []
 
 
-async def test_an_organization_s_own_search_is_not_widened_either(events_api: Backend) -> None:
+async def test_unknown_status_does_not_include_own_drafts(events_api: Backend) -> None:
     organizer = await events_api.register("organization")
     await events_api.create_event(organizer, status="DRAFT")
     own: dict[str, Any] = {"headers": organizer.auth}
     for status, count in (("", 1), ("NOPE", 0), (",", 0)):
         query = {"organizationId": organizer.id, "status": status}
-        answer = await events_api.events("GET", "/search", params=query, **own)
-        assert len(answer.json()["items"]) == count
+        response = await events_api.events("GET", "/search", params=query, **own)
+        assert len(response.json()["items"]) == count
 
 
 @pytest.mark.parametrize(
@@ -192,7 +192,7 @@ async def test_an_organization_s_own_search_is_not_widened_either(events_api: Ba
         ("chi\u200bosco", "Chi\u00adosco"),
     ],
 )
-async def test_emoji_and_every_script_find_their_titles(
+async def test_search_finds_emoji_and_non_latin_titles(
     events_api: Backend, scripts: dict[str, str], text: str, title: str
 ) -> None:
     for name in ("title", "query"):
@@ -200,22 +200,22 @@ async def test_emoji_and_every_script_find_their_titles(
         assert [event["title"] for event in page["items"]] == [title]
 
 
-async def test_all_words_count_however_many_there_are(
-    events_api: Backend, night: dict[str, str]
+async def test_long_query_requires_every_word_to_match(
+    events_api: Backend, base_query: dict[str, str]
 ) -> None:
-    many = " ".join([night["title"], *["cesena"] * 3, *"abcdefghijklmnop"])
+    many = " ".join([base_query["title"], *["cesena"] * 3, *"abcdefghijklmnop"])
     for name in ("query", "title"):
-        found = await search(events_api, **{**night, name: f"{many} nowhere"})
-        assert found["items"] == []
-    asked = {"title": night["title"], "query": "sala in cesena con rock", "city": "Ferrara"}
-    assert (await search(events_api, **{**night, **asked}))["items"] == []
+        page = await search(events_api, **{**base_query, name: f"{many} nowhere"})
+        assert page["items"] == []
+    query = {"title": base_query["title"], "query": "sala in cesena con rock", "city": "Ferrara"}
+    assert (await search(events_api, **{**base_query, **query}))["items"] == []
 
 
-async def test_a_city_with_a_comma_is_found_as_its_facet_names_it(
+async def test_city_facet_value_with_comma_works_as_filter(
     events_api: Backend, scripts: dict[str, str]
 ) -> None:
     page = await search(events_api, **scripts, facets="cities")
-    values = [one["value"] for one in page["facets"]["cities"]]
+    values = [entry["value"] for entry in page["facets"]["cities"]]
     assert "Paris, TX" in values
     for value in values:
         assert (await search(events_api, **scripts, cities=value, facets=""))["total"] == 1
@@ -225,8 +225,8 @@ async def test_a_city_with_a_comma_is_found_as_its_facet_names_it(
     assert len((await search(events_api, **scripts, cities='"Paris, TX",Città2'))["items"]) == 2
     assert (await search(events_api, **scripts, cities="Paris,TX"))["items"] == []
     query = [*scripts.items(), ("cities", "Paris, TX"), ("cities", "Città3")]
-    answer = await events_api.events("GET", "/search", params=query)
-    assert len(answer.json()["items"]) == 2
+    response = await events_api.events("GET", "/search", params=query)
+    assert len(response.json()["items"]) == 2
     cursor = (await search(events_api, **scripts, cities="Paris, TX,Città1", limit="1"))[
         "nextCursor"
     ]

@@ -1,4 +1,4 @@
-"""TextQuery and places come and go with their events."""
+"""Tests that indexed words and places are added and removed with their events."""
 
 import asyncio
 from collections.abc import Callable
@@ -14,7 +14,7 @@ from services.events.domain.search.criteria import Criteria, texts
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import (
-    COUNTED_FOR,
+    RECOUNT_INTERVAL,
     REFRESH_INTERVAL,
     RETENTION,
     TermIndex,
@@ -38,19 +38,19 @@ EVENT = Event(
 
 
 @pytest.fixture
-async def stored(database: Mongo) -> MongoEvents:
+async def repository(database: Mongo) -> MongoEvents:
     await database.ensure_indexes(INDEXES)
     return MongoEvents(database)
 
 
-async def finds(stored: MongoEvents, text: str) -> list[str]:
+async def search_ids(repository: MongoEvents, text: str) -> list[str]:
     criteria = Criteria(texts=texts({"query": text}))
-    page = await stored.search(criteria, Window(20, 0), NOW)
+    page = await repository.search(criteria, Window(20, 0), NOW)
     return [event.id for event in page.items]
 
 
-async def known(database: Mongo) -> set[str]:
-    rows = await database["words"].find({}).to_list()
+async def indexed_words(database: Mongo) -> set[str]:
+    rows = await database["searchWords"].find({}).to_list()
     return {row["_id"] for row in rows}
 
 
@@ -58,35 +58,39 @@ def later(**ahead: float) -> Callable[[], datetime]:
     return lambda: utc_now() + timedelta(**ahead)
 
 
-async def test_a_saved_event_is_found_by_its_new_words_only(stored: MongoEvents) -> None:
-    await stored.insert(EVENT, 1.0)
-    await stored.save(replace(EVENT, title="Serata Jazz", version=2))
-    assert await finds(stored, "jaz") == ["e1"]
-    assert await finds(stored, "elettronica") == []
+async def test_renamed_event_is_found_only_by_new_title(repository: MongoEvents) -> None:
+    await repository.insert(EVENT, 1.0)
+    await repository.save(replace(EVENT, title="Serata Jazz", version=2))
+    assert await search_ids(repository, "jaz") == ["e1"]
+    assert await search_ids(repository, "elettronica") == []
 
 
-async def test_a_word_goes_once_no_event_has_it_for_long(
-    stored: MongoEvents, database: Mongo
+async def test_unused_word_is_deleted_after_retention(
+    repository: MongoEvents, database: Mongo
 ) -> None:
-    await stored.insert(EVENT, 1.0)
-    await stored.insert(replace(EVENT, id="e2", title="Notte Jazz"), 1.0)
-    await stored.remove("e1")
-    for hours, there in ((1, True), (COUNTED_FOR / timedelta(hours=1) + 1, True), (13, False)):
+    await repository.insert(EVENT, 1.0)
+    await repository.insert(replace(EVENT, id="e2", title="Notte Jazz"), 1.0)
+    await repository.remove("e1")
+    for hours, expected in (
+        (1, True),
+        (RECOUNT_INTERVAL / timedelta(hours=1) + 1, True),
+        (13, False),
+    ):
         words = TermIndex(database, database["events"], clock=later(hours=hours))
         await words.recount(100)
-        assert ("elettronica" in await known(database)) is there
-    assert {"notte", "jazz", "cocorico", "riccione", "Club"} <= await known(database)
-    counted = await database["words"].find_one({"_id": "notte"})
+        assert ("elettronica" in await indexed_words(database)) is expected
+    assert {"notte", "jazz", "cocorico", "riccione", "Club"} <= await indexed_words(database)
+    counted = await database["searchWords"].find_one({"_id": "notte"})
     assert counted is not None
     assert counted["events"] == 1
 
 
-async def test_a_word_is_not_forgotten_under_an_event_that_is_being_saved(
-    stored: MongoEvents, database: Mongo
+async def test_word_refreshed_by_pending_save_is_not_deleted(
+    repository: MongoEvents, database: Mongo
 ) -> None:
-    """Whatever a save finds fresh enough to rely on is kept longer than any save takes."""
-    await stored.insert(EVENT, 1.0)
-    await stored.remove("e1")
+    """A word is indexed before its event is committed, so cleanup must spare recent words."""
+    await repository.insert(EVENT, 1.0)
+    await repository.remove("e1")
     assert REFRESH_INTERVAL < RETENTION
     saving = TermIndex(
         database, database["events"], clock=later(hours=RETENTION.seconds / 3600 + 1)
@@ -95,51 +99,53 @@ async def test_a_word_is_not_forgotten_under_an_event_that_is_being_saved(
     await TermIndex(
         database, database["events"], clock=later(hours=RETENTION.seconds / 3600 + 5)
     ).recount(100)
-    assert "elettronica" in await known(database)
-    assert "notte" not in await known(database)
+    assert "elettronica" in await indexed_words(database)
+    assert "notte" not in await indexed_words(database)
 
 
-async def test_a_place_goes_once_no_event_is_there_for_long(
-    stored: MongoEvents, database: Mongo
+async def test_unused_place_is_deleted_after_retention(
+    repository: MongoEvents, database: Mongo
 ) -> None:
     place = Location(name="Qui", lat=44.0, lon=12.0)
-    await stored.insert(replace(EVENT, location=place), 1.0)
-    await stored.insert(replace(EVENT, id="e2", location=replace(place, lat=45.0)), 1.0)
-    await stored.remove("e1")
-    for hours, there in ((1, 2), (5, 2), (17, 1)):
+    await repository.insert(replace(EVENT, location=place), 1.0)
+    await repository.insert(replace(EVENT, id="e2", location=replace(place, lat=45.0)), 1.0)
+    await repository.remove("e1")
+    for hours, expected in ((1, 2), (5, 2), (17, 1)):
         places = Places(database, database["events"], clock=later(hours=hours))
         await places.recount(100)
-        assert await database["places"].count_documents({}) == there
-    page = await stored.search(Criteria(near=(44.0, 12.0)), Window(5, 0), NOW)
+        assert await database["searchPlaces"].count_documents({}) == expected
+    page = await repository.search(Criteria(near=(44.0, 12.0)), Window(5, 0), NOW)
     assert [event.id for event in page.items] == ["e2"]
 
 
-async def test_new_words_are_indexed_by_many_at_once(stored: MongoEvents) -> None:
+async def test_concurrent_inserts_with_same_new_word_are_all_searchable(
+    repository: MongoEvents,
+) -> None:
     events = [replace(EVENT, id=f"e{n}", title=f"Mirabilia {n}") for n in range(20)]
-    await asyncio.gather(*(stored.insert(event, 1.0) for event in events))
-    assert len(await finds(stored, "mirabila")) == 20
+    await asyncio.gather(*(repository.insert(event, 1.0) for event in events))
+    assert len(await search_ids(repository, "mirabila")) == 20
 
 
-async def test_events_without_their_words_are_found_as_soon_as_they_are_indexed_anew(
-    stored: MongoEvents, database: Mongo
+async def test_empty_word_index_is_rebuilt_at_startup(
+    repository: MongoEvents, database: Mongo
 ) -> None:
-    await stored.insert(EVENT, 1.0)
-    await database["words"].delete_many({})
-    assert await finds(stored, "elettronica") == []
-    await stored.index_maintenance.prepare()
-    assert await finds(stored, "eletronica") == ["e1"]
+    await repository.insert(EVENT, 1.0)
+    await database["searchWords"].delete_many({})
+    assert await search_ids(repository, "elettronica") == []
+    await repository.index_maintenance.prepare()
+    assert await search_ids(repository, "eletronica") == ["e1"]
 
 
-async def test_indexing_anew_that_was_cut_off_is_done_again(
-    stored: MongoEvents, database: Mongo
+async def test_interrupted_index_rebuild_is_restarted(
+    repository: MongoEvents, database: Mongo
 ) -> None:
-    await stored.insert(EVENT, 1.0)
-    await database["words"].delete_many({})
+    await repository.insert(EVENT, 1.0)
+    await database["searchWords"].delete_many({})
     with (
-        patch.object(stored.index_maintenance, "index", side_effect=TimeoutError),
+        patch.object(repository.index_maintenance, "index", side_effect=TimeoutError),
         pytest.raises(TimeoutError),
     ):
-        await stored.index_maintenance.prepare()
-    await database["words"].insert_one({"_id": "first"})
-    await stored.index_maintenance.prepare()
-    assert await finds(stored, "eletronica") == ["e1"]
+        await repository.index_maintenance.prepare()
+    await database["searchWords"].insert_one({"_id": "first"})
+    await repository.index_maintenance.prepare()
+    assert await search_ids(repository, "eletronica") == ["e1"]

@@ -1,4 +1,4 @@
-"""The written queries, and what typing does to them."""
+"""Tests of search relevance, using hand-written queries and simulated typing errors."""
 
 import random
 from datetime import timedelta
@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 from msgspec.structs import replace
 
-from search.corpus import NOW, Stocked, first_hit_fits, realistic, table
+from search.corpus import NOW, SearchCorpus, handwritten_events, has_expected_first_hit, table
 from services.contracts.folding import fold
 from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria, texts
@@ -23,51 +23,53 @@ MIN_SHARE = 0.9
 LETTERS = "abcdefghilmnoprstuvz"
 
 
-async def test_the_expected_hit_comes_first(stocked: Stocked) -> None:
-    missed = [row for row in QUERIES if not await first_hit_fits(stocked.events, row, NOW)]
+async def test_expected_hit_ranks_first_for_90_percent_of_queries(corpus: SearchCorpus) -> None:
+    missed = [row for row in QUERIES if not await has_expected_first_hit(corpus.events, row, NOW)]
     assert len(QUERIES) >= 60
     assert len(missed) <= (1 - MIN_SHARE) * len(QUERIES), missed
 
 
-def mistyped(word: str, dice: random.Random) -> str:
-    place = dice.randrange(1, len(word))
+def mistyped(word: str, rng: random.Random) -> str:
+    place = rng.randrange(1, len(word))
     before = word[:place]
     letter = word[place]
     after = word[place + 1 :]
-    return dice.choice(
+    return rng.choice(
         (
             before + after,
-            before + dice.choice(LETTERS) + letter + after,
-            before + dice.choice(LETTERS) + after,
+            before + rng.choice(LETTERS) + letter + after,
+            before + rng.choice(LETTERS) + after,
             before[:-1] + letter + before[-1] + after,
         )
     )
 
 
-async def test_titles_are_found_however_they_are_typed(stocked: Stocked) -> None:
-    """A typo in each long word, the order mixed with the city, the last word unfinished."""
-    dice = random.Random(5)  # noqa: S311 - not a secret
+async def test_titles_are_found_despite_typos_reordering_and_truncation(
+    corpus: SearchCorpus,
+) -> None:
+    """Search each title with typos, with shuffled words plus the city, and partially typed."""
+    rng = random.Random(5)  # noqa: S311 - not a secret
     events = [
-        night.event for night in stocked.nights if night.event.status_at(NOW) is Status.PUBLISHED
+        sample.event for sample in corpus.samples if sample.event.status_at(NOW) is Status.PUBLISHED
     ]
-    asked = found = 0
-    for event in dice.sample(events, 60):
+    query_count = hit_count = 0
+    for event in rng.sample(events, 60):
         title = tokens(event.title)
-        mixed = dice.sample(title, len(title))
+        mixed = rng.sample(title, len(title))
         city = fold(event.location.city or "") if event.location else ""
         for typed in (
-            [mistyped(word, dice) if len(word) > 4 else word for word in title],
+            [mistyped(word, rng) if len(word) > 4 else word for word in title],
             [*mixed, "a", city],
             [*title[:-1], title[-1][: max(3, len(title[-1]) - 2)]],
         ):
-            asked += 1
-            found += await _is_among_the_first(stocked, event, " ".join(typed))
-    assert found >= 0.95 * asked, (found, asked)
+            query_count += 1
+            hit_count += await _is_among_the_first(corpus, event, " ".join(typed))
+    assert hit_count >= 0.95 * query_count, (hit_count, query_count)
 
 
-async def _is_among_the_first(stocked: Stocked, event: Event, text: str) -> bool:
-    page = await stocked.events.search(Criteria(texts=texts({"query": text})), Window(5, 0), NOW)
-    return event.title in {one.title for one in page.items}
+async def _is_among_the_first(corpus: SearchCorpus, event: Event, text: str) -> bool:
+    page = await corpus.events.search(Criteria(texts=texts({"query": text})), Window(5, 0), NOW)
+    return event.title in {hit.title for hit in page.items}
 
 
 @pytest.mark.parametrize(
@@ -80,18 +82,18 @@ async def _is_among_the_first(stocked: Stocked, event: Event, text: str) -> bool
     ],
 )
 @pytest.mark.parametrize("many", [False, True])
-async def test_words_side_by_side_come_before_the_same_words_apart(
+async def test_phrase_match_ranks_above_scattered_words(
     database: Mongo, monkeypatch: pytest.MonkeyPatch, typed: str, phrase: str, *, many: bool
 ) -> None:
-    if many:  # so that they come in buckets, unscored
-        monkeypatch.setattr(text_query, "FEW", 0)
+    if many:  # Force relevance buckets instead of individual scoring.
+        monkeypatch.setattr(text_query, "MAX_SELECTIVE_EVENTS", 0)
         monkeypatch.setattr(text_query, "MAX_SCORED", 0)
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
     for number in range(30):
         title = phrase if number >= 20 else "Rosa e Nero, una lunga Notte"
         event = replace(
-            realistic(NOW)[0].event,
+            handwritten_events(NOW)[0].event,
             id=f"e{number:02}",
             title=title,
             date=(NOW + timedelta(hours=1 + number)).replace(tzinfo=None),

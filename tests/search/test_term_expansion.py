@@ -1,4 +1,4 @@
-"""What a word stands for: beside hundreds of others, beside drafts, and from page to page."""
+"""Tests of query word expansion with many matches, with drafts, and across pages."""
 
 import re
 from collections.abc import Iterable
@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from search.corpus import NOW, realistic
-from search.test_plans import recorded, sent
+from search.corpus import NOW, handwritten_events
+from search.test_query_plans import query_plans, record_commands
 from services.contracts.errors import InvalidError
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
@@ -26,10 +26,10 @@ WORDS = 8
 
 @pytest.fixture
 async def events(database: Mongo, monkeypatch: pytest.MonkeyPatch) -> MongoEvents:
-    """A store whose bounds are so low that eight words are many."""
+    """Return an event repository with limits so low that eight matching words exceed them."""
     monkeypatch.setattr(term_index, "MAX_LISTED_WORDS", WORDS // 2)
     monkeypatch.setattr(buckets, "MAX_MERGED_RANGES", WORDS // 4)
-    monkeypatch.setattr(text_query, "FEW", WORDS // 2)
+    monkeypatch.setattr(text_query, "MAX_SELECTIVE_EVENTS", WORDS // 2)
     await database.ensure_indexes(INDEXES)
     return MongoEvents(database)
 
@@ -38,22 +38,24 @@ async def store(
     events: MongoEvents, titles: Iterable[str], status: Status = Status.PUBLISHED, days: int = 1
 ) -> None:
     date = (NOW + timedelta(days=days)).replace(tzinfo=None)
-    model = replace(realistic(NOW)[0].event, status=status, date=date)
+    model = replace(handwritten_events(NOW)[0].event, status=status, date=date)
     for number, title in enumerate(titles):
         await events.insert(replace(model, id=f"{status}{days}-{number}", title=title), 1.0)
 
 
-async def found(events: MongoEvents, typed: str, **more: Any) -> list[str | None]:
+async def search_titles(events: MongoEvents, typed: str, **more: Any) -> list[str | None]:
     criteria = Criteria(texts=texts({"query": typed}), **more)
-    return [one.title for one in (await events.search(criteria, Window(20, 0), NOW)).items]
+    return [event.title for event in (await events.search(criteria, Window(20, 0), NOW)).items]
 
 
-async def test_it_is_found_without_reading_all_events(database: Mongo, events: MongoEvents) -> None:
+async def test_word_with_many_rare_matches_is_found_without_full_scan(
+    database: Mongo, events: MongoEvents
+) -> None:
     await store(events, [*["Tango"] * OTHERS, "Zyxwfest"])
     await store(events, [" ".join(f"zyxw{n}" for n in range(WORDS))], Status.CANCELLED)
     for typed in ("zyxw", "yxw"):
-        assert await found(events, typed) == ["Zyxwfest"]
-        plans = await sent(database, partial(found, events, typed))
+        assert await search_titles(events, typed) == ["Zyxwfest"]
+        plans = await query_plans(database, partial(search_titles, events, typed))
         assert all(plan.keys < OTHERS and "COLLSCAN" not in plan.stages for plan in plans)
 
 
@@ -62,67 +64,67 @@ async def test_events_are_not_scanned_for_a_prefix_that_no_word_has(
 ) -> None:
     monkeypatch.setattr(term_index, "FREQUENT", WORDS // 2)
     await store(events, [f"a{n}yxw" for n in range(WORDS)])
-    assert len(await found(events, "yxw")) == WORDS
-    commands = await recorded(partial(found, events, "yxw"))
+    assert len(await search_titles(events, "yxw")) == WORDS
+    commands = await record_commands(partial(search_titles, events, "yxw"))
     assert set(re.findall(r"\^t:[.*]*yxw", str(commands))) == {"^t:.*yxw"}
 
 
 @pytest.mark.parametrize("bound", ["FREQUENT", "MAX_RARE_WORDS"])
-async def test_what_is_not_listed_is_found_all_the_same(
+async def test_matches_beyond_expansion_limit_are_still_found(
     events: MongoEvents, monkeypatch: pytest.MonkeyPatch, bound: str
 ) -> None:
     monkeypatch.setattr(term_index, bound, WORDS // 2)
     titles = ["yxw", *(f"yxw{n}" for n in range(WORDS)), "ayxw"]
     await store(events, titles)
-    assert await found(events, "yxw") == titles
+    assert await search_titles(events, "yxw") == titles
 
 
-async def test_drafts_do_not_decide_whether_typos_count(
-    database: Mongo, events: MongoEvents
-) -> None:
+async def test_drafts_do_not_affect_typo_tolerance(database: Mongo, events: MongoEvents) -> None:
     await store(events, ["Marzipan"])
     await store(events, ["Marzipon"] * text_query.TYPOS_BELOW, Status.DRAFT)
     await database[term_index.COLLECTION].update_many({}, {"$set": {"events": OTHERS}})
-    assert await found(events, "marzipon") == ["Marzipan"]
+    assert await search_titles(events, "marzipon") == ["Marzipan"]
 
 
-async def test_a_draft_changes_what_no_query_of_others_means(events: MongoEvents) -> None:
+async def test_draft_words_do_not_affect_public_search(events: MongoEvents) -> None:
     await store(events, ["Rock night", "Tango Marathon"])
     await store(events, ["Brokers", "tangomarathon"], Status.DRAFT)
-    assert await found(events, "rok") == ["Rock night"]
-    assert await found(events, "tangomarathon") == ["Tango Marathon"]
+    assert await search_titles(events, "rok") == ["Rock night"]
+    assert await search_titles(events, "tangomarathon") == ["Tango Marathon"]
 
 
 @pytest.mark.parametrize("sort_by", [None, "date"])
-async def test_its_organization_finds_a_draft_by_any_part_and_everybody_once_it_is_published(
+async def test_draft_is_searchable_by_owner_and_by_everyone_after_publication(
     events: MongoEvents, sort_by: str | None
 ) -> None:
     await store(events, ["Marzipan"])
     await store(events, ["Zyxwfest Quux", "Marzipan Quux"], Status.DRAFT)
     (draft,) = (await events.get_many([f"{Status.DRAFT}1-0"])).values()
-    own = partial(found, events, statuses=None, organization_id=draft.creator_id, sort_by=sort_by)
+    own = partial(
+        search_titles, events, statuses=None, organization_id=draft.creator_id, sort_by=sort_by
+    )
     for typed in ("zyxwfest", "zyxwfests", "zyx", "xwfe quu", f"zyxwfest {draft.tags[0]}"):
         assert await own(typed) == [draft.title]
     assert set(await own("marzipon")) == {"Marzipan", "Marzipan Quux"}
     await events.save(replace(draft, status=Status.PUBLISHED))
-    assert await found(events, "zyxwfast") == [draft.title]
+    assert await search_titles(events, "zyxwfast") == [draft.title]
 
 
-async def test_letters_that_no_index_finds_are_not_counted_nor_tried_for_a_suggestion(
+async def test_unindexable_query_skips_typo_count_and_suggestion_check(
     database: Mongo, events: MongoEvents, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(term_index, "FREQUENT", WORDS // 2)
     await store(events, [f"{start}{n}" for start in ("zq", "xw") for n in range(WORDS)])
-    plans = await sent(database, partial(found, events, "zq xw"))
+    plans = await query_plans(database, partial(search_titles, events, "zq xw"))
     assert all("COLLSCAN" not in plan.stages for plan in plans)
     criteria = Criteria(texts=texts({"query": "zq xw"}))
-    assert "terms" not in str(await recorded(partial(events.finds_any, criteria, NOW)))
+    assert "terms" not in str(await record_commands(partial(events.has_results, criteria, NOW)))
 
 
 @pytest.mark.parametrize(
     ("sort_by", "before"), [(None, "Zyxwu"), ("date", "Zykwu")], ids=["scored", "by typos"]
 )
-async def test_the_next_page_has_the_rest_whatever_was_published_meanwhile(
+async def test_next_page_keeps_ranking_mode_after_new_events_are_published(
     database: Mongo,
     events: MongoEvents,
     monkeypatch: pytest.MonkeyPatch,
@@ -143,8 +145,8 @@ async def test_the_next_page_has_the_rest_whatever_was_published_meanwhile(
             await rest()
 
 
-async def test_a_title_that_unfolds_fits_into_a_cursor(events: MongoEvents) -> None:
+async def test_title_expanded_by_unicode_folding_fits_in_cursor(events: MongoEvents) -> None:
     await store(events, ["\ufdfa" * 50] * 2)
     page = await events.search(Criteria(sort_by="title"), Window(1, 0), NOW)
     cursors = Cursors(lambda: "key")
-    assert cursors.open(b"", cursors.seal(b"", page.position)) == page.position
+    assert cursors.decode(b"", cursors.encode(b"", page.position)) == page.position

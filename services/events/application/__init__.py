@@ -1,1 +1,1 @@
-"""Use cases of events, and the ports they stand on."""
+"""Use cases of the events service and the interfaces they depend on."""

@@ -1,4 +1,4 @@
-"""Changes of events that no request makes: completion by time, prices, popularity."""
+"""Event updates triggered by time or by messages: completion, prices and popularity."""
 
 import asyncio
 from collections.abc import Sequence
@@ -6,19 +6,20 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from services.contracts.messages import EventCompleted
-from services.events.application.ports import EventRepository, TicketType, Tie
+from services.events.application.models import Relation, TicketType
+from services.events.application.ports import EventRepository
 from services.events.domain.event import Status, first_popularity, with_vote, without_vote
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Change, Outbox, Transaction
 
 BATCH = 100
-# An order counts like so many likes.
+# One order adds as much to an event's popularity as this many likes.
 ORDER_WEIGHT = 3.0
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class BackgroundChanges:
-    """The use cases, on ports; each is safe to be done again."""
+    """Completes past events and updates the prices and popularity of events."""
 
     events: EventRepository
     outbox: Outbox
@@ -26,30 +27,30 @@ class BackgroundChanges:
     clock: Clock = utc_now
 
     async def run_completion(self) -> None:
-        """Complete past events for ever; while there are none, look at each full second.
+        """Mark past events as completed until cancelled, polling at each full second when idle.
 
-        That is when events end. Until one is completed, other contexts sell its tickets and
-        refuse its reviews, and kept pages that it is not on do not know that their order changed.
+        Events end on full seconds. Any delay is visible: other services keep selling tickets and
+        rejecting reviews, and cached search results keep their old order.
         """
         while True:
             if await self.complete_past() == 0:
                 await asyncio.sleep(1 - self.clock().microsecond / 1e6)
 
     async def complete_past(self) -> int:
-        """Complete published events that are over and return how many this call did.
+        """Mark a batch of past published events as completed and return their number.
 
-        However many replicas call it at once, each event is completed, and told of, once: the
-        move is conditional and shares its transaction with the message.
+        Safe to run on several replicas: the status update is conditional and shares a transaction
+        with the `event.completed` message.
         """
-        ids = await self.events.past(self.clock(), BATCH)
+        ids = await self.events.due_for_completion(self.clock(), BATCH)
         return sum([await self._complete(event_id) for event_id in ids])
 
     async def _complete(self, event_id: str) -> bool:
         async def work() -> bool:
             event = await self.events.get(event_id)
             if event is None or event.status_at(self.clock()) is not Status.COMPLETED:
-                return False  # postponed since it was found
-            event = await self.events.move(event_id, Status.PUBLISHED, Status.COMPLETED)
+                return False  # The event was postponed or deleted after the query.
+            event = await self.events.change_status(event_id, Status.PUBLISHED, Status.COMPLETED)
             if event is None:
                 return False
             outgoing = EventCompleted(event_id=event_id)
@@ -59,11 +60,11 @@ class BackgroundChanges:
         return await self.transaction(work)
 
     async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
-        """Keep the price of a ticket type."""
+        """Store a ticket type's price on its event, for searching by price."""
         await self.events.set_price(ticket_type_id, ticket_type, version)
 
     async def drop_price(self, ticket_type_id: str) -> None:
-        """Forget a ticket type."""
+        """Remove a deleted ticket type's price from its event."""
         await self.events.drop_price(ticket_type_id)
 
     async def count_order(self, event_id: str, at: datetime) -> None:
@@ -72,16 +73,16 @@ class BackgroundChanges:
         for popularity in (await self.events.popularities([event_id])).values():
             await self.events.set_popularities({event_id: with_vote(popularity, at, ORDER_WEIGHT)})
 
-    async def count_likes(self, changes: Sequence[Change[Tie]]) -> None:
-        """Have the popularity of events count likes as they are now, no longer as they were."""
+    async def count_likes(self, changes: Sequence[Change[Relation]]) -> None:
+        """Update the popularity of events for added and removed likes."""
         events = await self.events.get_many(list({after.target for _, after in changes}))
-        counted = dict(await self.events.popularities(list(events)))
+        popularities = dict(await self.events.popularities(list(events)))
         for before, after in changes:
-            if (event_id := after.target) not in counted:
+            if (event_id := after.target) not in popularities:
                 continue
             if after.since is not None:
-                counted[event_id] = with_vote(counted[event_id], after.since)
+                popularities[event_id] = with_vote(popularities[event_id], after.since)
             if before is not None and before.since is not None:
-                least = first_popularity(events[event_id].created_at)
-                counted[event_id] = without_vote(counted[event_id], before.since, least)
-        await self.events.set_popularities(counted)
+                minimum = first_popularity(events[event_id].created_at)
+                popularities[event_id] = without_vote(popularities[event_id], before.since, minimum)
+        await self.events.set_popularities(popularities)

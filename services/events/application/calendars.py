@@ -1,4 +1,4 @@
-"""Nights for calendar programs: an organization's, and those of whoever has a secret address."""
+"""Calendar subscriptions: public calendars of organizations and personal calendars of users."""
 
 import secrets
 from collections.abc import Sequence
@@ -9,7 +9,8 @@ import msgspec
 
 from services.contracts.errors import NotFoundError
 from services.contracts.roles import ORGANIZATION
-from services.events.application.ports import Calendars, EventRepository, Profile, Tastes
+from services.events.application.models import Profile
+from services.events.application.ports import CalendarSecrets, EventRepository, UserRelations
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.search.criteria import Criteria
 from services.kit.http.paging import Window
@@ -18,110 +19,116 @@ from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica
 
-# Programs read a calendar anew and drop what is missing: so what is over stays for a while.
-PAST = timedelta(days=30)
+# Past events stay in a calendar this long, because calendar apps delete events that disappear.
+HISTORY = timedelta(days=30)
 MAX_EVENTS = Window(500, 0)
 SECRET_BYTES = 32
-SHOWN = frozenset({Status.PUBLISHED, Status.CANCELLED, Status.COMPLETED})
+VISIBLE_STATUSES = frozenset({Status.PUBLISHED, Status.CANCELLED, Status.COMPLETED})
 
 
-class Night(msgspec.Struct, frozen=True):
-    """An event in a calendar; of a liked one it is not certain that its owner goes there."""
+class CalendarEntry(msgspec.Struct, frozen=True):
+    """An event in a calendar. `is_confirmed` is False if the owner has no ticket for it."""
 
     event: Event
-    is_certain: bool = True
+    is_confirmed: bool = True
 
 
 class CalendarContent(msgspec.Struct, frozen=True):
-    """A calendar: whose it is, empty for one's own, and its nights."""
+    """A calendar's name and entries. The name of a personal calendar is empty."""
 
     name: str
-    nights: Sequence[Night]
+    entries: Sequence[CalendarEntry]
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class CalendarUseCases:
-    """The use cases, on ports; ``url`` is where programs read calendars."""
+    """Builds calendars and manages the secret URLs of personal calendars."""
 
-    url: str
+    base_url: str
     events: EventRepository
-    tastes: Tastes
+    relations: UserRelations
     profiles: Replica[Profile]
-    calendars: Calendars
+    calendar_secrets: CalendarSecrets
     clock: Clock = utc_now
-    # Anybody may ask, and a long one takes a second to write and megabytes meanwhile.
+    # Limit concurrency: calendars need no login, and a large one takes a second to render.
     public: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
     personal: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
 
     async def of_organization(self, organization_id: str) -> CalendarContent:
-        """Return what an organization makes or helps with, cancelled nights among it.
+        """Return the events that an organization created or collaborates on, including cancelled.
 
         Raises:
-            NotFoundError: no such organization.
+            NotFoundError: the organization does not exist.
         """
         profile = await self.profiles.get(organization_id)
         if profile is None or profile.role != ORGANIZATION:
             raise NotFoundError("no such organization")
         now = self.clock()
-        wanted = Criteria(
-            statuses=SHOWN, organization_id=organization_id, start=naive(now - PAST), sort_by="date"
+        criteria = Criteria(
+            statuses=VISIBLE_STATUSES,
+            organization_id=organization_id,
+            start=naive(now - HISTORY),
+            sort_by="date",
         )
-        found = await self.events.search(wanted, MAX_EVENTS, now)
-        return CalendarContent(profile.name, [Night(event) for event in found.items])
+        page = await self.events.search(criteria, MAX_EVENTS, now)
+        return CalendarContent(profile.name, [CalendarEntry(event) for event in page.items])
 
-    async def address(self, caller: Identity) -> str:
-        """Return where the caller's nights can be read.
+    async def get_url(self, caller: Identity) -> str:
+        """Return the secret URL of the caller's personal calendar.
 
         Raises:
-            ForbiddenError: a service.
-            NotFoundError: there is none.
+            ForbiddenError: the caller is a service.
+            NotFoundError: the caller has no calendar URL.
         """
-        found = await self.calendars.secret(caller.as_user())
-        if found is None:
+        secret = await self.calendar_secrets.secret(caller.as_user())
+        if secret is None:
             raise NotFoundError("you have no calendar yet")
-        return f"{self.url}/{found}"
+        return f"{self.base_url}/{secret}"
 
     async def renew(self, caller: Identity) -> str:
-        """Return a new address for the caller's nights; the one before leads nowhere any more.
+        """Generate a secret URL for the caller's personal calendar, revoking the previous URL.
 
         Raises:
-            ForbiddenError: a service.
-            NotFoundError: who has left; a token may outlive its account.
+            ForbiddenError: the caller is a service.
+            NotFoundError: the caller's account was deleted.
         """
         user_id = caller.as_user()
         if await self.profiles.is_deleted(user_id):
             raise NotFoundError("no such user")
-        made = secrets.token_urlsafe(SECRET_BYTES)
-        await self.calendars.put(user_id, made)
-        return f"{self.url}/{made}"
+        secret = secrets.token_urlsafe(SECRET_BYTES)
+        await self.calendar_secrets.put(user_id, secret)
+        return f"{self.base_url}/{secret}"
 
     async def revoke(self, caller: Identity) -> None:
-        """Have the address of the caller's nights lead nowhere any more.
+        """Revoke the secret URL of the caller's personal calendar.
 
         Raises:
-            ForbiddenError: a service.
+            ForbiddenError: the caller is a service.
         """
-        await self.calendars.delete(caller.as_user())
+        await self.calendar_secrets.delete(caller.as_user())
 
     async def of_owner(self, secret: str) -> CalendarContent:
-        """Return the nights to which the owner of a secret goes, and those that they like.
+        """Return the personal calendar for a URL secret: the events its owner attends or likes.
 
-        A night that was paid back stays if it is cancelled, so that the calendar says so.
+        A refunded event is included if it was cancelled, so that the calendar shows the
+        cancellation.
 
         Raises:
-            NotFoundError: nobody has that secret, or nobody any more.
+            NotFoundError: the secret is unknown or revoked.
         """
-        user_id = await self.calendars.owner(secret)
+        user_id = await self.calendar_secrets.owner(secret)
         if user_id is None:
             raise NotFoundError("no such calendar")
-        since = self.clock() - PAST
-        certain = await self.tastes.nights(user_id, since)
-        refunded = await self.tastes.refunded(user_id, since)
-        events = await self.events.get_many(sorted({*certain, *refunded}))
-        nights = [
-            Night(event, certain.get(event.id, False))
+        since = self.clock() - HISTORY
+        attends_by_event = await self.relations.attended_or_liked(user_id, since)
+        refunded = await self.relations.refunded(user_id, since)
+        events = await self.events.get_many(sorted({*attends_by_event, *refunded}))
+        entries = [
+            CalendarEntry(event, attends_by_event.get(event.id, False))
             for event in events.values()
-            if event.id in certain or event.status is Status.CANCELLED
-            if event.status in SHOWN and event.date is not None and event.date > naive(since)
+            if event.id in attends_by_event or event.status is Status.CANCELLED
+            if event.status in VISIBLE_STATUSES
+            and event.date is not None
+            and event.date > naive(since)
         ]
-        return CalendarContent("", nights)
+        return CalendarContent("", entries)

@@ -1,10 +1,10 @@
-"""What an invited organization can do: list, accept and decline invitations, and leave an event."""
+"""Lets organizations list, accept and decline invitations, and leave events."""
 
 from dataclasses import dataclass
 
 from services.contracts.errors import NotFoundError
 from services.events.application import outgoing_messages
-from services.events.application.ports import EventRepository, Tastes, UserEvents
+from services.events.application.ports import EventRepository, UserEvents, UserRelations
 from services.events.domain.event import Event, Status
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
@@ -18,7 +18,7 @@ class CollaborationUseCases:
 
     events: EventRepository
     user_events: UserEvents
-    tastes: Tastes
+    relations: UserRelations
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -26,7 +26,9 @@ class CollaborationUseCases:
     async def invitations(self, caller: Identity, window: Window) -> Page[Event]:
         """Return the events that the caller is invited to, except those of blocked creators."""
         user_id = caller.as_user()
-        return await self.user_events.invitations(user_id, await self.tastes.apart(user_id), window)
+        return await self.user_events.invitations(
+            user_id, await self.relations.blocked_ids(user_id), window
+        )
 
     async def accept(self, caller: Identity, event_id: str) -> None:
         """Make the caller a collaborator. Accepting twice has no further effect.
@@ -35,7 +37,7 @@ class CollaborationUseCases:
             NotFoundError: there is no invitation, the event is over, or a block applies.
         """
         user_id = caller.as_user()
-        blocked_ids = await self.tastes.apart(user_id)
+        blocked_ids = await self.relations.blocked_ids(user_id)
 
         async def work() -> None:
             event = await self._get(event_id, user_id)

@@ -23,24 +23,16 @@ from services.contracts.errors import (
 )
 from services.contracts.messages import (
     CollaboratorInvited,
-    EventCancelled,
     EventCreated,
-    EventDeleted,
     Message,
 )
 from services.contracts.roles import ORGANIZATION
 from services.events.application import outgoing_messages
-from services.events.application.ports import (
-    POSTER,
-    EventRepository,
-    KeyedRequest,
-    Orders,
-    PosterAccess,
-    Profile,
-    Tastes,
-)
+from services.events.application.cancellation import EventCanceller
+from services.events.application.models import KeyedRequest, Profile
+from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, times
-from services.events.domain.event import Draft, Event, Status, first_popularity
+from services.events.domain.event import Event, EventValues, Status, first_popularity
 from services.kit.http.paging import Page
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
@@ -48,23 +40,24 @@ from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Intents, Outbox, Replica, Transaction
 
+POSTER_INTENT = "poster"
 MAX_LISTED = 1_000
 ENDED = frozenset({Status.CANCELLED, Status.COMPLETED})
 
 
 class Created(msgspec.Struct, frozen=True):
-    """A new event, and what kept its poster from being stored."""
+    """The ID of a new event, and an error message if its poster could not be stored."""
 
     id: str
     poster_error: str | None = None
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class EventUseCases:
-    """The use cases, on ports.
+    """Creates, reads, updates and deletes events and their posters.
 
-    Args:
-        group_commit: stores new events, those of many callers at once.
+    Attributes:
+        group_commit: inserts the new events of concurrent requests in one transaction.
     """
 
     events: EventRepository
@@ -76,16 +69,17 @@ class EventUseCases:
     group_commit: Transaction
     orders: Orders
     poster_access: PosterAccess
-    tastes: Tastes
+    relations: UserRelations
+    canceller: EventCanceller
     clock: Clock = utc_now
-    # Anybody may ask for the list of all, which takes up to 60 MB while it is read.
+    # Limit concurrency: listing all events needs no login and takes up to 60 MB per request.
     listing: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
 
     @cached_property
     def poster(self) -> OwnedPicture[Event]:
-        """The posters of events."""
+        """The helper that keeps each event's poster URL consistent with the stored image."""
         return OwnedPicture(
-            POSTER,
+            POSTER_INTENT,
             self.posters,
             intents=self.intents,
             transaction=self.transaction,
@@ -98,30 +92,31 @@ class EventUseCases:
         self,
         caller: Identity,
         creator_id: str,
-        draft: Draft,
+        values: EventValues,
         poster: bytes | None,
         key: str | None = None,
     ) -> Created:
-        """Store an event with its poster and tell of it; with an idempotency key once.
+        """Create an event with its poster and publish `event.created`.
 
-        The poster goes first, under an intent, and the event is stored with its address in one
-        transaction: a crash leaves either all of it or a picture that the sweeper removes.
+        A retry with the same idempotency `key` returns the same event. The poster is uploaded
+        first, after recording an intent. If the process crashes before the event is committed, the
+        intent sweeper deletes the poster.
 
         Raises:
-            ForbiddenError: for somebody else, or with the token of an account that is gone.
-            InvalidError: not an organization, not publishable, or not a picture.
-            KeyReusedError: the key has created another event.
+            ForbiddenError: `creator_id` is not the caller's ID, or the account was deleted.
+            InvalidError: the caller is not an organization, or the event or poster is invalid.
+            KeyReusedError: the idempotency key was used with a different request body.
         """
-        _check_creation(caller, creator_id, draft, poster)
-        request = None if key is None else _keyed_request(creator_id, key, draft, poster)
-        if earlier := await self._created_by(request):
-            return _created(earlier, poster)
-        event = self._new(creator_id, draft)
+        _check_creation(caller, creator_id, values, poster)
+        request = None if key is None else _keyed_request(creator_id, key, values, poster)
+        if existing := await self._find_by_request(request):
+            return _created(existing, poster)
+        event = self._build_event(creator_id, values)
         poster_error = None
         await self._check_invitees(creator_id, event.invited_ids)
-        # Asked while the event is written: one after the other took a tenth longer.
+        # Check the account concurrently with the insert. Doing both in sequence took 10% longer.
         account_checked = asyncio.create_task(self._check_account(creator_id))
-        # In an outage both fail, and asyncio would log the failure that nobody waited for.
+        # Retrieve the task's exception, or asyncio logs it when the insert fails first.
         account_checked.add_done_callback(lambda task: task.cancelled() or task.exception())
         if poster:
             await account_checked
@@ -133,37 +128,37 @@ class EventUseCases:
         stored = await self._insert(event, request, account_checked)
         return _created(stored, poster, poster_error)
 
-    async def _created_by(self, request: KeyedRequest | None) -> Event | None:
-        if request is None or (found := await self.events.by_request_key(request.key)) is None:
+    async def _find_by_request(self, request: KeyedRequest | None) -> Event | None:
+        if request is None or (stored := await self.events.by_request_key(request.key)) is None:
             return None
-        event, fingerprint = found
+        event, fingerprint = stored
         if fingerprint != request.fingerprint:
-            words = f"{idempotency.HEADER}: expected a new one for another event"
-            raise KeyReusedError(words, field=idempotency.HEADER)
+            message = f"{idempotency.HEADER}: expected a new one for another event"
+            raise KeyReusedError(message, field=idempotency.HEADER)
         return event
 
     async def _check_account(self, creator_id: str) -> None:
         if await self.profiles.is_deleted(creator_id):
             raise ForbiddenError("creatorId: this account is gone")
 
-    def _new(self, creator_id: str, draft: Draft) -> Event:
+    def _build_event(self, creator_id: str, values: EventValues) -> Event:
         now = self.clock()
         event = Event(
             id=str(uuid.uuid4()),
             creator_id=creator_id,
             status=Status.DRAFT,
             created_at=now,
-            title=draft.title,
-            description=draft.description,
-            tags=draft.tags,
-            location=draft.location,
-            date=draft.date,
-            end_date=draft.end_date,
-            time_zone=draft.time_zone or draft.place_zone,
-            preview_token=secrets.token_urlsafe(16) if draft.status is Status.DRAFT else "",
-        ).with_collaborators(draft.collaborator_ids or ())
+            title=values.title,
+            description=values.description,
+            tags=values.tags,
+            location=values.location,
+            date=values.date,
+            end_date=values.end_date,
+            time_zone=values.time_zone or values.place_zone,
+            preview_token=secrets.token_urlsafe(16) if values.status is Status.DRAFT else "",
+        ).with_collaborators(values.collaborator_ids or ())
         times.check_end(event.date, event.end_date)
-        return event.moved(draft.status, now)
+        return event.with_status(values.status, now)
 
     async def _restrict_draft_poster(self, event: Event) -> None:
         if event.status is Status.DRAFT and event.preview_token:
@@ -175,7 +170,7 @@ class EventUseCases:
         profiles = await self.profiles.get_many(invitee_ids)
         allowed = {user_id for user_id, user in profiles.items() if user.role == ORGANIZATION}
         # A block causes the same error as an unknown ID, so that the error does not reveal it.
-        allowed -= set(await self.tastes.apart(creator_id))
+        allowed -= set(await self.relations.blocked_ids(creator_id))
         if rejected := [user_id for user_id in invitee_ids if user_id not in allowed]:
             message = (
                 f"collaboratorIds: not organizations you can invite: {', '.join(rejected[:5])}"
@@ -199,9 +194,9 @@ class EventUseCases:
         self, event: Event, request: KeyedRequest | None, account_checked: Awaitable[None]
     ) -> Event:
         async def work() -> Event:
-            # Of two requests at once, the key's unique index makes one run again, and end here.
-            if earlier := await self._created_by(request):
-                return earlier
+            # If two requests race with one idempotency key, the loser retries and returns here.
+            if existing := await self._find_by_request(request):
+                return existing
             await self.events.insert(event, first_popularity(event.created_at), request)
             outgoing = [
                 outgoing_messages.created(event),
@@ -223,28 +218,28 @@ class EventUseCases:
         return outgoing_messages.status_changed(old, event, "" if creator is None else creator.name)
 
     async def _save_poster(self, event: Event, poster: str | None) -> None:
-        """Store an event with another poster and tell of it; inside the caller's transaction."""
+        """Save an event's poster URL and publish `event.updated`, in the caller's transaction."""
         changed = event.next(poster=poster)
         await self.events.save(changed)
         outgoing = outgoing_messages.updated(changed)
         await self.outbox.append(outgoing, key=event.id, version=changed.version)
 
     async def get(self, visitor: Identity | None, event_id: str) -> Event:
-        """Return an event.
+        """Return an event with its current status.
 
         Raises:
-            NotFoundError: there is none, or it is somebody else's draft.
+            NotFoundError: the event does not exist, or is a draft that the visitor cannot edit.
         """
         event = await self.events.get(event_id)
-        if event is None or not event.seen_by(visitor.user_id if visitor else None):
+        if event is None or not event.is_visible_to(visitor.user_id if visitor else None):
             raise NotFoundError("no such event")
         return event.with_current_status(self.clock())
 
     async def details(self, event_id: str) -> EventCreated:
-        """Return an event for another service, as the message of a new one tells it.
+        """Return an event for another service, in the format of the `event.created` message.
 
         Raises:
-            NotFoundError: no such event.
+            NotFoundError: the event does not exist.
         """
         event = await self.events.get(event_id)
         if event is None:
@@ -252,37 +247,36 @@ class EventUseCases:
         return outgoing_messages.created(event)
 
     async def list_published(self) -> Page[Event]:
-        """Return the published events, newest first, at most a thousand.
+        """Return up to 1,000 published events, newest first.
 
         Raises:
-            TooManyRequestsError: many ask for them at once.
+            TooManyRequestsError: too many requests are listing events concurrently.
         """
-        async with self.listing.turn():
+        async with self.listing.slot():
             page = await self.events.newest(MAX_LISTED)
             now = self.clock()
         return Page(
             [event.with_current_status(now) for event in page.items], page.window, page.has_more
         )
 
-    async def update(self, caller: Identity, event_id: str, draft: Draft) -> None:
-        """Change an event and tell of it.
+    async def update(self, caller: Identity, event_id: str, values: EventValues) -> None:
+        """Update an event and publish `event.updated`.
 
         Raises:
-            ForbiddenError: neither creator nor collaborator, no such event, or a change that is the
-                creator's alone.
-            InvalidError: the change is not allowed.
+            ForbiddenError: the event does not exist, or the caller may not make this change.
+            InvalidError: the change violates a business rule.
             UnavailableError: the change depends on the event's orders, and ticketing is down.
         """
-        current = await self._editable(caller, event_id)
-        preview = self._edited(caller, current, draft)
+        current = await self._get_editable(caller, event_id)
+        preview = self._edited(caller, current, values)
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
 
         async def work() -> None:
-            old = await self._editable(caller, event_id)
-            event = self._edited(caller, old, draft)
+            old = await self._get_editable(caller, event_id)
+            event = self._edited(caller, old, values)
             if event == old.next():
-                return  # Calendars and followers are not told of a change that is none.
+                return  # Nothing changed, so do not notify followers or bump the version.
             violation = rescheduling.find_violation(old, event, self.clock())
             if violation and not is_known_unsold:
                 raise violation
@@ -297,23 +291,23 @@ class EventUseCases:
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
 
         await self.transaction(work)
-        if current.status is Status.DRAFT and draft.status is Status.PUBLISHED:
-            # Media also does this on `event.published`, but the caller may open the page sooner.
+        if current.status is Status.DRAFT and values.status is Status.PUBLISHED:
+            # Do not wait for media to handle `event.published`: the poster must be visible now.
             with suppress(UnavailableError):
                 await self.poster_access.make_public(event_id)
 
-    def _edited(self, caller: Identity, old: Event, draft: Draft) -> Event:
-        event = draft.applied_to(old, self.clock())
+    def _edited(self, caller: Identity, old: Event, values: EventValues) -> Event:
+        event = values.applied_to(old, self.clock())
         if caller.user_id != old.creator_id and not event.invited_ids:
             # Collaborators cannot see pending invitations, so their requests leave them out.
             event = replace(event, invited_ids=old.invited_ids)
-        old.check_right(caller.user_id, event)
+        old.check_permission(caller.user_id, event)
         return rescheduling.track_corrections(old, event, self.clock())
 
     async def _has_orders(self, event: Event) -> bool:
         return event.has_orders or await self.orders.exist(event.id)
 
-    async def _editable(self, caller: Identity, event_id: str) -> Event:
+    async def _get_editable(self, caller: Identity, event_id: str) -> Event:
         event = await self.events.get(event_id)
         if event is None or not event.may_edit(caller.user_id):
             raise ForbiddenError("this event is not yours")
@@ -326,21 +320,21 @@ class EventUseCases:
             "cancelled", "archived" or "deleted".
 
         Raises:
-            ForbiddenError: not the creator, or no such event.
-            ConflictError: its status is not the `expected` one; nothing is done.
+            ForbiddenError: the caller is not the creator, or the event does not exist.
+            ConflictError: the event does not have the `expected` status.
             UnavailableError: the event's orders cannot be checked.
         """
-        current = await self._editable(caller, event_id)
-        meant = expected or current.status
+        current = await self._get_editable(caller, event_id)
+        assumed_status = expected or current.status
         is_known_unsold = current.status_at(self.clock()) in ENDED and not await self._has_orders(
             current
         )
 
         async def work() -> str:
-            event = await self._editable(caller, event_id)
-            event.check_right(caller.user_id, None)
-            # Who clicks twice meant the event that was published, and only to cancel it.
-            if event.status is Status.CANCELLED and meant is Status.PUBLISHED:
+            event = await self._get_editable(caller, event_id)
+            event.check_permission(caller.user_id, None)
+            # A duplicate request to cancel a published event must not go on to delete it.
+            if event.status is Status.CANCELLED and assumed_status is Status.PUBLISHED:
                 return "cancelled"
             if expected not in {None, status := event.status_at(self.clock())}:
                 raise ConflictError(f"ifStatus: the event is {status.value}", field="ifStatus")
@@ -351,35 +345,18 @@ class EventUseCases:
                         outgoing_messages.updated(event), key=event.id, version=event.version + 1
                     )
                 return "archived"
-            return await self.cancel_or_delete(replace(event, status=status))
+            return await self.canceller.cancel_or_delete(replace(event, status=status))
 
         return await self.transaction(work)
 
-    async def cancel_or_delete(self, event: Event) -> str:
-        """Cancel what is published, remove the rest; inside the caller's transaction."""
-        if event.status is Status.PUBLISHED:
-            await self.cancel(event)
-            return "cancelled"
-        await self.events.remove(event.id)
-        gone = EventDeleted(event_id=event.id)
-        await self.outbox.append(gone, key=event.id, version=event.version + 1)
-        return "deleted"
-
-    async def cancel(self, event: Event) -> None:
-        """Call an event off, ahead of it or amid it; inside the caller's transaction."""
-        cancelled = event.next(status=Status.CANCELLED)
-        await self.events.save(cancelled)
-        gone = EventCancelled(event_id=event.id)
-        await self.outbox.append(gone, key=event.id, version=cancelled.version)
-
     async def set_poster(self, caller: Identity, event_id: str, poster: bytes | None) -> None:
-        """Store a new poster, or go back to the default one.
+        """Replace an event's poster, or restore the default poster if `poster` is None.
 
         Raises:
-            NotFoundError: no such event.
-            ForbiddenError: not yours.
-            InvalidError: the event is completed, or not a picture.
-            UnavailableError: the poster could not be stored; nothing changed.
+            NotFoundError: the event does not exist.
+            ForbiddenError: the caller may not edit the event.
+            InvalidError: the event is completed or archived, or the file is not an image.
+            UnavailableError: the poster could not be stored. The event is unchanged.
         """
         event = await self.get(caller, event_id)
         if not event.may_edit(caller.user_id):
@@ -388,7 +365,7 @@ class EventUseCases:
             raise InvalidError(
                 "status: a completed or archived event keeps its poster", field="status"
             )
-        editable = partial(self._editable, caller)
+        editable = partial(self._get_editable, caller)
         if poster:
             await self._restrict_draft_poster(event)
             await self.poster.replace(event_id, poster, editable)
@@ -396,20 +373,24 @@ class EventUseCases:
             await self.poster.remove(event_id, editable)
 
 
-def _check_creation(caller: Identity, creator_id: str, draft: Draft, poster: bytes | None) -> None:
+def _check_creation(
+    caller: Identity, creator_id: str, values: EventValues, poster: bytes | None
+) -> None:
     if caller.user_id != creator_id:
         raise ForbiddenError("creatorId: is not yours")
     if ORGANIZATION not in caller.roles:
         raise InvalidError("creatorId: only organizations create events", field="creatorId")
-    if draft.status is not Status.DRAFT and not poster:
+    if values.status is not Status.DRAFT and not poster:
         raise InvalidError("poster: is needed unless the event is a draft", field="poster")
-    if draft.status not in {Status.DRAFT, Status.PUBLISHED}:
+    if values.status not in {Status.DRAFT, Status.PUBLISHED}:
         raise InvalidError("status: a new event is DRAFT or PUBLISHED", field="status")
 
 
-def _keyed_request(creator_id: str, key: str, draft: Draft, poster: bytes | None) -> KeyedRequest:
-    # Sets are in another order in each process.
-    body = msgspec.json.encode(draft, order="deterministic") + (poster or b"")
+def _keyed_request(
+    creator_id: str, key: str, values: EventValues, poster: bytes | None
+) -> KeyedRequest:
+    # Encode deterministically, because the iteration order of sets differs between processes.
+    body = msgspec.json.encode(values, order="deterministic") + (poster or b"")
     return KeyedRequest(idempotency.digest(creator_id, key), hashlib.sha256(body).hexdigest())
 
 

@@ -1,12 +1,13 @@
-"""A user's feed: nights to come, the likeliest to please first, each with its reasons.
+"""A user's personalized feed of upcoming events, each with the reasons for recommending it.
 
-The order is made once and stored, so that all pages are of one feed whatever changes meanwhile.
-What is cancelled or begins, and who leaves, hides or blocks, is left out when a page is read.
+The feed is ranked once and stored, so pagination is stable. Each page read filters out events that
+are no longer published, and users who were deleted, are blocked or hide their attendance.
 """
 
 import asyncio
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
 from datetime import timedelta
 from typing import Final
 
@@ -14,124 +15,157 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import InvalidError, NotFoundError
-from services.events.application.ports import FeedPorts, Profile, Tie, TieKind
+from services.events.application.models import Privacy, Profile, Relation, RelationKind
+from services.events.application.ports import Cursors, EventRepository, Feeds, UserRelations
 from services.events.domain import event as domain
 from services.events.domain.distance import Position
 from services.events.domain.event import TAG_BY_NAME, Event
-from services.events.domain.feed import Code, Entry, Muted, Reason, Taste, is_coming, ranked
+from services.events.domain.feed import (
+    Entry,
+    FeedSignals,
+    Muted,
+    Reason,
+    ReasonCode,
+    is_published,
+    ranked,
+)
 from services.events.domain.search.criteria import Criteria
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Change
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Change, Replica
 
 MAX_ENTRIES: Final = 300
 MAX_MUTED: Final = 500
 MAX_NEAR: Final = Window(80, 0)
 FRESH_FOR: Final = timedelta(minutes=1)
-# An interest that was named counts like so many likes.
-INTEREST: Final = 3
+# A tag listed as an interest in the user's profile counts as this many likes.
+INTEREST_WEIGHT: Final = 3
 
 
 class Item(msgspec.Struct, frozen=True):
-    """A night of a page, and why it is there."""
+    """An event in a feed page, with the reasons for recommending it."""
 
     event: Event
     reasons: Sequence[Reason]
 
 
 class FeedPage(msgspec.Struct, frozen=True):
-    """A page of a feed, the profiles that its reasons name, and where the next page starts."""
+    """A feed page, the profiles of the users it mentions, and the cursor of the next page."""
 
     items: Sequence[Item]
     profiles: Mapping[str, Profile]
     cursor: str | None
 
 
-class FeedUseCases(FeedPorts):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class FeedUseCases:
+    """Serves feeds and records the follows, blocks, likes and orders that they are ranked by."""
+
+    events: EventRepository
+    feeds: Feeds
+    relations: UserRelations
+    profiles: Replica[Profile]
+    privacy: Replica[Privacy]
+    cursors: Cursors
+    clock: Clock = utc_now
 
     async def page(
-        self, caller: Identity, limit: int, *, here: Position | None, cursor: str | None
+        self, caller: Identity, limit: int, *, origin: Position | None, cursor: str | None
     ) -> FeedPage:
         """Return a page of the caller's feed.
 
         Raises:
-            ForbiddenError: a service.
-            NotFoundError: who has left.
-            InvalidError: a cursor of another feed, or of one that is no longer kept.
+            ForbiddenError: the caller is a service.
+            NotFoundError: the caller's account was deleted.
+            InvalidError: the cursor belongs to another feed or to an expired feed.
         """
         user_id = caller.as_user()
-        scope = repr((user_id, here)).encode()
+        scope = repr((user_id, origin)).encode()
         muted = await self._muted(user_id)
         if cursor:
-            position = self.cursors.open(scope, cursor)
+            position = self.cursors.decode(scope, cursor)
             feed_id, start = msgspec.json.decode(position, type=tuple[str, int])
             entries = await self.feeds.entries(feed_id, start, limit + 1)
         else:
-            fresh = await self.feeds.latest(user_id, here, self.clock() - FRESH_FOR, limit + 1)
-            feed_id, entries = fresh or await self._make(user_id, here, muted, limit + 1)
+            fresh = await self.feeds.latest(user_id, origin, self.clock() - FRESH_FOR, limit + 1)
+            feed_id, entries = fresh or await self._build_feed(user_id, origin, muted, limit + 1)
             start = 0
         if entries is None:
-            await self._check_present(user_id)
-            words = "cursor: its feed is no longer kept; leave it out to start anew"
-            raise InvalidError(words, field="cursor")
-        items, onward = await self._read(feed_id, entries, start, limit, muted)
-        profiles, items = await self._named(items, muted)
-        position = msgspec.json.encode((feed_id, onward))
-        return FeedPage(items, profiles, self.cursors.seal(scope, position) if onward else None)
+            await self._check_not_deleted(user_id)
+            message = "cursor: its feed is no longer kept; leave it out to start anew"
+            raise InvalidError(message, field="cursor")
+        items, next_offset = await self._read(feed_id, entries, start, limit, muted)
+        profiles, items = await self._resolve_users(items, muted)
+        position = msgspec.json.encode((feed_id, next_offset))
+        return FeedPage(
+            items, profiles, self.cursors.encode(scope, position) if next_offset else None
+        )
 
-    async def _check_present(self, user_id: str) -> None:
-        """Check that a caller's account is there: a token may outlive it, a feed does not."""
+    async def _check_not_deleted(self, user_id: str) -> None:
+        """Raise `NotFoundError` if the account was deleted. Its token may still be valid."""
         if await self.profiles.is_deleted(user_id):
             raise NotFoundError("no such user")
 
     async def _read(
         self, feed_id: str, entries: Sequence[Entry], start: int, limit: int, muted: Muted
     ) -> tuple[list[Item], int]:
-        """Return items from a place in a feed, and the place of the next one, 0 without any.
+        """Return one page of feed items and the offset of the next page (0 on the last page).
 
         Args:
-            feed_id: the feed's.
-            entries: what it has there, and one more than asked for as long as there are so many.
-            start: the place.
-            limit: how many items at most.
-            muted: what is left out by now, whatever was at the time of the feed.
+            feed_id: the ID of the stored feed.
+            entries: up to `limit + 1` entries, already loaded from offset `start`.
+            start: the offset of the page in the feed.
+            limit: the page size.
+            muted: the user's current mutes, which may be newer than the feed.
         """
-        found: list[Item] = []
+        items: list[Item] = []
         while entries:
             events = await self.events.get_many([entry.event_id for entry in entries])
-            for place, entry in enumerate(entries, start):
+            for offset, entry in enumerate(entries, start):
                 event = events.get(entry.event_id)
-                if event is None or not is_coming(event, self.clock()) or muted.hides(event):
+                if event is None or not is_published(event, self.clock()) or muted.hides(event):
                     continue
-                if len(found) == limit:
-                    return found, place
-                found.append(Item(event, entry.reasons))
+                if len(items) == limit:
+                    return items, offset
+                items.append(Item(event, entry.reasons))
             start += len(entries)
-            left = len(entries) > limit
-            entries = await self.feeds.entries(feed_id, start, limit + 1) or () if left else ()
-        return found, 0
+            has_more = len(entries) > limit
+            entries = await self.feeds.entries(feed_id, start, limit + 1) or () if has_more else ()
+        return items, 0
 
-    async def _named(
+    async def _resolve_users(
         self, items: Sequence[Item], muted: Muted
     ) -> tuple[Mapping[str, Profile], list[Item]]:
-        """Return the profiles that reasons name, and the items without who is not to be named."""
-        reasons = [why for item in items for why in item.reasons]
-        named = {one for why in reasons for one in why.user_ids}.difference(muted.organizations)
-        going = {one for why in reasons if why.code is Code.FRIENDS_GOING for one in why.user_ids}
-        profiles, hiding = await asyncio.gather(
-            self.profiles.get_many(sorted(named)), self._hiding(sorted(going))
+        """Load the profiles that feed reasons mention, and drop users who must not be shown."""
+        reasons = [reason for item in items for reason in item.reasons]
+        mentioned_ids = {user_id for reason in reasons for user_id in reason.user_ids}.difference(
+            muted.organizations
+        )
+        going = {
+            user_id
+            for reason in reasons
+            if reason.code is ReasonCode.FRIENDS_GOING
+            for user_id in reason.user_ids
+        }
+        profiles, hidden_ids = await asyncio.gather(
+            self.profiles.get_many(sorted(mentioned_ids)),
+            self._users_hiding_attendance(sorted(going)),
         )
         shown = [
             Item(
                 item.event,
-                [kept for why in item.reasons if (kept := _visible(why, profiles, hiding))],
+                [
+                    visible
+                    for reason in item.reasons
+                    if (visible := _visible(reason, profiles, hidden_ids))
+                ],
             )
             for item in items
         ]
         return profiles, shown
 
-    async def _hiding(self, user_ids: Sequence[str]) -> Collection[str]:
+    async def _users_hiding_attendance(self, user_ids: Sequence[str]) -> Collection[str]:
         """Return the users who have not opted in to showing which events they will attend."""
         settings = await self.privacy.get_many(user_ids)
         return set(user_ids) - {
@@ -140,130 +174,147 @@ class FeedUseCases(FeedPorts):
             if privacy.shows_future_attendance and not privacy.hides_attendance
         }
 
-    async def _make(
-        self, user_id: str, here: Position | None, muted: Muted, limit: int
+    async def _build_feed(
+        self, user_id: str, origin: Position | None, muted: Muted, limit: int
     ) -> tuple[str, Sequence[Entry]]:
-        """Make and store a feed; return its id and its first `limit` entries."""
-        await self._check_present(user_id)
+        """Rank and store a new feed. Return its ID and its first `limit` entries."""
+        await self._check_not_deleted(user_id)
         now = self.clock()
-        taste = await self._taste(user_id, here, muted)
-        events, popular = await self.feeds.candidates(taste, now)
-        if here is not None:
-            near = await self.events.search(Criteria(near=here), MAX_NEAR, now)
+        signals = await self._load_signals(user_id, origin, muted)
+        events, popular = await self.feeds.candidates(signals, now)
+        if origin is not None:
+            near = await self.events.search(Criteria(near=origin), MAX_NEAR, now)
             events = [*events, *near.items]
-        entries = ranked(events, replace(taste, popular=popular), now)[:MAX_ENTRIES]
-        return await self.feeds.store(user_id, here, now, entries), entries[:limit]
+        entries = ranked(events, replace(signals, popular=popular), now)[:MAX_ENTRIES]
+        return await self.feeds.store(user_id, origin, now, entries), entries[:limit]
 
-    async def _taste(self, user_id: str, here: Position | None, muted: Muted) -> Taste:
+    async def _load_signals(
+        self, user_id: str, origin: Position | None, muted: Muted
+    ) -> FeedSignals:
         profile, followed, liked = await asyncio.gather(
             self.profiles.get(user_id),
-            self.tastes.followed(user_id),
-            self.tastes.liked_tags(user_id),
+            self.relations.followed(user_id),
+            self.relations.liked_tags(user_id),
         )
         interests = domain.tags(list(profile.interests)) if profile else ()
-        tags = Counter(liked) + Counter(dict.fromkeys(interests, INTEREST))
-        going = await self.tastes.going(followed, self.clock())
-        hiding = await self._hiding(sorted({one for friends in going.values() for one in friends}))
-        return Taste(
+        tags = Counter(liked) + Counter(dict.fromkeys(interests, INTEREST_WEIGHT))
+        going = await self.relations.attendees_by_event(followed, self.clock())
+        hidden_ids = await self._users_hiding_attendance(
+            sorted({friend for friends in going.values() for friend in friends})
+        )
+        return FeedSignals(
             followed=frozenset(followed),
             tags=tags,
-            going={key: [one for one in ids if one not in hiding] for key, ids in going.items()},
-            here=here,
+            going={
+                event_id: [friend for friend in friends if friend not in hidden_ids]
+                for event_id, friends in going.items()
+            },
+            origin=origin,
             muted=muted,
         )
 
     async def _muted(self, user_id: str) -> Muted:
-        """Return what somebody muted, with whom they block or are blocked by."""
-        muted, apart = await asyncio.gather(self.tastes.muted(user_id), self.tastes.apart(user_id))
-        return replace(muted, organizations=(*muted.organizations, *apart))
+        """Return a user's mutes, extended by the users blocked in either direction."""
+        muted, blocked_ids = await asyncio.gather(
+            self.relations.muted(user_id), self.relations.blocked_ids(user_id)
+        )
+        return replace(muted, organizations=(*muted.organizations, *blocked_ids))
 
-    async def keep(self, tie: Tie, version: int) -> None:
-        """Store what was told of a user and an event, or of two users; newer versions stay.
+    async def record_relation(self, relation: Relation, version: int) -> None:
+        """Store a follow, block or attendance, unless a newer version is already stored.
 
-        Somebody goes to an event until it ends. Likes are for `keep_likes`.
+        An attendance expires when the event ends. Use `record_likes` for likes.
         """
-        between_users = tie.kind in {TieKind.FOLLOW, TieKind.BLOCK}
-        users = [tie.user_id, tie.target] if between_users else [tie.user_id]
+        between_users = relation.kind in {RelationKind.FOLLOW, RelationKind.BLOCK}
+        users = [relation.user_id, relation.target] if between_users else [relation.user_id]
         if await self.profiles.deleted(*users):
             return
         if not between_users:
-            event = await self.events.get(tie.target)
+            event = await self.events.get(relation.target)
             if event is None:
                 return
-            tie = replace(tie, tags=event.tags, until=event.ends_at)
-        await self.tastes.put(tie, version)
-        await self.feeds.outdate(*users if tie.kind is TieKind.BLOCK else [tie.user_id])
+            relation = replace(relation, tags=event.tags, until=event.ends_at)
+        await self.relations.put(relation, version)
+        await self.feeds.invalidate(
+            *users if relation.kind is RelationKind.BLOCK else [relation.user_id]
+        )
 
-    async def keep_likes(self, likes: Sequence[tuple[Tie, int]]) -> Sequence[Change[Tie]]:
-        """Store likes, each with its version and its event's tags; return what that changed."""
-        gone = await self.profiles.deleted(*{like.user_id for like, _ in likes})
+    async def record_likes(
+        self, likes: Sequence[tuple[Relation, int]]
+    ) -> Sequence[Change[Relation]]:
+        """Store (like, version) pairs with their events' tags and return the changes."""
+        deleted_ids = await self.profiles.deleted(*{like.user_id for like, _ in likes})
         events = await self.events.get_many(list({like.target for like, _ in likes}))
-        changes = await self.tastes.replace_many(
+        changes = await self.relations.replace_many(
             [
                 (replace(like, tags=events[like.target].tags), version)
                 for like, version in likes
-                if like.user_id not in gone and like.target in events
+                if like.user_id not in deleted_ids and like.target in events
             ]
         )
-        await self.feeds.outdate(*{after.user_id for _, after in changes})
+        await self.feeds.invalidate(*{after.user_id for _, after in changes})
         return changes
 
-    async def moved(self, event_id: str) -> None:
-        """Have whoever goes to an event go there until it ends by now: it may be another day."""
+    async def update_attendance_end(self, event_id: str) -> None:
+        """Set the expiry of an event's attendance records to the event's current end time."""
         event = await self.events.get(event_id)
         if event is not None:
-            await self.tastes.end(event_id, event.ends_at)
+            await self.relations.set_attendance_end(event_id, event.ends_at)
 
-    async def renew(self) -> None:
-        """Have everybody's next first page know of all that is published by now."""
-        await self.feeds.outdate_all(self.clock())
+    async def invalidate_all(self) -> None:
+        """Invalidate all stored feeds so that they are rebuilt with newly published events."""
+        await self.feeds.invalidate_all(self.clock())
 
-    async def forget(self, event_id: str) -> None:
-        """Delete what ties users to an event that is gone."""
-        await self.tastes.forget(event_id)
+    async def erase_event(self, event_id: str) -> None:
+        """Delete the likes and attendance records of a deleted event."""
+        await self.relations.erase(event_id)
 
     async def muted(self, caller: Identity) -> Muted:
-        """Return what the caller's feed leaves out.
+        """Return the organizations and tags that the caller has muted.
 
         Raises:
-            ForbiddenError: a service.
+            ForbiddenError: the caller is a service.
         """
-        return await self.tastes.muted(caller.as_user())
+        return await self.relations.muted(caller.as_user())
 
     async def mute(
         self, caller: Identity, organizations: Sequence[str], tags: Sequence[str]
     ) -> Muted:
-        """Leave these, and nothing else, out of the caller's feed.
+        """Replace the organizations and tags that are excluded from the caller's feed.
 
         Raises:
-            ForbiddenError: a service.
-            NotFoundError: who has left.
-            InvalidError: too many, an unknown user or an unknown tag.
+            ForbiddenError: the caller is a service.
+            NotFoundError: the caller's account was deleted.
+            InvalidError: a list is too long, or contains an unknown user or tag.
         """
         user_id = caller.as_user()
-        await self._check_present(user_id)
+        await self._check_not_deleted(user_id)
         for field, values in (("organizations", organizations), ("tags", tags)):
             if len(values) > MAX_MUTED:
                 raise InvalidError(f"{field}: at most {MAX_MUTED}", field=field)
-        known = await self.profiles.get_many(organizations)
-        for one in organizations:
-            if one not in known:
-                raise InvalidError(f"organizations: no user {one[:100]}", field="organizations")
-        for one in tags:
-            if one.casefold() not in TAG_BY_NAME:
-                raise InvalidError(f"tags: there is no tag {one[:100]}", field="tags")
-        muted = Muted(tuple(known), domain.tags(list(tags)))
-        await self.tastes.mute(user_id, muted)
-        await self.feeds.outdate(user_id)
+        profiles = await self.profiles.get_many(organizations)
+        for muted_id in organizations:
+            if muted_id not in profiles:
+                raise InvalidError(
+                    f"organizations: no user {muted_id[:100]}", field="organizations"
+                )
+        for tag in tags:
+            if tag.casefold() not in TAG_BY_NAME:
+                raise InvalidError(f"tags: there is no tag {tag[:100]}", field="tags")
+        muted = Muted(tuple(profiles), domain.tags(list(tags)))
+        await self.relations.mute(user_id, muted)
+        await self.feeds.invalidate(user_id)
         return muted
 
 
 def _visible(
-    reason: Reason, profiles: Mapping[str, Profile], hiding: Collection[str]
+    reason: Reason, profiles: Mapping[str, Profile], hidden_ids: Collection[str]
 ) -> Reason | None:
-    """Return a reason without who has left or hides; ``None`` if it was about nobody else."""
+    """Remove deleted and hidden users from a feed reason. Return None if all are removed."""
     if not reason.user_ids:
         return reason
-    hidden = hiding if reason.code is Code.FRIENDS_GOING else ()
-    ids = tuple(one for one in reason.user_ids if one in profiles and one not in hidden)
+    hidden = hidden_ids if reason.code is ReasonCode.FRIENDS_GOING else ()
+    ids = tuple(
+        user_id for user_id in reason.user_ids if user_id in profiles and user_id not in hidden
+    )
     return replace(reason, user_ids=ids) if ids else None

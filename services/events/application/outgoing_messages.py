@@ -1,4 +1,4 @@
-"""Builds the messages that announce changes of events."""
+"""Builds the broker messages that announce changes to events."""
 
 from datetime import datetime
 from typing import Any
@@ -16,12 +16,12 @@ from services.kit.runtime.clock import local_text
 
 
 def created(event: Event) -> EventCreated:
-    """Return the message of a new event."""
+    """Build the `event.created` message."""
     return EventCreated(creator_id=event.creator_id, **_details(event))
 
 
 def updated(event: Event) -> EventUpdated:
-    """Return the message of a changed event."""
+    """Build the `event.updated` message."""
     return EventUpdated(**_details(event))
 
 
@@ -45,7 +45,7 @@ def _details(event: Event) -> dict[str, Any]:
 
 
 def published(event: Event, creator_name: str) -> EventPublished:
-    """Return the message that everybody can see an event."""
+    """Build the `event.published` message."""
     return EventPublished(
         event_id=event.id,
         name=event.title or "",
@@ -55,7 +55,7 @@ def published(event: Event, creator_name: str) -> EventPublished:
 
 
 def status_changed(old: Status | None, event: Event, creator_name: str) -> list[Message]:
-    """Return the messages of a changed status: none where it is the old one."""
+    """Build the messages for an event's status change, or none if the status is unchanged."""
     if event.status == old:
         return []
     if event.status is Status.PUBLISHED:

@@ -1,4 +1,4 @@
-"""Searching events: a page with its cursor, facets, and a suggestion where nothing is found."""
+"""Event search, with cursors, facet counts and a suggestion when there are no results."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -11,7 +11,7 @@ from services.contracts.roles import ORGANIZATION
 from services.events.application.ports import Cursors, EventRepository
 from services.events.domain import times
 from services.events.domain.event import Event, Status, naive
-from services.events.domain.search import lists
+from services.events.domain.search import list_parameters
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.search.relaxation import relaxations
@@ -21,20 +21,20 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.time_zones import zone_at
 
 MAX_RELAXATIONS: Final = 8
-HELD: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})
+PUBLISHED_OR_COMPLETED: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})
 
 
 @dataclass(frozen=True)
 class SearchResult:
-    """A page of a search.
+    """One page of search results.
 
-    Args:
-        page: the events, as they are to be shown now.
-        cursor: where the next page starts, ``None`` on the last.
-        facets: if they were asked for.
-        suggestion: parameters to change, as nothing was found otherwise.
-        zone: whose days and nights were meant, where some were.
-        changes_at: when time changes the page, naive UTC; ``None`` where it does not.
+    Attributes:
+        page: the events, each with its current status.
+        cursor: the cursor of the next page, or None on the last page.
+        facets: the facet counts, if requested.
+        suggestion: parameter changes that would give results, if the search has none.
+        zone: the time zone used for `when` and the date facet, if either was requested.
+        changes_at: when the page becomes stale as time passes (naive UTC), or None for never.
     """
 
     page: Page[Event]
@@ -47,7 +47,7 @@ class SearchResult:
 
 @dataclass(frozen=True, kw_only=True)
 class SearchEvents:
-    """The use case, on ports."""
+    """Searches events on behalf of a visitor, enforcing who may see drafts."""
 
     events: EventRepository
     cursors: Cursors
@@ -57,117 +57,128 @@ class SearchEvents:
         self,
         visitor: Identity | None,
         criteria: Criteria,
-        asked: Window,
+        window: Window,
         *,
         cursor: str | None = None,
         facets: Sequence[str] | None = None,
     ) -> SearchResult:
-        """Return what a search finds; drafts only for their organization.
+        """Return a page of matching events. Drafts are visible only to their organization.
 
         Raises:
-            UnauthenticatedError: drafts without a token.
-            ForbiddenError: drafts of others.
-            InvalidError: a cursor that is not of this search.
+            UnauthenticatedError: an anonymous visitor requested drafts.
+            ForbiddenError: the visitor requested another organization's drafts.
+            InvalidError: the cursor belongs to a different search.
         """
-        seen = _seen(visitor, criteria)
-        scope = seen.scope()
-        position = self.cursors.open(scope, cursor) if cursor else None
+        effective = _authorize(visitor, criteria)
+        scope = effective.scope()
+        position = self.cursors.decode(scope, cursor) if cursor else None
         now = self.clock()
-        seen = await self._with_cities(seen)
-        zone = await self._zone(seen, facets or (), now)
-        seen = _during(seen, now, zone)
-        if seen.unreadable:
-            page: Page[Event] = Page([], asked, has_more=False)
+        effective = await self._with_cities(effective)
+        zone = await self._zone(effective, facets or (), now)
+        effective = _with_time_range(effective, now, zone)
+        if effective.unparsable:
+            page: Page[Event] = Page([], window, has_more=False)
         else:
-            page = await self.events.search(seen, asked, now, position)
-        # Converted once: each event would do so three times.
+            page = await self.events.search(effective, window, now, position)
+        # Convert to naive UTC once, instead of three times per event.
         now = naive(now)
-        shown = [event.with_current_status(now) for event in page.items]
-        first = position is None and asked.offset == 0
+        events = [event.with_current_status(now) for event in page.items]
+        is_first_page = position is None and window.offset == 0
         return SearchResult(
-            Page(shown, asked, page.has_more),
-            self.cursors.seal(scope, page.position) if page.has_more else None,
-            None if facets is None else await self._facets(seen, facets, zone),
-            await self._suggestion(seen) if first and not shown else None,
+            Page(events, window, page.has_more),
+            self.cursors.encode(scope, page.position) if page.has_more else None,
+            None if facets is None else await self._facets(effective, facets, zone),
+            await self._suggestion(effective) if is_first_page and not events else None,
             zone,
-            _changes_at(seen, page.items, now),
+            _changes_at(effective, page.items, now),
         )
 
-    async def _zone(self, seen: Criteria, facets: Sequence[str], now: datetime) -> str | None:
-        """Return the time zone whose days a search means, ``None`` where none are asked for.
+    async def _zone(self, criteria: Criteria, facets: Sequence[str], now: datetime) -> str | None:
+        """Return the time zone for `when` and the date facet, or None if neither is requested.
 
-        It is the one that was named, else that of `near`, else where most of what is found is.
+        In order of precedence: the `timeZone` parameter, the zone at `near`, the most common zone
+        among the results, UTC.
         """
-        if seen.when is None and "date" not in facets:
+        if criteria.when is None and "date" not in facets:
             return None
-        zone = seen.time_zone or (seen.near and zone_at(*seen.near))
-        if zone is None and not seen.unreadable:
-            zone = await self.events.usual_zone(seen, now)
+        zone = criteria.time_zone or (criteria.near and zone_at(*criteria.near))
+        if zone is None and not criteria.unparsable:
+            zone = await self.events.most_common_zone(criteria, now)
         return zone or "UTC"
 
-    async def _with_cities(self, seen: Criteria) -> Criteria:
-        """Return a search with its lists of cities read: by commas, but for the names with some."""
-        if not seen.city_lists:
-            return seen
-        doubtful = lists.doubtful(seen.city_lists)
-        drafts_of = seen.organization_id if seen.includes_drafts else None
-        known = await self.events.cities(doubtful, drafts_of) if doubtful else ()
-        cities = lists.values(seen.city_lists, known)
-        unreadable = seen.unreadable if cities else (*seen.unreadable, "cities")
-        return replace(seen, cities=cities, unreadable=unreadable)
+    async def _with_cities(self, criteria: Criteria) -> Criteria:
+        """Split the `cities` parameter at commas, except inside the names of known cities."""
+        if not criteria.city_lists:
+            return criteria
+        ambiguous = list_parameters.ambiguous_values(criteria.city_lists)
+        drafts_of = criteria.organization_id if criteria.includes_drafts else None
+        known = await self.events.cities(ambiguous, drafts_of) if ambiguous else ()
+        cities = list_parameters.values(criteria.city_lists, known)
+        unparsable = criteria.unparsable if cities else (*criteria.unparsable, "cities")
+        return replace(criteria, cities=cities, unparsable=unparsable)
 
-    async def _facets(self, seen: Criteria, names: Sequence[str], zone: str | None) -> Facets:
-        if seen.unreadable:
+    async def _facets(self, criteria: Criteria, names: Sequence[str], zone: str | None) -> Facets:
+        if criteria.unparsable:
             return Facets(0, exact=True, counts={name: [] for name in names})
-        return await self.events.facets(seen, names, self.clock(), zone)
+        return await self.events.facets(criteria, names, self.clock(), zone)
 
-    async def _suggestion(self, seen: Criteria) -> Mapping[str, str] | None:
-        """Return the least change with which the search finds something."""
-        for change, wider in islice(relaxations(seen), MAX_RELAXATIONS):
-            if await self.events.finds_any(wider, self.clock()):
+    async def _suggestion(self, criteria: Criteria) -> Mapping[str, str] | None:
+        """Return the smallest parameter change that gives an empty search results."""
+        for change, relaxed in islice(relaxations(criteria), MAX_RELAXATIONS):
+            if await self.events.has_results(relaxed, self.clock()):
                 return change
         return None
 
 
 def may_have_written(caller: Identity) -> bool:
-    """Tell whether somebody may just have stored an event, which any search must find at once."""
+    """Return whether the caller can write events, so their searches must bypass caches."""
     return ORGANIZATION in caller.roles
 
 
-def _changes_at(seen: Criteria, items: Sequence[Event], now: datetime) -> datetime | None:
-    """Return when time changes a page: an event on it does, or the night that was meant is over."""
+def _changes_at(criteria: Criteria, items: Sequence[Event], now: datetime) -> datetime | None:
+    """Return when a result page goes stale: an event starts or ends, or the `when` range ends."""
     moments = [event.changes_at(now) for event in items]
-    if seen.stretch is not None:
-        moments.append(seen.stretch.end)
-    return min((one for one in moments if one is not None), default=None)
+    if criteria.time_range is not None:
+        moments.append(criteria.time_range.end)
+    return min((moment for moment in moments if moment is not None), default=None)
 
 
-def _during(seen: Criteria, now: datetime, zone: str | None) -> Criteria:
-    """Return a search with the stretch of time that it means now."""
-    if seen.when is None:
-        return seen
-    return replace(seen, stretch=times.stretch(seen.when, naive(now), zone))
+def _with_time_range(criteria: Criteria, now: datetime, zone: str | None) -> Criteria:
+    """Return the criteria with `when` resolved to a time range."""
+    if criteria.when is None:
+        return criteria
+    return replace(criteria, time_range=times.time_range(criteria.when, naive(now), zone))
 
 
-def _seen(visitor: Identity | None, criteria: Criteria) -> Criteria:
-    """Return the search as somebody may make it."""
-    own = visitor is not None and visitor.user_id == criteria.organization_id
+def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
+    """Check that the visitor may search the requested statuses, and apply the default statuses."""
+    is_owner = visitor is not None and visitor.user_id == criteria.organization_id
     requested = criteria.statuses or frozenset()
     if Status.DRAFT in requested and visitor is None:
         raise UnauthenticatedError("drafts are seen by their organization only")
-    if Status.DRAFT in requested and not own:
+    if Status.DRAFT in requested and not is_owner:
         raise ForbiddenError("drafts are seen by their organization only")
     if visitor is not None and may_have_written(visitor):
         criteria = replace(criteria, is_fresh=True)
     if criteria.when is not None:
-        return _held(criteria, requested)
-    return replace(criteria, statuses=requested or (None if own else frozenset({Status.PUBLISHED})))
+        return _with_when_statuses(criteria, requested)
+    return replace(
+        criteria, statuses=requested or (None if is_owner else frozenset({Status.PUBLISHED}))
+    )
 
 
-def _held(criteria: Criteria, requested: frozenset[Status]) -> Criteria:
-    """Return a search for a stretch of time: what began counts as completed while it is on."""
-    statuses = requested or HELD
+def _with_when_statuses(criteria: Criteria, requested: frozenset[Status]) -> Criteria:
+    """Set the statuses for a `when` search. An ongoing event may already have status COMPLETED."""
+    statuses = requested or PUBLISHED_OR_COMPLETED
     if criteria.when != "now":
         return replace(criteria, statuses=statuses)
-    unreadable = criteria.unreadable if statuses & HELD else (*criteria.unreadable, "status")
-    return replace(criteria, statuses=statuses & HELD or HELD, unreadable=unreadable)
+    unparsable = (
+        criteria.unparsable
+        if statuses & PUBLISHED_OR_COMPLETED
+        else (*criteria.unparsable, "status")
+    )
+    return replace(
+        criteria,
+        statuses=statuses & PUBLISHED_OR_COMPLETED or PUBLISHED_OR_COMPLETED,
+        unparsable=unparsable,
+    )

@@ -1,4 +1,4 @@
-"""What events keeps of users: its export, and its erasure once they have left."""
+"""Export and erasure of the personal data stored by the events service."""
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
@@ -7,76 +7,94 @@ from typing import Any
 
 from msgspec.structs import asdict, replace
 
-from services.contracts.messages import Kept
+from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.events.application.background_changes import BackgroundChanges
-from services.events.application.events import EventUseCases
-from services.events.application.ports import Calendars, FeedPorts, UserEvents
+from services.events.application.cancellation import EventCanceller
+from services.events.application.models import Privacy, Profile
+from services.events.application.ports import (
+    CalendarSecrets,
+    EventRepository,
+    Feeds,
+    UserEvents,
+    UserRelations,
+)
 from services.events.domain.event import Event, Status
 from services.events.domain.feed import Muted
 from services.kit.erasure import Erased
 from services.kit.runtime import write_budget
-from services.kit.runtime.clock import instant_text, local_text
+from services.kit.runtime.clock import Clock, instant_text, local_text, utc_now
+from services.kit.storage.ports import Replica
 
-KEPT_REASON = "others have tickets, likes and reviews of them; they no longer name who made them"
-# Newer than any message about a like.
+RETENTION_REASON = (
+    "others have tickets, likes and reviews of them; they no longer name who made them"
+)
+# A version higher than that of any like message, so a late message cannot restore the like.
 LAST_VERSION = 2**62
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class UserData:
-    """Exports and erases what events keeps of a user."""
+    """Exports and erases a user's data in the events service."""
 
+    events: EventRepository
     user_events: UserEvents
-    use_cases: EventUseCases
+    canceller: EventCanceller
     background: BackgroundChanges
-    feed: FeedPorts
-    calendars: Calendars
+    feeds: Feeds
+    relations: UserRelations
+    profiles: Replica[Profile]
+    privacy: Replica[Privacy]
+    calendar_secrets: CalendarSecrets
+    clock: Clock = utc_now
 
-    async def cancel_ended_since(self, user_id: str, left_at: datetime) -> None:
-        """Cancel what `erase` would have, had the news of a user's leaving come at once."""
-        for event in await self.user_events.ended_between(user_id, left_at, self.feed.clock()):
-            await self.use_cases.cancel(event)
+    async def cancel_ended_since(self, user_id: str, deleted_at: datetime) -> None:
+        """Cancel a deleted user's events that ended while `user.deleted` was still queued."""
+        for event in await self.user_events.ended_between(user_id, deleted_at, self.clock()):
+            await self.canceller.cancel(event)
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete a user's drafts, cancel their events, and take their name off the others.
+        """Delete a user's drafts and feed data, and cancel and anonymize their events.
 
-        One that is on is cancelled, too: with its maker gone, nobody answers for its tickets.
+        Ongoing events are cancelled too, because no organizer is left to honor the tickets. Past
+        events are only anonymized.
         """
-        now = self.feed.clock()
+        now = self.clock()
         drafts = 0
         open_ids = await self.user_events.open_ids(user_id, now)
         for event_id in write_budget.take(open_ids, write_budget.ROUND_TRIPS):
-            event = await self.feed.events.get(event_id)
+            event = await self.events.get(event_id)
             if event is not None and event.ongoing_at(now):
-                await self.use_cases.cancel(event)
+                await self.canceller.cancel(event)
             elif event is not None and event.status_at(now) is not Status.COMPLETED:
-                await self.use_cases.cancel_or_delete(event)
+                await self.canceller.cancel_or_delete(event)
                 drafts += event.status is Status.DRAFT
-        kept = await self.user_events.clear_creator(user_id)
-        await self._take_back_likes(user_id)
-        await self.feed.feeds.forget(user_id)
-        await self.feed.privacy.delete(user_id)
+        retained_count = await self.user_events.clear_creator(user_id)
+        await self._subtract_likes(user_id)
+        await self.feeds.erase(user_id)
+        await self.privacy.delete(user_id)
         return Erased(
             removed={
                 "drafts": drafts,
                 "collaborations": await self.user_events.remove_collaborator(user_id),
-                "feed preferences": await self.feed.tastes.forget(user_id),
-                "profile copies": await self.feed.profiles.delete(user_id),
-                "calendar addresses": await self.calendars.delete(user_id),
+                "feed preferences": await self.relations.erase(user_id),
+                "profile copies": await self.profiles.delete(user_id),
+                "calendar addresses": await self.calendar_secrets.delete(user_id),
             },
-            kept=[Kept(kind="events", count=kept, reason=KEPT_REASON)] if kept else [],
+            kept=[RetainedData(kind="events", count=retained_count, reason=RETENTION_REASON)]
+            if retained_count
+            else [],
         )
 
-    async def _take_back_likes(self, user_id: str) -> None:
-        """Have popularity no longer count a user's likes; a later pass finds them ended."""
-        likes = await self.feed.tastes.counted_likes(user_id, write_budget.ROWS_PER_PASS)
-        taken = write_budget.take(likes, write_budget.LARGE_ROW)
-        if ended := [(replace(like, since=None), LAST_VERSION) for like in taken]:
-            await self.background.count_likes(await self.feed.tastes.replace_many(ended))
+    async def _subtract_likes(self, user_id: str) -> None:
+        """Subtract a user's likes from event popularity, and mark them as no longer counted."""
+        likes = await self.relations.counted_likes(user_id, write_budget.ROWS_PER_PASS)
+        batch = write_budget.take(likes, write_budget.LARGE_ROW)
+        if ended := [(replace(like, since=None), LAST_VERSION) for like in batch]:
+            await self.background.count_likes(await self.relations.replace_many(ended))
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person, and which pictures belong to it."""
+        """Yield the sections, records and poster files of a user's data export."""
         yield Section(name="events", about="Events that you made, drafts among them.")
         async for event in self.user_events.created_by(user_id):
             yield Item(_as_export(event))
@@ -90,29 +108,31 @@ class UserData:
             yield Item({"eventId": event.id, "title": event.title, "invitation": "pending"})
         about = "Whom you follow or block, what you like and mute: your feed goes by it."
         yield Section(name="feed preferences", about=about)
-        async for tie in self.feed.tastes.ties(user_id):
-            fields = {tie.kind.value: tie.target, "until": tie.until and instant_text(tie.until)}
-            yield Item({**fields, "refunded": True} if tie.is_refunded else fields)
-        muted = await self.feed.tastes.muted(user_id)
+        async for relation in self.relations.of_user(user_id):
+            fields = {
+                relation.kind.value: relation.target,
+                "until": relation.until and instant_text(relation.until),
+            }
+            yield Item({**fields, "refunded": True} if relation.is_refunded else fields)
+        muted = await self.relations.muted(user_id)
         if muted != Muted():
             yield Item({"muted": [*muted.organizations, *muted.tags]})
         yield Section(name="calendar addresses", about="Where programs read your nights.")
-        secret = await self.calendars.secret(user_id)
+        secret = await self.calendar_secrets.secret(user_id)
         if secret is not None:
             yield Item({"secret": secret})
         yield Section(
             name="profile copies", about="Your name as events show it, copied from your profile."
         )
-        profile = await self.feed.profiles.get(user_id)
+        profile = await self.profiles.get(user_id)
         if profile is not None:
-            hides = await self.feed.privacy.get(user_id)
-            hidden = {"hidesAttendance": hides is not None and hides.hides_attendance}
+            privacy = await self.privacy.get(user_id)
+            hidden = {"hidesAttendance": privacy is not None and privacy.hides_attendance}
             interests = {"interests": list(profile.interests)}
             yield Item({"userId": user_id, "name": profile.name, **interests, **hidden})
 
 
 def _as_export(event: Event) -> dict[str, Any]:
-    """Return an event as its maker gave it."""
     return {
         "eventId": event.id,
         "status": event.status.value,

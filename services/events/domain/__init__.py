@@ -1,1 +1,1 @@
-"""Events, the words they are found by, and what a search may ask; no I/O."""
+"""Business rules for events, feeds and search. This package performs no I/O."""

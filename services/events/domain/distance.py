@@ -1,20 +1,21 @@
-"""How far apart two places are; no I/O."""
+"""Great-circle distance between two geographic positions."""
 
 import math
 from typing import Final
 
-EARTH_METRES: Final = 6_378_100.0
+EARTH_RADIUS_METRES: Final = 6_378_100.0
 
 Position = tuple[float, float]
 """Latitude and longitude in degrees."""
 
 
-def metres(one: Position, other: Position) -> float:
-    """Return the haversine distance of two positions in degrees of latitude and longitude.
+def metres(first: Position, second: Position) -> float:
+    """Return the haversine distance in metres between two (latitude, longitude) positions.
 
-    It is rounded to the micrometre: what is as far to the east as to the west is equally far.
+    The result is rounded to micrometres, so that floating-point error does not break ties.
     """
-    (la, lo), (lb, lp) = ((math.radians(a), math.radians(b)) for a, b in (one, other))
-    half = math.sin((lb - la) / 2) ** 2
-    half += math.cos(la) * math.cos(lb) * math.sin((lp - lo) / 2) ** 2
-    return round(2 * EARTH_METRES * math.asin(min(math.sqrt(half), 1.0)), 6)
+    lat_a, lon_a = map(math.radians, first)
+    lat_b, lon_b = map(math.radians, second)
+    haversine = math.sin((lat_b - lat_a) / 2) ** 2
+    haversine += math.cos(lat_a) * math.cos(lat_b) * math.sin((lon_b - lon_a) / 2) ** 2
+    return round(2 * EARTH_RADIUS_METRES * math.asin(min(math.sqrt(haversine), 1.0)), 6)

@@ -1,4 +1,4 @@
-"""What an event is, when it may be published, and how it may change; no I/O."""
+"""The event entity: validation, status transitions, edit permissions and popularity."""
 
 import math
 import unicodedata
@@ -34,7 +34,7 @@ HALF_LIFE_SECONDS = 7 * 86_400.0
 
 
 class Status(StrEnum):
-    """Where an event stands."""
+    """The lifecycle status of an event."""
 
     DRAFT = "DRAFT"
     PUBLISHED = "PUBLISHED"
@@ -42,8 +42,8 @@ class Status(StrEnum):
     COMPLETED = "COMPLETED"
 
 
-# What an author may do; that a published event is completed is the work of time alone.
-MOVES: Final = {
+# Status changes that an organizer may request. COMPLETED is only ever set automatically.
+TRANSITIONS: Final = {
     Status.DRAFT: {Status.DRAFT, Status.PUBLISHED},
     Status.PUBLISHED: {Status.PUBLISHED, Status.CANCELLED},
     Status.CANCELLED: {Status.CANCELLED},
@@ -51,7 +51,7 @@ MOVES: Final = {
 
 
 class Location(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """A place; every key is optional. Coordinates are in degrees, both or none."""
+    """The venue of an event. `lat` and `lon` are in degrees and must be given together."""
 
     name: str | None = None
     country: str | None = None
@@ -68,22 +68,23 @@ class Location(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
     @property
     def street(self) -> str:
-        """The road with its number, as far as they are known."""
+        """The road and house number, omitting whichever is missing."""
         return " ".join(str(part) for part in (self.road, self.house_number) if part)
 
     @property
     def address(self) -> str | None:
-        """Street and city, as far as they are known."""
+        """The street and city on one line, or None if both are missing."""
         return ", ".join(part for part in (self.street, self.city) if part) or None
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """An event; dates are naive and UTC by convention, ``poster`` none for the default one.
-
-    ``time_zone`` is that of its place, as far as it is known; ``changed_at`` is when its last
-    version was stored; ``ongoing`` is told of what is shown and never stored.
+    """An event. Its start and end dates are naive UTC.
 
     Attributes:
+        poster: the poster's URL, or None for the default poster.
+        time_zone: the IANA time zone of the venue, if known.
+        changed_at: when the event was last updated.
+        ongoing: whether the event is in progress. Computed on read and never stored.
         invited_ids: organizations with a pending invitation, which grants no rights.
         announced_date: the start before any short-notice corrections. See `rescheduling`.
         sold_date: the start before the first edit that followed an order.
@@ -120,24 +121,24 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def ends_at(self) -> datetime | None:
-        """When it is over: at its end, else in the morning after it began."""
+        """The effective end: `end_date`, or 06:00 local time (at least 4 hours after start)."""
         date = self.date
         return None if date is None else nights.end_of(date, self.end_date, self.time_zone)
 
     def with_current_status(self, now: datetime) -> "Event":
-        """Return a copy with `status` and `ongoing` as they are at an instant."""
+        """Return a copy of the event with `status` and `ongoing` computed for time `now`."""
         return replace(self, status=self.status_at(now), ongoing=self.ongoing_at(now))
 
     def ongoing_at(self, now: datetime) -> bool:
-        """Tell whether the event is on."""
-        return self._has_begun(now) and self.changes_at(now) is not None
+        """Return whether the event is in progress at time `now`."""
+        return self._has_started(now) and self.changes_at(now) is not None
 
     def changes_at(self, now: datetime) -> datetime | None:
-        """Return when time next changes what is shown of the event, ``None`` where it does not."""
+        """Return when the event next starts or ends, or None if it will do neither."""
         if self.status not in {Status.PUBLISHED, Status.COMPLETED}:
             return None
-        # The end takes a time zone to find: most of what is listed is to come, and does without.
-        moment = self.ends_at if self._has_begun(now) else self.date
+        # Compute the end only for started events, because it needs a time zone conversion.
+        moment = self.ends_at if self._has_started(now) else self.date
         return moment if moment is not None and moment > naive(now) else None
 
     def status_at(self, now: datetime) -> Status:
@@ -151,7 +152,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return self.status
 
     def with_collaborators(self, user_ids: Sequence[str]) -> "Event":
-        """Return a copy that invites the new organizations in a list and drops those not in it."""
+        """Return a copy that invites newly listed organizations and removes unlisted ones."""
         members = {self.creator_id, *self.collaborator_ids}
         return replace(
             self,
@@ -159,56 +160,56 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             invited_ids=tuple(key for key in user_ids if key not in members),
         )
 
-    def _has_begun(self, now: datetime) -> bool:
+    def _has_started(self, now: datetime) -> bool:
         return self.date is not None and self.date <= naive(now)
 
     def may_edit(self, user_id: str | None) -> bool:
-        """Tell whether somebody made the event or collaborates on it."""
+        """Return whether a user is the event's creator or one of its collaborators."""
         return user_id is not None and user_id in {self.creator_id, *self.collaborator_ids}
 
-    def seen_by(self, user_id: str | None) -> bool:
-        """Tell whether somebody may see the event at all."""
+    def is_visible_to(self, user_id: str | None) -> bool:
+        """Return whether a user may view the event. Drafts are visible only to their editors."""
         return self.status is not Status.DRAFT or self.may_edit(user_id)
 
-    def moved(self, status: Status, now: datetime) -> "Event":
-        """Return the event with a status it may move to.
+    def with_status(self, status: Status, now: datetime) -> "Event":
+        """Return a copy of the event with a new status, after validating the transition.
 
         Raises:
-            InvalidError: the move is not allowed, or the event may not be published.
+            InvalidError: the transition is not allowed, or the event cannot be published.
         """
-        self.check_move(status, now)
+        self.check_transition(status, now)
         moved = replace(self, status=status)
         if status is Status.PUBLISHED:
             moved.check_publishable(now)
         return moved
 
-    def check_move(self, status: Status, now: datetime) -> None:
-        """Check that an event, as it is now, may get a status.
+    def check_transition(self, status: Status, now: datetime) -> None:
+        """Check that the event may change from its current status to `status`.
 
         Raises:
-            InvalidError: it may not.
+            InvalidError: the transition is not allowed, or the event is archived or completed.
         """
         if self.is_archived:
             raise InvalidError("status: an archived event cannot be changed", field="status")
-        present = self.status_at(now)
-        if present is Status.COMPLETED:
+        current = self.status_at(now)
+        if current is Status.COMPLETED:
             raise InvalidError("status: a completed event is not changed any more", field="status")
-        if status not in MOVES[present]:
-            raise InvalidError(f"status: {present} cannot become {status}", field="status")
+        if status not in TRANSITIONS[current]:
+            raise InvalidError(f"status: {current} cannot become {status}", field="status")
 
-    def check_right(self, user_id: str | None, changed: "Event | None") -> None:
-        """Check that somebody may make a change, whatever the way they asked for it.
+    def check_permission(self, user_id: str | None, changed: "Event | None") -> None:
+        """Check that a user may make a change to the event.
 
-        Who made the event may do everything. Its collaborators edit what it says and shows.
-        Whether, when and where it is, and who else collaborates, is its creator's alone: a date of
-        now would complete an event for good as surely as a status would cancel it.
+        Collaborators may edit the title, description, tags and poster. Only the creator may delete
+        the event or change its status, dates, time zone, location or collaborators. Dates are
+        restricted because moving an event to the present would complete it irreversibly.
 
         Args:
-            user_id: who asks.
-            changed: the event afterwards, ``None`` for removed.
+            user_id: the user making the change.
+            changed: the event after the change, or None for a deletion.
 
         Raises:
-            ForbiddenError: they may not.
+            ForbiddenError: the user may not make this change.
         """
         if not self.may_edit(user_id):
             raise ForbiddenError("this event is not yours")
@@ -220,7 +221,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ForbiddenError("only the creator publishes or cancels an event")
         if (changed.date, changed.end_date) != (self.date, self.end_date):
             raise ForbiddenError("only the creator chooses an event's date")
-        # Without an end of its own a night lasts until the morning of its zone.
+        # The time zone is restricted because it determines the end of an event without an end date.
         if changed.time_zone != self.time_zone:
             raise ForbiddenError("only the creator chooses an event's time zone")
         if changed.location != self.location:
@@ -232,10 +233,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ForbiddenError("only the creator chooses an event's collaborators")
 
     def check_publishable(self, now: datetime) -> None:
-        """Check that an event is whole and still to come.
+        """Check that the event has a title, a location and a start date in the future.
 
         Raises:
-            InvalidError: names the field that is missing or past.
+            InvalidError: a field is missing, or the date is in the past.
         """
         for name in ("title", "location", "date"):
             if getattr(self, name) is None:
@@ -244,17 +245,18 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise InvalidError("date: must be in the future to publish", field="date")
 
     def next(self, **changes: Any) -> "Event":
-        """Return the event after a change, one version on."""
+        """Return a copy of the event with `changes` applied and the version incremented."""
         return replace(self, version=self.version + 1, **changes)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Draft:
-    """Checked values of an event as its author gives them; ``None`` was not given.
+class EventValues:
+    """Validated field values from a request to create or update an event. None means omitted.
 
-    ``cleared`` names texts, or the place, that were taken away; only a draft can do without them.
-    Where ``keeps_length``, nothing was said of the end: an event lasts as long as before.
-    ``place_zone`` is the zone of the place's coordinates.
+    Attributes:
+        keeps_duration: the request omitted the end date, so the event keeps its duration.
+        place_zone: the time zone derived from the location.
+        cleared: the fields to remove: title, description or location.
     """
 
     status: Status
@@ -264,22 +266,22 @@ class Draft:
     location: Location | None = None
     date: datetime | None = None
     end_date: datetime | None = None
-    keeps_length: bool = False
+    keeps_duration: bool = False
     time_zone: str | None = None
     place_zone: str | None = None
     collaborator_ids: tuple[str, ...] | None = None
     cleared: frozenset[str] = frozenset()
 
     def applied_to(self, event: Event, now: datetime) -> Event:
-        """Return an event with these values.
+        """Return the next version of an event, with these values applied.
 
-        Texts, place and collaborators stay if they are not given, tags and date go; so does the
-        time zone, unless the place is the same.
+        An omitted title, description, location or collaborator list is kept. Omitted tags and date
+        are removed. The time zone is kept unless a new zone or location is given.
 
         Raises:
-            InvalidError: as `Event.moved`, or something is taken away that only a draft lacks.
+            InvalidError: the status change is not allowed, or the resulting event is invalid.
         """
-        event.check_move(self.status, now)
+        event.check_transition(self.status, now)
         if self.status is Status.CANCELLED and event.has_orders:
             # Buyers must recognize the event that they booked. The description can give a reason.
             return event.next(status=self.status, description=self.description or event.description)
@@ -307,13 +309,13 @@ class Draft:
         return changed
 
     def _zone_after(self, event: Event) -> str | None:
-        """Return the zone of an event with these values: it stays as long as its place does."""
+        """Return the event's time zone after the update. A new location can change the zone."""
         moved = self.location not in {None, event.location}
         return self.time_zone or (moved and self.place_zone) or event.time_zone or self.place_zone
 
     def _end_after(self, event: Event) -> datetime | None:
-        """Return the end of an event with these values."""
-        if not self.keeps_length or self.date is None:
+        """Return the event's end date after the update."""
+        if not self.keeps_duration or self.date is None:
             return self.end_date
         if event.date is None or event.end_date is None:
             return None
@@ -328,44 +330,44 @@ def _check_ongoing_edit(event: Event, changed: Event, now: datetime) -> None:
 
 
 def naive(moment: datetime) -> datetime:
-    """Return an instant as a date-time without zone, in UTC."""
+    """Convert a datetime to naive UTC. A naive datetime is returned unchanged."""
     return moment.astimezone(UTC).replace(tzinfo=None) if moment.tzinfo else moment
 
 
 def collaborators(values: list[str] | None) -> tuple[str, ...] | None:
-    """Return the ids of collaborators, once each; none given is not the same as none at all.
+    """Return collaborator IDs trimmed and deduplicated, or None if the field was omitted.
 
     Raises:
-        InvalidError: too many, or not ids.
+        InvalidError: there are too many IDs, or an ID is too long.
     """
     if values is None:
         return None
-    ids = tuple(dict.fromkeys(one.strip() for one in values if one.strip()))
+    ids = tuple(dict.fromkeys(value.strip() for value in values if value.strip()))
     if len(ids) > MAX_COLLABORATORS:
-        limit = f"collaboratorIds: at most {MAX_COLLABORATORS}"
-        raise InvalidError(limit, field="collaboratorIds")
-    if any(len(one) > MAX_ID for one in ids):
-        limit = f"collaboratorIds: expected ids of at most {MAX_ID} characters"
-        raise InvalidError(limit, field="collaboratorIds")
+        message = f"collaboratorIds: at most {MAX_COLLABORATORS}"
+        raise InvalidError(message, field="collaboratorIds")
+    if any(len(value) > MAX_ID for value in ids):
+        message = f"collaboratorIds: expected ids of at most {MAX_ID} characters"
+        raise InvalidError(message, field="collaboratorIds")
     return ids
 
 
 def title(value: str | None) -> str | None:
-    """Return a trimmed title.
+    """Validate and trim an event title. Return None if it is blank.
 
     Raises:
-        InvalidError: not of 3 to 200 characters, or nothing to see.
+        InvalidError: the title is not 3 to 200 characters long, or has no visible characters.
     """
     if value is None or not value.strip():
         return None
-    return texts.line("title", value, MAX_TITLE, shortest=MIN_TITLE)
+    return texts.line("title", value, MAX_TITLE, min_length=MIN_TITLE)
 
 
 def description(value: str | None) -> str | None:
-    """Return a description.
+    """Validate an event description. Return None if it is blank.
 
     Raises:
-        InvalidError: longer than 5,000 characters, or nothing to see.
+        InvalidError: the description exceeds 5,000 characters, or has no visible characters.
     """
     if value is None or not value.strip():
         return None
@@ -373,16 +375,16 @@ def description(value: str | None) -> str | None:
 
 
 def tags(values: list[str] | None) -> tuple[str, ...]:
-    """Return the known tags among values, once each, as they are displayed."""
+    """Return tags in their canonical spelling, dropping duplicates and unknown tags."""
     known = (TAG_BY_NAME.get(value.strip().casefold()) for value in values or ())
     return tuple(dict.fromkeys(tag for tag in known if tag is not None))
 
 
 def location(value: Location | None) -> Location | None:
-    """Return a checked place; coordinates out of range are dropped.
+    """Validate and normalize a location, dropping coordinates that are out of range.
 
     Raises:
-        InvalidError: neither name nor city, or a text or a link that is none.
+        InvalidError: the location has neither a name nor a city, or a field is invalid.
     """
     if value is None:
         return None
@@ -396,7 +398,7 @@ def location(value: Location | None) -> Location | None:
     if lines["name"] is None and lines["city"] is None:
         raise InvalidError("location: needs a name or a city", field="location")
     code = lines.pop("country_code")
-    inside = (
+    has_valid_coordinates = (
         value.lat is not None
         and value.lon is not None
         and math.isfinite(value.lat)
@@ -407,8 +409,8 @@ def location(value: Location | None) -> Location | None:
     return Location(
         **lines,
         country_code=code.upper() if code else None,
-        lat=value.lat if inside else None,
-        lon=value.lon if inside else None,
+        lat=value.lat if has_valid_coordinates else None,
+        lon=value.lon if has_valid_coordinates else None,
     )
 
 
@@ -418,39 +420,39 @@ def _place_text(name: str, value: str | int | None) -> str | None:
         return None
     field = f"location.{name}"
     if name == "link":
-        return texts.web_address(field, text)
-    # Sorting a long row of accents takes quadratic time; four characters become one at best.
-    words = " ".join(text.split())[: 4 * MAX_LOCATION_TEXT + 8]
-    # One spelling, however it was typed: names of places are counted and compared.
-    spelled = unicodedata.normalize("NFC", words)
-    return texts.line(field, spelled, MAX_LOCATION_TEXT)
+        return texts.web_url(field, text)
+    # Truncate first, because NFC normalization takes quadratic time on a long run of accents. NFC
+    # merges at most four characters into one, so valid text is never truncated.
+    collapsed = " ".join(text.split())[: 4 * MAX_LOCATION_TEXT + 8]
+    # Normalize Unicode so that equal place names compare equal in filters and facets.
+    normalized = unicodedata.normalize("NFC", collapsed)
+    return texts.line(field, normalized, MAX_LOCATION_TEXT)
 
 
 def first_popularity(moment: datetime) -> float:
-    """Return the popularity of an event with one vote, cast when it was made.
+    """Return the popularity of a new event, which counts as one vote at its creation time.
 
-    Popularity is the base-2 logarithm of a sum of votes, each doubling in weight per half-life
-    that it is younger, so that it never has to be computed anew: older votes lose by standing
-    still.
+    Popularity is log2 of the sum of vote weights. A vote weighs twice as much as one cast a
+    half-life earlier (forward decay), so stored scores never need to be recomputed.
     """
     return moment.timestamp() / HALF_LIFE_SECONDS
 
 
 def with_vote(popularity: float, moment: datetime, weight: float = 1.0) -> float:
-    """Return the popularity after one more vote."""
+    """Return an event's popularity after adding a vote (a like or an order) cast at `moment`."""
     vote = moment.timestamp() / HALF_LIFE_SECONDS + math.log2(weight)
     high = max(popularity, vote)
     low = min(popularity, vote)
     return high + math.log2(1.0 + 2.0 ** (low - high))
 
 
-def without_vote(popularity: float, moment: datetime, least: float) -> float:
-    """Return the popularity without a vote that was cast at a moment.
+def without_vote(popularity: float, moment: datetime, minimum: float) -> float:
+    """Return an event's popularity after removing a vote.
 
     Args:
-        popularity: with the vote.
-        moment: when it was cast.
-        least: the popularity with no vote but the first one; rounding may lead below it.
+        popularity: the score including the vote.
+        moment: when the vote was cast.
+        minimum: the event's initial popularity, a lower bound against rounding errors.
     """
     share = 2.0 ** (moment.timestamp() / HALF_LIFE_SECONDS - popularity)
-    return max(popularity + math.log2(1.0 - share), least) if share < 1.0 else least
+    return max(popularity + math.log2(1.0 - share), minimum) if share < 1.0 else minimum

@@ -1,4 +1,4 @@
-"""Which nights somebody is shown first, and why; no I/O."""
+"""Ranks events for a user's feed and computes the reasons for each recommendation."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
@@ -14,12 +14,12 @@ from services.events.domain.event import Event, Location, Status, naive
 MAX_REASONS: Final = 3
 MAX_NAMED: Final = 3
 NEARBY_METRES: Final = 30_000.0
-# A night so far away counts half as much as one today.
+# An event this far in the future scores half as much as one that starts now.
 HALVED_AFTER: Final = timedelta(days=14)
 
 
-class Code(StrEnum):
-    """Why a night is shown; the strongest reason first."""
+class ReasonCode(StrEnum):
+    """The kinds of reason for recommending an event, from strongest to weakest."""
 
     FOLLOWED_ORGANIZATION = "FOLLOWED_ORGANIZATION"
     FRIENDS_GOING = "FRIENDS_GOING"
@@ -28,113 +28,119 @@ class Code(StrEnum):
     POPULAR = "POPULAR"
 
 
-WEIGHTS: Final = dict(zip(Code, (5.0, 4.0, 3.0, 2.0, 1.0), strict=True))
+WEIGHTS: Final = dict(zip(ReasonCode, (5.0, 4.0, 3.0, 2.0, 1.0), strict=True))
 
 
 class Reason(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A reason and what it is about: users, tags, or a distance in whole kilometres."""
+    """A reason for recommending an event, with the related users, tags or distance."""
 
-    code: Code
+    code: ReasonCode
     user_ids: tuple[str, ...] = ()
     tags: tuple[str, ...] = ()
     kilometres: int | None = None
 
 
 class Entry(msgspec.Struct, frozen=True, rename="camel"):
-    """A night of a feed, and why it is there."""
+    """An event ID in a stored feed, with the reasons for recommending the event."""
 
     event_id: str
     reasons: tuple[Reason, ...]
 
 
 class Muted(msgspec.Struct, frozen=True, rename="camel"):
-    """Organizations and tags that somebody wants to see nothing of."""
+    """The organizations and tags that a user has excluded from their feed."""
 
     organizations: tuple[str, ...] = ()
     tags: tuple[str, ...] = ()
 
     def hides(self, event: Event) -> bool:
-        """Tell whether an event is by one of them, or has one of the tags."""
-        made_by = {event.creator_id, *event.collaborator_ids}
+        """Return whether an event has a muted creator, collaborator or tag."""
+        organizers = {event.creator_id, *event.collaborator_ids}
         return not (
-            made_by.isdisjoint(self.organizations) and set(event.tags).isdisjoint(self.tags)
+            organizers.isdisjoint(self.organizations) and set(event.tags).isdisjoint(self.tags)
         )
 
 
-class Taste(msgspec.Struct, frozen=True, kw_only=True):
-    """What a feed goes by.
+class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
+    """The inputs for ranking one user's feed.
 
-    Args:
-        followed: organizations and people.
-        tags: how often each was liked or named as an interest.
-        going: per event, who of the followed goes there and does not hide it.
-        popular: events with many votes of this week.
-        here: where the user is, if that was said.
-        muted: what is left out.
+    Attributes:
+        followed: the IDs of the organizations and members that the user follows.
+        tags: a weight per tag, from the user's likes and interests.
+        going: per event ID, the followed users who attend and share their attendance.
+        popular: the IDs of events with many recent likes and orders.
+        origin: the user's position, if provided.
+        muted: the organizations and tags to exclude.
     """
 
     followed: frozenset[str] = frozenset()
     tags: Mapping[str, int] = {}
     going: Mapping[str, Sequence[str]] = {}
     popular: frozenset[str] = frozenset()
-    here: Position | None = None
+    origin: Position | None = None
     muted: Muted = Muted()
 
 
-def ranked(events: Iterable[Event], taste: Taste, now: datetime) -> list[Entry]:
-    """Return what is to come, the best reasons and the nearest dates first.
+def ranked(events: Iterable[Event], signals: FeedSignals, now: datetime) -> list[Entry]:
+    """Rank published, unmuted events by the strength of their reasons and how soon they start.
 
-    The order does not depend on the one in which the events come.
+    The result does not depend on the input order.
     """
-    found = {}
+    scored = {}
     for event in events:
-        if event.date is not None and is_coming(event, now) and not taste.muted.hides(event):
-            why = reasons(event, taste)
-            place = -_score(why, event.date - naive(now)), event.date, event.id
-            found[event.id] = place, Entry(event.id, why)
-    return [entry for _, entry in sorted(found.values(), key=itemgetter(0))]
+        if event.date is not None and is_published(event, now) and not signals.muted.hides(event):
+            event_reasons = reasons(event, signals)
+            sort_key = -_score(event_reasons, event.date - naive(now)), event.date, event.id
+            scored[event.id] = sort_key, Entry(event.id, event_reasons)
+    return [entry for _, entry in sorted(scored.values(), key=itemgetter(0))]
 
 
-def is_coming(event: Event, now: datetime) -> bool:
-    """Tell whether everybody can still go to an event."""
+def is_published(event: Event, now: datetime) -> bool:
+    """Return whether an event has a date and its status at time `now` is PUBLISHED."""
     return event.date is not None and event.status_at(now) is Status.PUBLISHED
 
 
-def reasons(event: Event, taste: Taste) -> tuple[Reason, ...]:
-    """Return the strongest reasons to show an event, at most three."""
-    found = (
-        _followed(event, taste),
-        _friends(event, taste),
-        _liked(event, taste),
-        _near(event.location, taste.here),
-        Reason(code=Code.POPULAR) if event.id in taste.popular else None,
+def reasons(event: Event, signals: FeedSignals) -> tuple[Reason, ...]:
+    """Return up to three reasons for recommending an event, strongest first."""
+    candidates = (
+        _followed(event, signals),
+        _friends(event, signals),
+        _liked(event, signals),
+        _near(event.location, signals.origin),
+        Reason(code=ReasonCode.POPULAR) if event.id in signals.popular else None,
     )
-    return tuple(reason for reason in found if reason is not None)[:MAX_REASONS]
+    return tuple(reason for reason in candidates if reason is not None)[:MAX_REASONS]
 
 
-def _followed(event: Event, taste: Taste) -> Reason | None:
-    makers = dict.fromkeys((event.creator_id, *event.collaborator_ids))
-    ids = tuple(one for one in makers if one in taste.followed)[:MAX_NAMED]
-    return Reason(code=Code.FOLLOWED_ORGANIZATION, user_ids=ids) if ids else None
+def _followed(event: Event, signals: FeedSignals) -> Reason | None:
+    organizers = dict.fromkeys((event.creator_id, *event.collaborator_ids))
+    ids = tuple(user_id for user_id in organizers if user_id in signals.followed)[:MAX_NAMED]
+    return Reason(code=ReasonCode.FOLLOWED_ORGANIZATION, user_ids=ids) if ids else None
 
 
-def _friends(event: Event, taste: Taste) -> Reason | None:
-    ids = tuple(taste.going.get(event.id, ()))[:MAX_NAMED]
-    return Reason(code=Code.FRIENDS_GOING, user_ids=ids) if ids else None
+def _friends(event: Event, signals: FeedSignals) -> Reason | None:
+    ids = tuple(signals.going.get(event.id, ()))[:MAX_NAMED]
+    return Reason(code=ReasonCode.FRIENDS_GOING, user_ids=ids) if ids else None
 
 
-def _liked(event: Event, taste: Taste) -> Reason | None:
-    liked = [tag for tag in event.tags if taste.tags.get(tag, 0) > 0]
-    liked.sort(key=lambda tag: (-taste.tags[tag], tag))
-    return Reason(code=Code.LIKED_TAGS, tags=tuple(liked[:MAX_NAMED])) if liked else None
+def _liked(event: Event, signals: FeedSignals) -> Reason | None:
+    liked = [tag for tag in event.tags if signals.tags.get(tag, 0) > 0]
+    liked.sort(key=lambda tag: (-signals.tags[tag], tag))
+    return Reason(code=ReasonCode.LIKED_TAGS, tags=tuple(liked[:MAX_NAMED])) if liked else None
 
 
-def _near(place: Location | None, here: Position | None) -> Reason | None:
-    if here is None or place is None or place.lat is None or place.lon is None:
+def _near(place: Location | None, origin: Position | None) -> Reason | None:
+    if origin is None or place is None or place.lat is None or place.lon is None:
         return None
-    far = metres(here, (place.lat, place.lon))
-    return Reason(code=Code.NEAR, kilometres=round(far / 1000)) if far <= NEARBY_METRES else None
+    distance = metres(origin, (place.lat, place.lon))
+    return (
+        Reason(code=ReasonCode.NEAR, kilometres=round(distance / 1000))
+        if distance <= NEARBY_METRES
+        else None
+    )
 
 
-def _score(found: Sequence[Reason], ahead: timedelta) -> float:
-    return (1.0 + sum(WEIGHTS[reason.code] for reason in found)) / (1.0 + ahead / HALVED_AFTER)
+def _score(event_reasons: Sequence[Reason], time_until_start: timedelta) -> float:
+    return (1.0 + sum(WEIGHTS[reason.code] for reason in event_reasons)) / (
+        1.0 + time_until_start / HALVED_AFTER
+    )

@@ -1,6 +1,6 @@
 """Limits on rescheduling an event that has orders (ADR 52).
 
-Without them, an organizer could make an event pass unnoticed and keep the money.
+Without these limits, an organizer could move an event so that buyers miss it, and keep the money.
 """
 
 from datetime import datetime, timedelta
@@ -40,7 +40,7 @@ def find_violation(event: Event, changed: Event, now: datetime) -> InvalidError 
 
 
 def track_corrections(event: Event, changed: Event, now: datetime) -> Event:
-    """Return the changed event with its earlier dates recorded, so that small changes add up."""
+    """Record an event's original dates, so that repeated small moves count towards the limits."""
     is_rescheduled = (changed.date, changed.end_date) != (event.date, event.end_date)
     if is_rescheduled and event.has_orders and event.sold_date is None:
         changed = replace(changed, sold_date=event.date, sold_end_date=event.end_date)

@@ -1,6 +1,6 @@
-"""When a night is: how long it may be, and which stretch of time people mean by tonight; no I/O.
+"""Validates event dates and resolves "now", "tonight" and "weekend" to time ranges.
 
-Instants are naive UTC, as events hold them.
+All datetimes are naive UTC.
 """
 
 from dataclasses import dataclass
@@ -10,56 +10,55 @@ from typing import Final
 from services.contracts.errors import InvalidError
 from services.contracts.nights import instant, morning_after, night_of
 
-WHENS: Final = ("now", "tonight", "weekend")
+WHEN_VALUES: Final = ("now", "tonight", "weekend")
 EVENING: Final = time(18)
 MAX_LENGTH: Final = timedelta(days=14)
-LAST_MOMENT: Final = timedelta(milliseconds=1)
+MILLISECOND: Final = timedelta(milliseconds=1)
 FRIDAY: Final = 4
-# Beyond these years the calendar ends before a night does, in one zone or another.
+# Years are bounded so that time zone conversions cannot overflow `datetime`.
 YEARS: Final = range(1900, 3_000)
 
 
 @dataclass(frozen=True)
-class Stretch:
-    """A stretch of time, both ends included; what lasts beyond its start and begins by its end."""
+class TimeRange:
+    """An inclusive time range. An event matches if it overlaps the range."""
 
     start: datetime
     end: datetime
 
 
 def when(name: str | None) -> str | None:
-    """Return the name of a stretch of time; blank is none.
+    """Validate the `when` search parameter. Return None if it is blank.
 
     Raises:
-        InvalidError: an unknown one.
+        InvalidError: the value is not "now", "tonight" or "weekend".
     """
-    found = (name or "").strip()
-    if found and found not in WHENS:
-        raise InvalidError(f"when: expected one of {', '.join(WHENS)}", field="when")
-    return found or None
+    value = (name or "").strip()
+    if value and value not in WHEN_VALUES:
+        raise InvalidError(f"when: expected one of {', '.join(WHEN_VALUES)}", field="when")
+    return value or None
 
 
-def stretch(name: str, now: datetime, zone: str | None) -> Stretch:
-    """Return what is left of a stretch of time, seen from an instant.
+def time_range(name: str, now: datetime, zone: str | None) -> TimeRange:
+    """Resolve "now", "tonight" or "weekend" to a time range that starts no earlier than `now`.
 
-    Tonight is from six in the evening until six in the morning, the weekend from Friday's evening
-    until Monday's morning.
+    In local time, tonight is 18:00 to 06:00, and the weekend is Friday 18:00 to Monday 06:00.
     """
     if name == "now":
-        return Stretch(now, now)
+        return TimeRange(now, now)
     first = last = night_of(now, zone)
     if name == "weekend":
         first += timedelta(days=FRIDAY - first.weekday())
         last += timedelta(days=6 - last.weekday())
     evening = instant(datetime.combine(first, EVENING), zone)
-    return Stretch(max(now, evening), morning_after(last, zone) - LAST_MOMENT)
+    return TimeRange(max(now, evening), morning_after(last, zone) - MILLISECOND)
 
 
 def check_end(start: datetime | None, end: datetime | None) -> None:
-    """Check that something ends after it began, and not weeks later.
+    """Check that an event's end, if set, is after its start and at most 14 days later.
 
     Raises:
-        InvalidError: it does not.
+        InvalidError: the end is out of range, or there is no start.
     """
     if end is None:
         return
@@ -69,10 +68,10 @@ def check_end(start: datetime | None, end: datetime | None) -> None:
 
 
 def check_year(field: str, moment: datetime | None) -> None:
-    """Check that a date is one that people plan for.
+    """Check that a date's year is between 1900 and 2999.
 
     Raises:
-        InvalidError: names the field.
+        InvalidError: the year is out of range.
     """
     if moment is not None and moment.year not in YEARS:
         expected = f"expected a year from {YEARS[0]} to {YEARS[-1]}"

@@ -1,1 +1,1 @@
-"""The events service's endpoints."""
+"""The HTTP API of the events service."""

@@ -1,4 +1,4 @@
-"""Calendars on the wire: iCalendar (RFC 5545), for programs that read an address now and then."""
+"""Routes for iCalendar (RFC 5545) downloads and subscriptions."""
 
 from collections.abc import Mapping
 
@@ -7,7 +7,7 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath
 
 from services.contracts.errors import NotFoundError
-from services.events.application.calendars import CalendarContent, CalendarUseCases, Night
+from services.events.application.calendars import CalendarContent, CalendarEntry, CalendarUseCases
 from services.events.application.events import EventUseCases
 from services.events.http.schemas import CalendarView
 from services.kit.http.api_docs.openapi import documented
@@ -17,7 +17,7 @@ MEDIA_TYPE = "text/calendar"
 
 
 class CalendarController(Controller):
-    """Calendars to subscribe to."""
+    """Calendars of events, organizations and users in iCalendar format."""
 
     path = "/"
     tags = ("calendars",)
@@ -26,42 +26,45 @@ class CalendarController(Controller):
         "/{event_id:str}/calendar",
         media_type=MEDIA_TYPE,
         responses=documented(404, 503),
-        summary="An event for a calendar",
+        summary="Export an event as iCalendar",
+        operation_id="getEventCalendar",
     )
     async def event(
         self, event_id: FromPath[str], visitor: Visitor, events: NamedDependency[EventUseCases]
     ) -> Response[bytes]:
-        """Return it as iCalendar; a draft may have no date yet, and then is in none."""
+        """Return one event in iCalendar format. A draft without a date returns 404."""
         event = await events.get(visitor, event_id)
         if event.date is None:
             raise NotFoundError("this event has no date yet")
-        return await _calendar(CalendarContent(event.title or "", [Night(event)]))
+        return await _calendar(CalendarContent(event.title or "", [CalendarEntry(event)]))
 
     @get(
         "/organizations/{organization_id:str}/calendar",
         media_type=MEDIA_TYPE,
         responses=documented(404, 429, 503),
-        summary="An organization's calendar",
+        summary="Get an organization's calendar",
+        operation_id="getOrganizationCalendar",
     )
     async def organization(
         self, organization_id: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
-        """Return its nights of the last month and to come as iCalendar, cancelled ones as such."""
-        async with calendars.public.turn():
+        """Return an organization's events from 30 days ago onwards, including cancelled events."""
+        async with calendars.public.slot():
             return await _calendar(await calendars.of_organization(organization_id))
 
     @get(
         "/calendar/{secret:str}",
         media_type=MEDIA_TYPE,
         responses=documented(404, 429, 503),
-        summary="Somebody's nights",
+        summary="Get a personal calendar",
+        operation_id="getPersonalCalendar",
     )
-    async def nights(
+    async def personal(
         self, secret: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
-        """Return the nights that the owner of an address goes to and likes, as iCalendar."""
-        async with calendars.personal.turn():
-            # Programs send no token, by which an answer is known as somebody's own elsewhere.
+        """Return the events that the calendar's owner attends or likes, in iCalendar format."""
+        async with calendars.personal.slot():
+            # Forbid caching explicitly: this private response is requested without a token.
             return await _calendar(await calendars.of_owner(secret), {"Cache-Control": "no-store"})
 
     @get(
@@ -69,40 +72,43 @@ class CalendarController(Controller):
         security=BEARER,
         opt=REVEALS_CREDENTIAL,
         responses=documented(401, 403, 404, 503),
-        summary="The address of your calendar",
+        summary="Get your calendar URL",
+        operation_id="getCalendarUrl",
     )
-    async def address(
+    async def get_url(
         self, caller: Caller, calendars: NamedDependency[CalendarUseCases]
     ) -> CalendarView:
-        """Return where programs read your nights; whoever knows the address can, too."""
-        return CalendarView(await calendars.address(caller))
+        """Return the secret URL of your calendar. Anyone with the URL can read the calendar."""
+        return CalendarView(await calendars.get_url(caller))
 
     @post(
         "/calendar",
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="A new address for your calendar",
+        summary="Generate a calendar URL",
+        operation_id="createCalendarUrl",
     )
     async def renew(
         self, caller: Caller, calendars: NamedDependency[CalendarUseCases]
     ) -> CalendarView:
-        """Make an address; the one before leads nowhere any more."""
+        """Generate a secret URL for your personal calendar. The previous URL stops working."""
         return CalendarView(await calendars.renew(caller))
 
     @delete(
         "/calendar",
         security=BEARER,
         responses=documented(401, 403, 503),
-        summary="Take back the address of your calendar",
+        summary="Revoke your calendar URL",
+        operation_id="revokeCalendarUrl",
     )
     async def revoke(self, caller: Caller, calendars: NamedDependency[CalendarUseCases]) -> None:
-        """Have the address lead nowhere any more."""
+        """Revoke the secret URL of your personal calendar. Subscriptions to it stop updating."""
         await calendars.revoke(caller)
 
 
 async def _calendar(
     content: CalendarContent, headers: Mapping[str, str] | None = None
 ) -> Response[bytes]:
-    from services.events.http import ical  # noqa: PLC0415 - 3 MiB
+    from services.events.http import ical  # noqa: PLC0415 - importing icalendar takes 3 MiB
 
     return Response(await ical.encode(content), headers=headers, media_type=MEDIA_TYPE)

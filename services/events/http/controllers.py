@@ -1,4 +1,4 @@
-"""Decode, guard, call a use case, encode."""
+"""Routes for creating, reading, updating and deleting events, and for posters and tags."""
 
 from http import HTTPStatus
 from typing import Annotated
@@ -14,7 +14,7 @@ from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.events.application.events import EventUseCases
 from services.events.domain.event import TAGS, Status
 from services.events.http import schemas
-from services.events.http.public_responses import share_event
+from services.events.http.cache_policy import cache_event_response
 from services.events.http.schemas import (
     CreatedView,
     EventForm,
@@ -31,25 +31,27 @@ from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
 from services.kit.runtime.clock import utc_now
 
-# A poster and the text of an event.
+# Maximum size of a multipart request: the poster plus room for the event JSON.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 POSTER_LIMIT = file_limit(MAX_PICTURE_BYTES)
 DEFAULT_LIMIT = 10
-PARTLY = {
+CREATED_WITHOUT_POSTER = {
     207: ResponseSpec(
-        CreatedView, description="Created, but without its poster.", generate_examples=False
+        CreatedView,
+        description="The event was created, but the poster could not be stored.",
+        generate_examples=False,
     )
 }
 
 
-class MediaAddress(msgspec.Struct, frozen=True):
-    """Where pictures are seen."""
+class MediaUrl(msgspec.Struct, frozen=True):
+    """The public base URL of the media service, which serves posters."""
 
     url: str
 
 
 class EventController(Controller):
-    """Events."""
+    """Events, their posters and the available tags."""
 
     path = "/"
     tags = ("events",)
@@ -61,7 +63,8 @@ class EventController(Controller):
         request_max_body_size=FORM_BYTES,
         opt=POSTER_LIMIT,
         summary="Create an event",
-        responses=documented(400, 401, 403, 413, 422, 503) | PARTLY,
+        operation_id="createEvent",
+        responses=documented(400, 401, 403, 413, 422, 503) | CREATED_WITHOUT_POSTER,
     )
     async def create(
         self,
@@ -70,57 +73,68 @@ class EventController(Controller):
         data: MultipartBody[EventForm],
         key: IdempotencyKey = None,
     ) -> Response[CreatedView]:
-        """Create a draft, or publish at once; the poster is needed to publish.
+        """Create a draft or a published event. Creating a published event requires a poster.
 
-        Sent again with its `Idempotency-Key`, it answers with the same event while that exists.
+        A retry with the same `Idempotency-Key` returns the same event, as long as the event exists.
         """
         event_input = json_part(data.event, EventInput, "event")
         if event_input.creator_id is None:
             raise InvalidError("creatorId: is required", field="creatorId")
         poster = await data.poster.read() if data.poster is not None else None
         created = await events.create(
-            caller, event_input.creator_id, schemas.draft(event_input), poster, key
+            caller, event_input.creator_id, schemas.event_values(event_input), poster, key
         )
         status = HTTPStatus.MULTI_STATUS if created.poster_error else HTTPStatus.CREATED
         body = CreatedView(event_id=created.id, error=created.poster_error)
         return Response(body, status_code=status)
 
-    @get("/", responses=documented(429, 503), summary="All published events, newest first")
+    @get(
+        "/",
+        responses=documented(429, 503),
+        summary="List published events",
+        operation_id="listEvents",
+    )
     async def list_all(
-        self, events: NamedDependency[EventUseCases], media: NamedDependency[MediaAddress]
+        self, events: NamedDependency[EventUseCases], media: NamedDependency[MediaUrl]
     ) -> EventPage:
-        """Return at most a thousand."""
+        """Return up to 1,000 published events, newest first."""
         page = await events.list_published()
-        found = EventPage.of(page, lambda event: schemas.view(event, media.url))
-        return msgspec.structs.replace(found, limit=DEFAULT_LIMIT, offset=0)
+        page_view = EventPage.of(page, lambda event: schemas.view(event, media.url))
+        return msgspec.structs.replace(page_view, limit=DEFAULT_LIMIT, offset=0)
 
-    @get("/tags", summary="Tags by category", sync_to_thread=False)
+    @get("/tags", summary="List tags by category", operation_id="listTags", sync_to_thread=False)
     def all_tags(self) -> list[TagCategory]:
-        """Return them in the order to show them."""
+        """Return all tag categories and their tags, in display order."""
         return [TagCategory(category, list(tags)) for category, tags in TAGS.items()]
 
-    @get("/tags/{category:str}", summary="Tags of a category", sync_to_thread=False)
+    @get(
+        "/tags/{category:str}",
+        summary="List a category's tags",
+        operation_id="listCategoryTags",
+        sync_to_thread=False,
+    )
     def category_tags(self, category: FromPath[str]) -> list[str]:
-        """Return none for an unknown category."""
+        """Return the tags of a category, or an empty list if the category is unknown."""
         return list(TAGS.get(category, ()))
 
     @get(
         "/{event_id:str}",
         middleware=[cacheable],
         responses=documented(404, 503),
-        summary="An event",
+        summary="Get an event",
+        operation_id="getEvent",
     )
     async def get_event(
         self,
         event_id: FromPath[str],
         visitor: Visitor,
         events: NamedDependency[EventUseCases],
-        media: NamedDependency[MediaAddress],
+        media: NamedDependency[MediaUrl],
     ) -> EventView:
-        """Return an event; drafts exist for their creator and collaborators only."""
-        asked_at = utc_now()
+        """Return an event. Drafts are visible only to their creator and collaborators."""
+        requested_at = utc_now()
         event = await events.get(visitor, event_id)
-        share_event(event, asked_at)
+        cache_event_response(event, requested_at)
         view = schemas.view(event, media.url)
         if visitor and visitor.user_id == event.creator_id and event.invited_ids:
             return msgspec.structs.replace(view, invited_ids=list(event.invited_ids))
@@ -130,7 +144,8 @@ class EventController(Controller):
         "/{event_id:str}",
         security=BEARER,
         responses=documented(400, 401, 403, 503),
-        summary="Change an event",
+        summary="Update an event",
+        operation_id="updateEvent",
     )
     async def update(
         self,
@@ -139,8 +154,11 @@ class EventController(Controller):
         caller: Caller,
         events: NamedDependency[EventUseCases],
     ) -> Confirmation:
-        """Replace it; absent title, description, location and collaborators stay."""
-        await events.update(caller, event_id, schemas.draft(data))
+        """Replace an event.
+
+        An omitted title, description, location or collaborator list is kept.
+        """
+        await events.update(caller, event_id, schemas.event_values(data))
         return Confirmation("Event updated successfully")
 
     @delete(
@@ -149,6 +167,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 409, 503),
         summary="Cancel, archive or delete an event",
+        operation_id="deleteEvent",
     )
     async def remove(
         self,
@@ -166,8 +185,10 @@ class EventController(Controller):
             raise InvalidError(
                 f"ifStatus: expected one of {', '.join(Status.__members__)}", field="ifStatus"
             )
-        done = await events.delete(caller, event_id, None if expected is None else Status[expected])
-        return Confirmation(f"Event {done} successfully")
+        outcome = await events.delete(
+            caller, event_id, None if expected is None else Status[expected]
+        )
+        return Confirmation(f"Event {outcome} successfully")
 
     @post(
         "/{event_id:str}/poster",
@@ -175,7 +196,8 @@ class EventController(Controller):
         security=BEARER,
         request_max_body_size=FORM_BYTES,
         opt=POSTER_LIMIT,
-        summary="Set the poster",
+        summary="Upload a poster",
+        operation_id="uploadPoster",
         responses=documented(400, 401, 403, 404, 413, 503),
     )
     async def set_poster(
@@ -185,7 +207,7 @@ class EventController(Controller):
         events: NamedDependency[EventUseCases],
         data: MultipartBody[PosterForm],
     ) -> Confirmation:
-        """Store the form's ``poster``."""
+        """Replace the event's poster with the image in the `poster` form field."""
         content = await data.poster.read()
         if not content:
             raise InvalidError("poster: expected a picture in the form field", field="poster")
@@ -197,11 +219,12 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Remove the poster",
+        summary="Delete a poster",
+        operation_id="deletePoster",
     )
     async def remove_poster(
         self, event_id: FromPath[str], caller: Caller, events: NamedDependency[EventUseCases]
     ) -> Confirmation:
-        """Go back to the default poster."""
+        """Delete the event's poster. The event then shows the default poster."""
         await events.set_poster(caller, event_id, None)
         return Confirmation("Poster deleted successfully")

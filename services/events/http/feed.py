@@ -1,4 +1,4 @@
-"""The feed on the wire: its pages with their reasons, and what it leaves out."""
+"""Routes for the personalized feed and for muting organizations and tags."""
 
 from litestar import Controller, get, put
 from litestar.di import NamedDependency
@@ -8,7 +8,7 @@ from services.events.application.feed import FeedPage, FeedUseCases, Item
 from services.events.domain.feed import Muted, Reason
 from services.events.domain.search import criteria
 from services.events.http import schemas
-from services.events.http.controllers import DEFAULT_LIMIT, MediaAddress
+from services.events.http.controllers import DEFAULT_LIMIT, MediaUrl
 from services.events.http.schemas import (
     FeedEvent,
     FeedView,
@@ -25,31 +25,37 @@ MAX_PAGE_SIZE = 20
 
 
 class FeedController(Controller):
-    """Nights for whoever asks."""
+    """The caller's personalized event feed."""
 
     path = "/feed"
     tags = ("feed",)
 
-    @get("/", security=BEARER, responses=documented(400, 401, 403, 404, 503), summary="One's feed")
+    @get(
+        "/",
+        security=BEARER,
+        responses=documented(400, 401, 403, 404, 503),
+        summary="Get your feed",
+        operation_id="getFeed",
+    )
     async def page(
         self,
         caller: Caller,
         feed: NamedDependency[FeedUseCases],
-        media: NamedDependency[MediaAddress],
+        media: NamedDependency[MediaUrl],
         limit: FromQuery[str | None] = None,
         cursor: FromQuery[str | None] = None,
         near: FromQuery[str | None] = None,
     ) -> FeedView:
-        """Return nights to come, the likeliest to please first, each with its reasons.
+        """Return recommended upcoming events, best match first, each with up to three reasons.
 
-        `cursor` is the `nextCursor` of the page before, with the same `near`: all pages are of one
-        feed, which is kept for an hour.
+        To get the next page, pass `nextCursor` as `cursor` with the same `near`. The order is
+        stable across pages. Cursors expire one hour after the feed was built.
         """
-        asked = paging.window(limit, None, default=DEFAULT_LIMIT, maximum=MAX_PAGE_SIZE).limit
-        page = await feed.page(caller, asked, here=criteria.near(near), cursor=cursor or None)
+        page_size = paging.window(limit, None, default=DEFAULT_LIMIT, maximum=MAX_PAGE_SIZE).limit
+        page = await feed.page(caller, page_size, origin=criteria.near(near), cursor=cursor or None)
         return FeedView(
             items=[_event(item, page, media.url) for item in page.items],
-            limit=asked,
+            limit=page_size,
             has_more=page.cursor is not None,
             next_cursor=page.cursor,
         )
@@ -58,22 +64,24 @@ class FeedController(Controller):
         "/muted",
         security=BEARER,
         responses=documented(401, 403, 503),
-        summary="What one's feed leaves out",
+        summary="List muted organizations and tags",
+        operation_id="getFeedMutes",
     )
     async def muted(self, caller: Caller, feed: NamedDependency[FeedUseCases]) -> MutedView:
-        """Return organizations and tags."""
+        """Return the organizations and tags that are excluded from your feed."""
         return _muted(await feed.muted(caller))
 
     @put(
         "/muted",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Leave organizations and tags out of one's feed",
+        summary="Mute organizations and tags",
+        operation_id="setFeedMutes",
     )
     async def mute(
         self, data: JSONBody[MutedInput], caller: Caller, feed: NamedDependency[FeedUseCases]
     ) -> MutedView:
-        """Replace what was left out before."""
+        """Replace the lists of organizations and tags that are excluded from your feed."""
         return _muted(await feed.mute(caller, data.organizations, data.tags))
 
 
@@ -84,11 +92,13 @@ def _muted(muted: Muted) -> MutedView:
 def _event(item: Item, page: FeedPage, media: str) -> FeedEvent:
     event = schemas.view(item.event, media)
     fields = {name: getattr(event, name) for name in event.__struct_fields__}
-    return FeedEvent(**fields, reasons=[_reason(one, page) for one in item.reasons])
+    return FeedEvent(**fields, reasons=[_reason(reason, page) for reason in item.reasons])
 
 
 def _reason(reason: Reason, page: FeedPage) -> ReasonView:
-    users = [NamedView(user_id=one, name=page.profiles[one].name) for one in reason.user_ids]
+    users = [
+        NamedView(user_id=user_id, name=page.profiles[user_id].name) for user_id in reason.user_ids
+    ]
     return ReasonView(
         code=reason.code.value,
         users=users or None,

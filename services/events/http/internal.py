@@ -1,4 +1,4 @@
-"""What other services ask of events."""
+"""Internal route through which other services read an event."""
 
 from typing import Any
 
@@ -6,20 +6,26 @@ from litestar import Request, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
-from services.contracts import new_event
+from services.contracts import event_lookup
 from services.contracts.messages import EventCreated
 from services.events.application.events import EventUseCases
 from services.kit.http.app import BEARER, Caller
 from services.kit.http.personal_data import check_service
 
 
-@get(new_event.PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
-async def details_of(
+@get(
+    event_lookup.PATH.replace("}", ":str}"),
+    include_in_schema=False,
+    security=BEARER,
+    summary="Get event details",
+    operation_id="getEventDetails",
+)
+async def get_event_details(
     request: Request[Any, Any, Any],
     event_id: FromPath[str],
     caller: Caller,
     events: NamedDependency[EventUseCases],
 ) -> EventCreated:
-    """Return an event, perhaps a draft, to a service."""
+    """Return any event, including a draft. Only other services may call this route."""
     check_service(request, caller)
     return await events.details(event_id)

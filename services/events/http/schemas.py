@@ -1,4 +1,4 @@
-"""Events on the wire: what clients send and what they read."""
+"""Request and response schemas of the events API, and their conversion to domain objects."""
 
 import functools
 import json
@@ -11,65 +11,73 @@ from msgspec import Meta
 
 from services.contracts import nights, texts
 from services.contracts.errors import InvalidError
-from services.contracts.pictures import address_now
+from services.contracts.pictures import current_picture_url
 from services.events.domain import event as domain
 from services.events.domain import times
-from services.events.domain.event import Draft, Event, Location, Status
+from services.events.domain.event import Event, EventValues, Location, Status
 from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text, local_text, parse_local
 from services.kit.runtime.time_zones import zone_at, zone_of
 
-# Some 2 kB each with its event, 30 at most.
-KEPT_VIEWS = 512
+# Size of the LRU cache of event views. An entry takes about 2 kB, and at most 30 kB.
+VIEW_CACHE_SIZE = 512
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 
 
 class EventInput(Input, frozen=True, kw_only=True):
-    """An event as its author gives it; a draft may lack anything but its status."""
+    """The fields of an event to create or update. A draft may be incomplete."""
 
-    status: Annotated[str, about("DRAFT or PUBLISHED; later CANCELLED.", "DRAFT")]
+    status: Annotated[str, about("DRAFT or PUBLISHED. An update may also set CANCELLED.", "DRAFT")]
     creator_id: Annotated[
-        str | None, about("Your own id; of no effect on an event that is there.", EXAMPLE_ID)
+        str | None, about("Your user ID. Required on creation and ignored on update.", EXAMPLE_ID)
     ] = None
     title: Annotated[
         str | None,
-        about(f"From {domain.MIN_TITLE} to {domain.MAX_TITLE} characters.", "Mezzanotte in Piazza"),
+        about(
+            f"Event title, {domain.MIN_TITLE} to {domain.MAX_TITLE} characters.",
+            "Mezzanotte in Piazza",
+        ),
     ] = None
     description: Annotated[
         str | None,
-        about(f"At most {domain.MAX_DESCRIPTION} characters.", "Musica dal vivo fino all'alba"),
+        about(
+            f"Event description, at most {domain.MAX_DESCRIPTION} characters.",
+            "Musica dal vivo fino all'alba",
+        ),
     ] = None
-    tags: Annotated[list[str] | None, about("Some of `GET /tags`.", ["Party", "Club"])] = None
+    tags: Annotated[list[str] | None, about("Tag names from `GET /tags`.", ["Party", "Club"])] = (
+        None
+    )
     location: Annotated[
         Location | None,
         about(
-            "The place; coordinates in degrees, both or none.",
+            "The venue. `lat` and `lon` are in degrees and must be given together.",
             {"name": "Teatro Verdi", "city": "Cesena", "lat": 44.14, "lon": 12.24},
         ),
     ] = None
     clear: Annotated[
         tuple[Literal["title", "description", "location"], ...],
         about(
-            "What an update takes away: without a value it keeps the one that is there. Only a "
-            "draft can do without title and location.",
+            "Fields to remove in an update, since omitting them keeps their values. The title and "
+            "location can only be removed from a draft.",
             ["description"],
         ),
     ] = ()
     date: Annotated[
-        str | None, about("When it begins, in UTC, without a zone.", "2030-06-01T20:00:00")
+        str | None, about("Start time in UTC, without an offset.", "2030-06-01T20:00:00")
     ] = None
     end_date: Annotated[
         str | msgspec.UnsetType | None,
         about(
-            "As `date`. Without one a night ends in its morning; an update without one keeps the "
-            "length, null takes it away.",
+            "End time in UTC, without an offset. Defaults to 06:00 local time, at least four hours "
+            "after the start. In an update, omit it to keep the duration or set null to remove it.",
             "2030-06-02T03:00:00",
         ),
     ] = msgspec.UNSET
     time_zone: Annotated[
         str | None,
-        about("That of the place, an IANA name; by default as its coordinates say.", "Europe/Rome"),
+        about("IANA time zone of the venue. Derived from the location by default.", "Europe/Rome"),
     ] = None
     collaborator_ids: Annotated[
         list[str] | None,
@@ -82,12 +90,11 @@ class EventInput(Input, frozen=True, kw_only=True):
 
 
 class EventView(View, frozen=True, kw_only=True):
-    """An event as everybody reads it; ``ongoing`` is there, and true, while it is on.
+    """An event. `ongoing` is present and true only while the event is in progress.
 
-    ``nightOf`` is the day, at its place, on which its night began: until six in the morning, that
-    of the day before.
+    `nightOf` is the local date of the event. A start before 06:00 counts as the previous day.
 
-    Only the creator receives ``invitedIds``, and only when reading a single event.
+    Only the creator receives `invitedIds`, and only when reading a single event.
     """
 
     event_id: str
@@ -117,7 +124,7 @@ class EventPage(PageView[EventView], frozen=True, kw_only=True):
 
 
 class FacetValue(View, frozen=True, kw_only=True):
-    """A value, how many events have it; a stretch of time with the parameters that choose it."""
+    """A facet value and its event count. Date values include the `startDate` and `endDate`."""
 
     value: str
     count: int
@@ -126,12 +133,13 @@ class FacetValue(View, frozen=True, kw_only=True):
 
 
 class SearchPage(EventPage, frozen=True, kw_only=True):
-    """A page of a search.
+    """A page of search results.
 
-    ``nextCursor`` is there while more follows; ``facets`` and ``total`` if they were asked for,
-    ``totalIsExact`` false where more match than were counted; ``didYouMean`` names parameters to
-    change (empty: leave out) where nothing was found; ``timeZone`` is the one whose days and nights
-    were meant.
+    - `nextCursor` is present if there is another page.
+    - `facets` and `total` are present if facets were requested.
+    - `totalIsExact` is false if counting stopped at the limit of 20,000.
+    - `didYouMean` suggests new parameter values if nothing matched. An empty value means "omit".
+    - `timeZone` is the zone used for `when` and the date facet.
     """
 
     next_cursor: str | None = None
@@ -143,17 +151,17 @@ class SearchPage(EventPage, frozen=True, kw_only=True):
 
 
 class NamedView(View, frozen=True, kw_only=True):
-    """A user by name."""
+    """A user's ID and display name."""
 
     user_id: str
     name: str
 
 
 class ReasonView(View, frozen=True, kw_only=True):
-    """Why a night is in a feed, and what that is about.
+    """A reason why an event is recommended in the feed.
 
-    ``code`` is FOLLOWED_ORGANIZATION or FRIENDS_GOING, with users; LIKED_TAGS, with tags; NEAR,
-    with whole kilometres; or POPULAR.
+    `code` is FOLLOWED_ORGANIZATION or FRIENDS_GOING (with `users`), LIKED_TAGS (with `tags`), NEAR
+    (with `kilometres`) or POPULAR.
     """
 
     code: str
@@ -163,13 +171,13 @@ class ReasonView(View, frozen=True, kw_only=True):
 
 
 class FeedEvent(EventView, frozen=True, kw_only=True):
-    """An event with up to three reasons, the strongest first."""
+    """An event in the feed, with up to three reasons for recommending it, strongest first."""
 
     reasons: list[ReasonView]
 
 
 class FeedView(View, frozen=True, kw_only=True):
-    """A page of a feed; ``nextCursor`` is there while more follows."""
+    """A page of the feed. `nextCursor` is present if there is another page."""
 
     items: list[FeedEvent]
     limit: int
@@ -178,48 +186,48 @@ class FeedView(View, frozen=True, kw_only=True):
 
 
 class MutedInput(Input, frozen=True):
-    """All organizations, by their ids, and tags that a feed leaves out."""
+    """The complete lists of organizations and tags to exclude from the feed."""
 
-    organizations: Annotated[list[str], about("Their ids.", [])]
-    tags: Annotated[list[str], about("Some of `GET /tags`.", ["Karaoke"])]
+    organizations: Annotated[list[str], about("IDs of the organizations to mute.", [])]
+    tags: Annotated[list[str], about("Tags to mute, from `GET /tags`.", ["Karaoke"])]
 
 
 class MutedView(View, frozen=True, kw_only=True):
-    """What a feed leaves out."""
+    """The organizations and tags that are excluded from the feed."""
 
     organizations: list[str]
     tags: list[str]
 
 
 class CalendarView(View, frozen=True):
-    """Where calendar programs read somebody's nights; keep it to yourself."""
+    """The secret subscription URL of a personal calendar."""
 
     url: str
 
 
 class CreatedView(View, frozen=True, kw_only=True):
-    """A new event's id; ``error`` when its poster could not be stored (207)."""
+    """The ID of a new event. `error` is set if the poster could not be stored (status 207)."""
 
     event_id: str
     error: str | None = None
 
 
 class TagCategory(View, frozen=True):
-    """A category and its tags, in the order to show them."""
+    """A tag category and its tags, in display order."""
 
     category: str
     tags: list[str]
 
 
-def draft(event_input: EventInput) -> Draft:
-    """Return the checked values; an unknown status is a draft.
+def event_values(event_input: EventInput) -> EventValues:
+    """Validate and convert an event request body. An unknown status is treated as DRAFT.
 
     Raises:
-        InvalidError: names the field.
+        InvalidError: a field is invalid.
     """
     known = {status.value: status for status in Status}
     place = domain.location(event_input.location)
-    return Draft(
+    return EventValues(
         status=known.get(event_input.status.strip().upper(), Status.DRAFT),
         title=domain.title(event_input.title),
         description=domain.description(event_input.description),
@@ -230,7 +238,7 @@ def draft(event_input: EventInput) -> Draft:
         end_date=None
         if event_input.end_date is msgspec.UNSET
         else _date("endDate", event_input.end_date),
-        keeps_length=event_input.end_date is msgspec.UNSET,
+        keeps_duration=event_input.end_date is msgspec.UNSET,
         time_zone=texts.time_zone(event_input.time_zone),
         collaborator_ids=domain.collaborators(event_input.collaborator_ids),
         cleared=frozenset(event_input.clear),
@@ -256,12 +264,12 @@ def _date(field: str, text: str | None) -> datetime | None:
     return moment
 
 
-@functools.lru_cache(maxsize=KEPT_VIEWS)
+@functools.lru_cache(maxsize=VIEW_CACHE_SIZE)
 def view(event: Event, media: str) -> EventView:
-    """Return an event for the wire; ``media`` is the public address of pictures.
+    """Convert an event to its API representation. `media` is the public base URL of posters.
 
-    Views are kept by all that the event says, so none is ever old: different pages show much the
-    same events, and building twenty views was a sixth of what a page costs the service.
+    The cache key is the whole immutable event, so cached views are never stale. Without the cache,
+    building views took a sixth of the CPU time of a result page.
     """
     return EventView(
         event_id=event.id,
@@ -287,7 +295,7 @@ def view(event: Event, media: str) -> EventView:
 def _poster_url(event: Event, media: str) -> str:
     if event.poster is None:
         return f"{media}/events/default.jpg"
-    url = address_now(media, event.poster)
+    url = current_picture_url(media, event.poster)
     if event.status is Status.DRAFT and event.preview_token:
         return f"{url}?preview={event.preview_token}"
     return url
@@ -311,12 +319,12 @@ EVENT_EXAMPLE = json.dumps(
 
 
 class EventForm(Input, frozen=True):
-    """Multipart form: ``event`` is JSON text, ``poster`` a picture."""
+    """A multipart form with the event as JSON and its poster image."""
 
     event: Annotated[
         str,
         Meta(
-            description="The event as JSON text: a part without a file name.",
+            description="The event as JSON. Send it as a text field, not as a file.",
             examples=[EVENT_EXAMPLE],
             extra_json_schema={
                 "contentMediaType": "application/json",
@@ -325,11 +333,11 @@ class EventForm(Input, frozen=True):
         ),
     ]
     poster: Annotated[
-        UploadFile | None, Meta(description=f"{POSTER} Needed unless the event is a draft.")
+        UploadFile | None, Meta(description=f"{POSTER} Required unless the event is a draft.")
     ] = None
 
 
 class PosterForm(Input, frozen=True):
-    """Multipart form with a picture."""
+    """A multipart form with a poster image."""
 
     poster: Annotated[UploadFile, Meta(description=POSTER)]

@@ -1,1 +1,1 @@
-"""Events and the replica of organizations in MongoDB."""
+"""MongoDB repositories of the events service."""

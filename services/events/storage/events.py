@@ -1,4 +1,4 @@
-"""The stored events: by id, by search, and as time changes them."""
+"""The MongoDB repository of events, including search."""
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
@@ -7,59 +7,56 @@ from typing import Any
 import pymongo
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
-from services.events.application.ports import KeyedRequest, TicketType
+from services.events.application.models import KeyedRequest, TicketType
 from services.events.domain.event import Event, Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.storage import documents
 from services.events.storage.search import filters, places, price_bins, term_index, term_pairs
 from services.events.storage.search.buckets import PAIRS_INDEX, TERMS_INDEX
+from services.events.storage.search.executor import Search
 from services.events.storage.search.facets import FacetCounter
-from services.events.storage.search.index_scan import DERIVED
+from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.events.storage.search.maintenance import IndexMaintenance
-from services.events.storage.search.pages import Search
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
-from services.kit.http.paging import Page, Window, cut
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
 
 COLLECTION = "events"
-# Copies of the profiles of all users; events need those of organizations.
-PROFILES = "organizations"
+# Replicas of user data, updated from broker messages.
+PROFILES = "profiles"
+PRIVACY_SETTINGS = "privacySettings"
 SEARCH_SECONDS = 3.0
-# So many events tell which time zone a search is about.
-JUDGED_BY = 200
-ZONED: Document = {"timeZone": {"$gt": ""}}
-
-
-def _index(name: str, *keys: str) -> IndexModel:
-    return IndexModel([(key, ASCENDING) for key in keys], name=name)
+# Number of search results sampled to find their most common time zone.
+ZONE_SAMPLE_SIZE = 200
+HAS_TIME_ZONE: Document = {"timeZone": {"$gt": ""}}
 
 
 INDEXES: Indexes = {
     COLLECTION: [
-        _index("dated", "status", "date", "_id"),
-        _index("made", "status", "createdAt", "_id"),
-        _index("voted", "status", "popularity", "_id", "date"),
-        _index("titled", "status", "titleKey", "_id"),
-        _index("priced", "status", "leastPrice", "_id"),
-        _index("owned", "organizations", "status", "date", "_id"),
-        _index("tagged", "tags", "status", "date", "_id"),
-        _index("placed", "cityKey", "status", "date", "_id"),
-        _index(TERMS_INDEX, "terms", "date", "_id"),
-        _index(PAIRS_INDEX, term_pairs.FIELD, "date", "_id"),
-        _index("creator", "creatorId", "status"),
-        _index("collaborators", "collaboratorIds"),
+        IndexModel(["status", "date", "_id"]),
+        IndexModel(["status", "createdAt", "_id"]),
+        IndexModel(["status", "popularity", "_id", "date"]),
+        IndexModel(["status", "titleKey", "_id"]),
+        IndexModel(["status", "leastPrice", "_id"]),
+        IndexModel(["organizations", "status", "date", "_id"]),
+        IndexModel(["tags", "status", "date", "_id"]),
+        IndexModel(["cityKey", "status", "date", "_id"]),
+        IndexModel(["terms", "date", "_id"], name=TERMS_INDEX),
+        IndexModel([term_pairs.FIELD, "date", "_id"], name=PAIRS_INDEX),
+        IndexModel(["creatorId", "status"]),
+        IndexModel("collaboratorIds"),
         IndexModel(["invitedIds", "createdAt"]),
-        # For a narrow range in a bin that is full of other prices.
-        _index("prices", "prices.price"),
-        _index("binned", "priceBins", "status", "date", "_id"),
-        _index("ticket_types", "prices.id"),
-        _index("at", "spot", "status", "date", "_id"),
-        IndexModel("request.key", name="requested", unique=True, sparse=True),
+        # This index serves narrow price ranges, for which `priceBins` matches too many events.
+        IndexModel("prices.price"),
+        IndexModel(["priceBins", "status", "date", "_id"]),
+        IndexModel("prices.id"),
+        IndexModel(["placeId", "status", "date", "_id"]),
+        IndexModel("request.key", unique=True, sparse=True),
     ],
     **term_index.INDEXES,
     **places.INDEXES,
@@ -67,7 +64,7 @@ INDEXES: Indexes = {
 
 
 class MongoEvents:
-    """Events in one collection, and the words that they are found by in another."""
+    """Stores and searches events, and keeps the search collections in sync with them."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
@@ -78,24 +75,28 @@ class MongoEvents:
             database, self._rows, self._term_index, self._places
         )
         self.jobs = {
-            "keeper": self.index_maintenance.run,
-            "changes of words": self._term_index.lookups.changes.run,
+            "search maintenance": self.index_maintenance.run,
+            "searchWords change stream": self._term_index.lookups.changes.run,
         }
 
     async def get(self, event_id: str) -> Event | None:
-        """Return an event, ``None`` where there is none."""
-        row = await self._rows.find_one({"_id": event_id}, DERIVED, session=mongo.session())
+        """Return an event, or None if it does not exist."""
+        row = await self._rows.find_one(
+            {"_id": event_id}, EVENT_PROJECTION, session=mongo.session()
+        )
         return None if row is None else documents.event(row)
 
     async def get_many(self, event_ids: Sequence[str]) -> Mapping[str, Event]:
-        """Return the events that are still there, by id."""
+        """Return events by ID, omitting unknown IDs."""
         if not event_ids:
             return {}
-        rows = self._rows.find({"_id": {"$in": list(event_ids)}}, DERIVED).limit(len(event_ids))
+        rows = self._rows.find({"_id": {"$in": list(event_ids)}}, EVENT_PROJECTION).limit(
+            len(event_ids)
+        )
         return {row["_id"]: documents.event(row) async for row in rows}
 
     async def by_request_key(self, key: str) -> tuple[Event, str] | None:
-        """Return the event that was created with a key, and that request's fingerprint."""
+        """Return the event created with an idempotency key, and the hash of that request."""
         row = await self._rows.find_one({"request.key": key}, session=mongo.session())
         return None if row is None else (documents.event(row), row["request"]["fingerprint"])
 
@@ -110,13 +111,13 @@ class MongoEvents:
         await mongo.insert(self._rows, [row])
 
     async def save(self, event: Event) -> None:
-        """Store an event's new version; prices and popularity are not its own."""
+        """Update a stored event, leaving its prices and popularity unchanged."""
         changed = {**documents.document(event), "changedAt": utc_now()}
         await self.index_maintenance.index([changed])
         await self._rows.update_one({"_id": event.id}, {"$set": changed}, session=mongo.session())
 
     async def remove(self, event_id: str) -> None:
-        """Forget an event."""
+        """Delete an event."""
         await self._rows.delete_one({"_id": event_id}, session=mongo.session())
 
     async def mark_ordered(self, event_id: str) -> None:
@@ -126,100 +127,109 @@ class MongoEvents:
 
     async def newest(self, limit: int) -> Page[Event]:
         """Return published events, newest first."""
-        rows = self._rows.find({"status": "PUBLISHED"}, DERIVED).sort("createdAt", DESCENDING)
-        found = await rows.limit(limit + 1).to_list()
-        return cut([documents.event(row) for row in found], Window(limit, 0))
+        rows = self._rows.find({"status": "PUBLISHED"}, EVENT_PROJECTION).sort(
+            "createdAt", DESCENDING
+        )
+        fetched = await rows.limit(limit + 1).to_list()
+        return page_from_lookahead([documents.event(row) for row in fetched], Window(limit, 0))
 
     async def search(
-        self, criteria: Criteria, asked: Window, now: datetime, position: bytes | None = None
+        self, criteria: Criteria, window: Window, now: datetime, position: bytes | None = None
     ) -> Page[Event]:
-        """Return a page of a search; ``position`` is that of the page before."""
+        """Return a page of search results, continuing from the previous page's `position`."""
         with pymongo.timeout(SEARCH_SECONDS):
-            return await self._search(criteria, now).page(asked, position)
+            return await self._search(criteria, now).page(window, position)
 
     async def facets(
         self, criteria: Criteria, names: Sequence[str], now: datetime, zone: str | None = None
     ) -> Facets:
-        """Return how many events a search finds, and how many narrower ones would.
+        """Return the total and the facet counts of a search.
 
-        Days are those of a time zone, ``None`` for UTC.
+        The date facet uses the days of time zone `zone`, or of UTC if `zone` is None.
         """
         with pymongo.timeout(SEARCH_SECONDS):
             search = self._search(criteria, now)
             return await FacetCounter(self._rows, search, criteria, now, zone).count(names)
 
-    async def usual_zone(self, criteria: Criteria, now: datetime) -> str | None:
-        """Return the time zone of most of what a search finds, judged by a part of it."""
+    async def most_common_zone(self, criteria: Criteria, now: datetime) -> str | None:
+        """Return the most common time zone in a sample of the search results."""
         with pymongo.timeout(SEARCH_SECONDS):
-            query = filters.every([await self._search(criteria, now).query(), ZONED])
+            query = filters.all_of([await self._search(criteria, now).query(), HAS_TIME_ZONE])
             count: Document = {"$group": {"_id": "$timeZone", "count": {"$sum": 1}}}
-            most: list[Document] = [{"$sort": {"count": -1, "_id": 1}}, {"$limit": 1}]
-            stages: list[Document] = [{"$match": query}, {"$limit": JUDGED_BY}, count, *most]
-            found = await (await self._rows.aggregate(stages)).to_list()
-            return str(found[0]["_id"]) if found else None
+            most_frequent: list[Document] = [{"$sort": {"count": -1, "_id": 1}}, {"$limit": 1}]
+            stages: list[Document] = [
+                {"$match": query},
+                {"$limit": ZONE_SAMPLE_SIZE},
+                count,
+                *most_frequent,
+            ]
+            rows = await (await self._rows.aggregate(stages)).to_list()
+            return str(rows[0]["_id"]) if rows else None
 
     async def cities(self, keys: Sequence[str], drafts_of: str | None) -> set[str]:
-        """Return which folded names are those of cities of public events, or somebody's drafts."""
+        """Return the city keys that occur in public events or in drafts of user `drafts_of`."""
         own = [{"organizations": drafts_of}] if drafts_of else []
         query = {"cityKey": {"$in": list(keys)}, "$or": [filters.NO_DRAFT, *own]}
         with pymongo.timeout(SEARCH_SECONDS):
             return set(await self._rows.distinct("cityKey", query))
 
-    async def finds_any(self, criteria: Criteria, now: datetime) -> bool:
-        """Tell whether a search finds anything."""
+    async def has_results(self, criteria: Criteria, now: datetime) -> bool:
+        """Return whether a search has at least one result."""
         with pymongo.timeout(SEARCH_SECONDS):
-            return await self._search(criteria, now).finds_any()
+            return await self._search(criteria, now).has_results()
 
     def _search(self, criteria: Criteria, now: datetime) -> Search:
         return Search(self._rows, self._term_index, self._places, criteria, now)
 
-    async def past(self, now: datetime, limit: int) -> Sequence[str]:
-        """Return ids of published events that are over, oldest first."""
+    async def due_for_completion(self, now: datetime, limit: int) -> Sequence[str]:
+        """Return the IDs of published events that are due for completion, oldest first."""
         query = filters.due_for_completion(now)
         rows = self._rows.find(query, {"_id": 1}).sort("date", ASCENDING).limit(limit)
         return [row["_id"] async for row in rows]
 
-    async def move(self, event_id: str, old: Status, new: Status) -> Event | None:
-        """Change a status if it is still the old one, and return the event then."""
+    async def change_status(self, event_id: str, old: Status, new: Status) -> Event | None:
+        """Change an event's status from `old` to `new`. Return the event, or None if no match."""
         row = await self._rows.find_one_and_update(
             {"_id": event_id, "status": old.value},
             {"$set": {"status": new.value, "changedAt": utc_now()}, "$inc": {"version": 1}},
-            DERIVED,
+            EVENT_PROJECTION,
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
         return None if row is None else documents.event(row)
 
     async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
-        """Keep the price of a ticket type, unless a newer one is known or it was deleted."""
-        found = await self._ticket_types.put(ticket_type_id, ticket_type, version)
-        if found is None:
+        """Store a ticket type's price, unless the type was deleted or has a newer version."""
+        stored = await self._ticket_types.put(ticket_type_id, ticket_type, version)
+        if stored is None:
             return
-        query = {"prices.id": ticket_type_id} if found.event_id is None else {"_id": found.event_id}
-        others = _without(ticket_type_id)
+        query = (
+            {"prices.id": ticket_type_id} if stored.event_id is None else {"_id": stored.event_id}
+        )
+        others = _prices_without(ticket_type_id)
         entry: Document = {"id": ticket_type_id, "price": price_bins.UNAVAILABLE}
-        if found.is_available is not False:
-            entry |= {"amount": found.price, "currency": found.currency or "USD"}
+        if stored.is_available is not False:
+            entry |= {"amount": stored.price, "currency": stored.currency or "USD"}
         prices = {"$concatArrays": [others, [price_bins.converted(entry)]]}
         await self._rows.update_one(query, price_bins.update(prices), session=mongo.session())
 
     async def drop_price(self, ticket_type_id: str) -> None:
-        """Forget a ticket type for good; an event without any is free again."""
+        """Remove a deleted ticket type's price. An event without ticket types counts as free."""
         await self._ticket_types.delete(ticket_type_id)
         await self._rows.update_one(
             {"prices.id": ticket_type_id},
-            price_bins.update(_without(ticket_type_id)),
+            price_bins.update(_prices_without(ticket_type_id)),
             session=mongo.session(),
         )
 
     async def popularities(self, event_ids: Sequence[str]) -> Mapping[str, float]:
-        """Return the popularity of the events that are there, by id."""
+        """Return popularity scores by event ID, omitting unknown IDs."""
         query = {"_id": {"$in": list(event_ids)}}
         rows = self._rows.find(query, {"popularity": 1}, session=mongo.session())
         return {row["_id"]: float(row["popularity"]) async for row in rows.limit(len(event_ids))}
 
     async def set_popularities(self, popularities: Mapping[str, float]) -> None:
-        """Keep the popularity of events, by id."""
+        """Store popularity scores, given by event ID."""
         updates = [
             UpdateOne({"_id": event_id}, {"$set": {"popularity": popularity}})
             for event_id, popularity in popularities.items()
@@ -228,6 +238,6 @@ class MongoEvents:
             await self._rows.bulk_write(updates, session=mongo.session())
 
 
-def _without(ticket_type_id: str) -> Any:
-    differs = {"$ne": ["$$one.id", ticket_type_id]}
-    return {"$filter": {"input": "$prices", "as": "one", "cond": differs}}
+def _prices_without(ticket_type_id: str) -> Any:
+    differs = {"$ne": ["$$entry.id", ticket_type_id]}
+    return {"$filter": {"input": "$prices", "as": "entry", "cond": differs}}

@@ -1,14 +1,14 @@
-"""Events by the user who created them or collaborates on them."""
+"""Queries and updates events by creator, collaborator or invitee."""
 
 from collections.abc import AsyncIterator, Sequence
 from datetime import datetime
 
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 from services.events.domain.event import Event
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
-from services.events.storage.search.index_scan import DERIVED
-from services.kit.http.paging import Page, Window, cut
+from services.events.storage.search.index_scan import EVENT_PROJECTION
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -17,13 +17,13 @@ MAX_ENDED = 100
 
 
 class MongoUserEvents:
-    """Queries and updates of events by user."""
+    """MongoDB queries for the events that a user created, collaborates on or is invited to."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
 
     async def open_ids(self, user_id: str, now: datetime) -> Sequence[str]:
-        """Return the ids of somebody's drafts, and of their public events that have not ended."""
+        """Return the IDs of a user's drafts and of their public events that have not ended."""
         public = {"status": {"$in": ["PUBLISHED", "COMPLETED"]}, "endsAt": {"$gt": now}}
         query = {"creatorId": user_id, "$or": [{"status": "DRAFT"}, public]}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session())
@@ -32,11 +32,11 @@ class MongoUserEvents:
     async def ended_between(
         self, user_id: str, since: datetime, until: datetime
     ) -> Sequence[Event]:
-        """Return somebody's public events that ended in a span of time, at most `MAX_ENDED`."""
+        """Return up to `MAX_ENDED` of a user's public events that ended in a time range."""
         public = {"$in": ["PUBLISHED", "COMPLETED"]}
         span = {"$gt": since, "$lte": until}
         query = {"creatorId": user_id, "status": public, "endsAt": span}
-        rows = self._rows.find(query, DERIVED, session=mongo.session()).limit(MAX_ENDED)
+        rows = self._rows.find(query, EVENT_PROJECTION, session=mongo.session()).limit(MAX_ENDED)
         return [documents.event(row) async for row in rows]
 
     async def invitations(
@@ -48,21 +48,21 @@ class MongoUserEvents:
             "creatorId": {"$nin": list(excluded_creators)},
             "status": {"$in": ["DRAFT", "PUBLISHED"]},
         }
-        rows = self._rows.find(query, DERIVED).sort("createdAt", -1)
+        rows = self._rows.find(query, EVENT_PROJECTION).sort("createdAt", -1)
         rows = rows.skip(window.offset).limit(window.limit + 1)
-        return cut([documents.event(row) async for row in rows], window)
+        return page_from_lookahead([documents.event(row) async for row in rows], window)
 
     async def clear_creator(self, user_id: str) -> int:
-        """Take somebody's name off the events they made and return how many there were."""
+        """Anonymize the creator of a user's events and return the number of updated events."""
         return await mongo.update_within_budget(
             self._rows,
             {"creatorId": user_id},
-            {"$set": {"creatorId": NOBODY}, "$pull": {"organizations": user_id}},
+            {"$set": {"creatorId": DELETED_USER_ID}, "$pull": {"organizations": user_id}},
             write_budget.LARGE_ROW,
         )
 
     async def remove_collaborator(self, user_id: str) -> int:
-        """Drop somebody from the events they collaborate on and return how many there were."""
+        """Remove a user as collaborator or invitee and return the number of updated events."""
         return await mongo.update_within_budget(
             self._rows,
             {"$or": [{"collaboratorIds": user_id}, {"invitedIds": user_id}]},
@@ -71,11 +71,11 @@ class MongoUserEvents:
         )
 
     def created_by(self, user_id: str) -> AsyncIterator[Event]:
-        """Return every event that somebody made."""
+        """Return every event that a user created."""
         return self._each({"creatorId": user_id})
 
     def collaborated_by(self, user_id: str) -> AsyncIterator[Event]:
-        """Return every event that somebody collaborates on."""
+        """Return every event that a user collaborates on."""
         return self._each({"collaboratorIds": user_id})
 
     def inviting(self, user_id: str) -> AsyncIterator[Event]:
@@ -83,5 +83,5 @@ class MongoUserEvents:
         return self._each({"invitedIds": user_id})
 
     async def _each(self, query: dict[str, str]) -> AsyncIterator[Event]:
-        async for row in self._rows.find(query, DERIVED).sort("_id"):
+        async for row in self._rows.find(query, EVENT_PROJECTION).sort("_id"):
             yield documents.event(row)

@@ -13,39 +13,41 @@ from services.events.domain.search.scoring import Query, idf_weight
 LETTERS = st.text(alphabet="abcdeor", min_size=1, max_size=9)
 
 
-def slow_distance(one: str, other: str) -> int:
-    """The textbook's table, whole."""
-    table = [[0] * (len(other) + 1) for _ in range(len(one) + 1)]
-    for i, j in product(range(len(one) + 1), range(len(other) + 1)):
+def slow_distance(word: str, other: str) -> int:
+    """Compute the edit distance with the full dynamic programming table, as a reference."""
+    table = [[0] * (len(other) + 1) for _ in range(len(word) + 1)]
+    for i, j in product(range(len(word) + 1), range(len(other) + 1)):
         if not i or not j:
             table[i][j] = i + j
             continue
         table[i][j] = min(
             table[i - 1][j] + 1,
             table[i][j - 1] + 1,
-            table[i - 1][j - 1] + (one[i - 1] != other[j - 1]),
+            table[i - 1][j - 1] + (word[i - 1] != other[j - 1]),
         )
-        if i > 1 and j > 1 and one[i - 1] == other[j - 2] and one[i - 2] == other[j - 1]:
+        if i > 1 and j > 1 and word[i - 1] == other[j - 2] and word[i - 2] == other[j - 1]:
             table[i][j] = min(table[i][j], table[i - 2][j - 2] + 1)
     return table[-1][-1]
 
 
 @given(LETTERS, LETTERS, st.integers(0, 2))
-def test_the_distance_is_the_textbook_s_up_to_a_bound(one: str, other: str, most: int) -> None:
-    assert matching.edit_distance(one, other, most) == min(slow_distance(one, other), most + 1)
+def test_edit_distance_matches_reference_up_to_limit(word: str, other: str, max_edits: int) -> None:
+    assert matching.edit_distance(word, other, max_edits) == min(
+        slow_distance(word, other), max_edits + 1
+    )
 
 
 @given(
     st.text(alphabet="abcdeor", min_size=1, max_size=14),
     st.text(alphabet="abcdeor", min_size=3, max_size=14),
 )
-def test_words_so_near_share_a_remainder(indexed: str, word: str) -> None:
-    most = matching.max_typos(word, unmatched=True)
-    if matching.edit_distance(word, indexed, most) <= most:
-        assert matching.deletes(indexed) & matching.deletes(word, most)
+def test_words_within_typo_distance_share_a_delete_variant(indexed: str, word: str) -> None:
+    max_edits = matching.max_typos(word, unmatched=True)
+    if matching.edit_distance(word, indexed, max_edits) <= max_edits:
+        assert matching.deletes(indexed) & matching.deletes(word, max_edits)
 
 
-def test_sharing_a_remainder_is_not_enough() -> None:
+def test_shared_delete_variant_alone_is_not_a_typo_match() -> None:
     assert matching.deletes("abcdef") & matching.deletes("abxdyf", 2)
     assert matching.typo_match_kind("carnevale", "carnevals", 1) is MatchKind.TYPO
     assert matching.deletes("tram") & matching.deletes("tari", 1) == set()
@@ -54,7 +56,7 @@ def test_sharing_a_remainder_is_not_enough() -> None:
 
 
 @given(st.text(max_size=60), st.text(min_size=1, max_size=5))
-def test_every_part_of_a_word_begins_it_or_one_of_its_endings(text: str, part: str) -> None:
+def test_every_substring_is_prefix_of_word_or_of_its_suffix(text: str, part: str) -> None:
     for word in tokenizer.tokens(text):
         if part in word:
             assert any(end.startswith(part) for end in [word, *matching.suffixes(word)])
@@ -72,21 +74,23 @@ def test_every_part_of_a_word_begins_it_or_one_of_its_endings(text: str, part: s
         ("", []),
     ],
 )
-def test_words_of_a_text(text: str, expected: list[str]) -> None:
+def test_tokens_fold_case_and_accents_and_split_at_punctuation(
+    text: str, expected: list[str]
+) -> None:
     assert tokenizer.tokens(text) == expected
 
 
 @given(st.integers(1, 200), st.data())
-def test_each_part_of_a_title_without_spaces_is_found(length: int, data: st.DataObject) -> None:
+def test_any_substring_of_cjk_title_matches_its_tokens(length: int, data: st.DataObject) -> None:
     title = "".join(chr(ord("東") + number) for number in range(length))
     start = data.draw(st.integers(0, length - 1))
     typed = title[start : data.draw(st.integers(start + 1, length))]
-    asked = tokenizer.query_tokens(typed)
-    assert set("".join(asked)) == set(typed)
-    assert all(any(one in indexed for indexed in tokenizer.tokens(title)) for one in asked)
+    query_words = tokenizer.query_tokens(typed)
+    assert set("".join(query_words)) == set(typed)
+    assert all(any(word in indexed for indexed in tokenizer.tokens(title)) for word in query_words)
 
 
-def test_signs_inside_a_word_may_be_left_out() -> None:
+def test_punctuated_words_are_also_tokenized_without_punctuation() -> None:
     assert tokenizer.compound_tokens("Rock'n'Roll al Ca' del Liscio, R&B") == ["rocknroll", "rb"]
     assert tokenizer.query_tokens("r&b alcatraz") == ["rb", "alcatraz"]
     assert tokenizer.query_tokens("hip-hop") == ["hip", "hop"]
@@ -105,23 +109,25 @@ def test_signs_inside_a_word_may_be_left_out() -> None:
         ("rock", "rick", None),
     ],
 )
-def test_kinds_of_likeness(word: str, indexed: str, expected: MatchKind | None) -> None:
+def test_match_kind_classifies_exact_inflected_prefix_and_infix(
+    word: str, indexed: str, expected: MatchKind | None
+) -> None:
     assert matching.match_kind(word, indexed) is expected
 
 
-def test_figures_are_never_mistyped() -> None:
+def test_max_typos_grows_with_length_and_is_zero_for_numbers() -> None:
     assert matching.max_typos("2026", unmatched=True) == 0
     assert [matching.max_typos("a" * n, unmatched=False) for n in (3, 4, 7, 8)] == [0, 1, 1, 2]
     assert [matching.max_typos("a" * n, unmatched=True) for n in (2, 3, 5, 6)] == [0, 1, 1, 2]
 
 
-def test_every_tag_is_known_by_its_name_and_in_other_languages() -> None:
+def test_every_tag_has_synonyms() -> None:
     assert set(synonyms.TAG_WORDS) == set(TAG_BY_NAME.values())
     assert "g:Carnival" in SYNONYMS["karneval"]
     assert "c:firenze" in SYNONYMS["florence"]
 
 
-def test_small_words_are_needed_only_where_there_are_no_others() -> None:
+def test_stop_words_are_required_only_without_other_words() -> None:
     both = synonyms.required_words(
         [("jazz", "tncg"), ("in", "tncg"), ("centro", "tncg"), ("la", "t")]
     )
@@ -129,34 +135,34 @@ def test_small_words_are_needed_only_where_there_are_no_others() -> None:
 
 
 def term(word: str, *indexed: str, fields: str = "tncg") -> QueryTerm:
-    made = QueryTerm(word, fields)
+    query_term = QueryTerm(word, fields)
     for term in indexed:
-        made.add_match(term[2:], term[0], 1)
+        query_term.add_match(term[2:], term[0], 1)
     for term in indexed:
-        made.add_typo_match(term[2:], term[0], 1)
-    return made
+        query_term.add_typo_match(term[2:], term[0], 1)
+    return query_term
 
 
 def score(query: Query, *terms: str, typos: bool = False) -> int:
-    found = query.score(terms, typos=typos)
-    assert found is not None
-    return found
+    result = query.score(terms, typos=typos)
+    assert result is not None
+    return result
 
 
 RANKED_TERMS = ["t:rock", "n:rock", "c:rock", "t:rockers", "g:Rock", "t:bedrock", "t:rick"]
 
 
-def test_the_better_kind_first_then_title_before_place_before_city() -> None:
+def test_score_ranks_by_match_kind_then_field() -> None:
     query = Query([term("rock", *RANKED_TERMS)], idf_weights=[1])
-    sound = [score(query, term, "t:other") for term in RANKED_TERMS[:-1]]
-    order = sorted(sound, reverse=True)
-    assert sound == order
+    scores = [score(query, term, "t:other") for term in RANKED_TERMS[:-1]]
+    order = sorted(scores, reverse=True)
+    assert scores == order
     assert len(set(order)) == len(order)
     assert query.score(["t:rick"], typos=False) is None
     assert score(query, "t:rick", typos=True) < order[-1]
 
 
-def test_a_rare_word_in_the_title_outweighs_a_frequent_one() -> None:
+def test_rare_title_word_scores_higher_than_frequent_one() -> None:
     terms_of_query = [
         term("notte", "t:notte", "n:notte"),
         term("mirabilia", "t:mirabilia", "n:mirabilia"),
@@ -167,7 +173,7 @@ def test_a_rare_word_in_the_title_outweighs_a_frequent_one() -> None:
     )
 
 
-def test_a_phrase_and_a_whole_title_count() -> None:
+def test_whole_title_scores_above_phrase_and_phrase_above_separate_words() -> None:
     terms_of_query = [term("notte", "t:notte"), term("bianca", "t:bianca")]
     query = Query(terms_of_query, idf_weights=[1, 1])
     phrase = score(query, "t:la", "t:notte", "t:bianca", "t:x")
@@ -176,7 +182,7 @@ def test_a_phrase_and_a_whole_title_count() -> None:
     assert whole > phrase > apart
 
 
-def test_all_needed_words_must_be_there() -> None:
+def test_score_is_none_if_required_word_is_missing() -> None:
     terms_of_query = [term("notte", "t:notte"), term("milano", "c:milano")]
     for count, typos in product(range(2), (False, True)):
         for terms in combinations(["t:notte", "c:milano"], count):

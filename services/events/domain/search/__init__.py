@@ -1,1 +1,1 @@
-"""What a search asks for, and how well events answer it; no I/O."""
+"""Search logic without I/O: parameter parsing, tokenization, matching and scoring."""

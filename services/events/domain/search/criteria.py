@@ -1,4 +1,4 @@
-"""What a search asks for, read from the query the way the contract says."""
+"""Search criteria and the parsers for the search endpoint's query parameters."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -11,49 +11,48 @@ from typing import Final
 from services.contracts.errors import InvalidError
 from services.events.domain import event
 from services.events.domain.event import Status
-from services.events.domain.search import lists, tokenizer
-from services.events.domain.times import Stretch
+from services.events.domain.search import list_parameters, tokenizer
+from services.events.domain.times import TimeRange
 
 MAX_TEXT: Final = 200
 MAX_VALUES = 100
 MAX_CITIES = 20
 SORTS: Final = ("date", "instant", "title", "price")
-TEXTS: Final = {"title": "t", "query": "tncg", "city": "c", "location_name": "n"}
+FIELDS_BY_PARAMETER: Final = {"title": "t", "query": "tncg", "city": "c", "location_name": "n"}
 
-FIRST = "00:00"
-LAST = "23:59:59.999"
+START_OF_DAY = "00:00"
+END_OF_DAY = "23:59:59.999"
 _MOMENT = re.compile(
     r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)(Z|[ +-]\d\d:\d\d)?)?", re.ASCII
 )
-# Digits can be matched in one way only: else a long row of them takes quadratic time to refuse.
+# The number pattern is unambiguous, to avoid quadratic backtracking on long digit strings.
 _NUMBER = re.compile(r"[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d{1,3})?", re.ASCII | re.IGNORECASE)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Criteria:
-    """A search; empty fields do not filter.
+    """The parsed parameters of a search. Empty fields do not filter.
 
-    Args:
-        statuses: any of; ``None`` for all, drafts included.
-        texts: per word the fields it may stand in: t title, n place, c city.
-        tags: any of.
-        city_lists: what stands between the commas of the lists of cities; one with commas in its
-            name is told from several by the names that are stored.
-        cities: any of, folded, each a city's whole name.
-        unreadable: parameters that nothing can fulfil, as there is nothing to read in them.
-        start: not before, naive UTC.
-        end: not after, naive UTC.
-        when: now, tonight or weekend.
-        time_zone: whose days and nights are meant; ``None`` for those of the place.
-        stretch: what ``when`` means at the instant of the search.
-        organization_id: creator or collaborator.
-        sort_by: ``None`` for relevance where there are texts, else by date.
-        descending: the other way round.
-        near: latitude and longitude.
-        price: least and most, in major units.
+    Attributes:
+        statuses: the statuses to match, or None for all, including drafts.
+        texts: (word, fields) pairs. The field codes are t (title), n (venue), c (city), g (tag).
+        tags: an event must have at least one of these tags.
+        city_lists: the `cities` parameters split at every comma, before resolving to `cities`.
+        cities: full city names, case- and accent-folded. An event must be in one of them.
+        unparsable: the names of parameters without a usable value. If any, nothing matches.
+        start: the earliest start date, in naive UTC.
+        end: the latest start date, in naive UTC.
+        when: "now", "tonight" or "weekend".
+        time_zone: the time zone for `when` and the date facet, or None to infer it.
+        time_range: `when`, resolved at the time of the search.
+        organization_id: the ID of the creator or a collaborator.
+        sort_by: the sort field. None sorts text searches by relevance and others by date.
+        descending: whether to reverse the sort order.
+        near: the (latitude, longitude) to sort by distance from.
+        price: the minimum and maximum price, in major currency units.
         currency: the ISO 4217 code of `price` and of the price facet.
-        other: upcoming, popular, recently_added or feed.
-        is_fresh: who asks may just have written an event, and must find it on any replica.
+        other: a preset list: "upcoming", "popular", "recently_added" or "feed".
+        is_fresh: whether to bypass the word cache, so that organizers see their own writes.
     """
 
     statuses: frozenset[Status] | None = frozenset({Status.PUBLISHED})
@@ -61,12 +60,12 @@ class Criteria:
     tags: tuple[str, ...] = ()
     city_lists: tuple[tuple[str, ...], ...] = ()
     cities: tuple[str, ...] = ()
-    unreadable: tuple[str, ...] = ()
+    unparsable: tuple[str, ...] = ()
     start: datetime | None = None
     end: datetime | None = None
     when: str | None = None
     time_zone: str | None = None
-    stretch: Stretch | None = None
+    time_range: TimeRange | None = None
     organization_id: str | None = None
     sort_by: str | None = None
     descending: bool = False
@@ -77,120 +76,121 @@ class Criteria:
     is_fresh: bool = False
 
     @property
-    def is_common(self) -> bool:
-        """Whether many ask for the same, and time changes what they get at known moments only."""
+    def is_cacheable(self) -> bool:
+        """Whether the search is common enough to cache and has a predictable expiry time."""
         filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
         return not any(filters) and self.when != "now"
 
     @property
     def includes_drafts(self) -> bool:
-        """Whether drafts are among what is searched; then it names their organization."""
+        """Whether the search includes drafts, which requires `organization_id` to be set."""
         return self.statuses is None or Status.DRAFT in self.statuses
 
     def scope(self) -> bytes:
-        """Return the search as bytes, the same for the same search in every process."""
+        """Serialize the criteria deterministically, to bind a cursor to its search."""
         statuses = None if self.statuses is None else sorted(self.statuses)
-        asked = {name: one for name, one in vars(self).items() if name != "is_fresh"}
-        return repr({**asked, "statuses": statuses}).encode()
+        fields = {name: value for name, value in vars(self).items() if name != "is_fresh"}
+        return repr({**fields, "statuses": statuses}).encode()
 
 
-def statuses(given: Sequence[str]) -> frozenset[Status]:
-    """Return the known statuses of lists; published ones where only unknown ones were named.
+def statuses(parameters: Sequence[str]) -> frozenset[Status]:
+    """Parse the `status` parameters. If all given statuses are unknown, return PUBLISHED.
 
     Raises:
-        InvalidError: too many.
+        InvalidError: there are too many values.
     """
     known = {status.value: status for status in Status}
-    names = lists.values(lists.parts("status", given, MAX_VALUES))
-    found = frozenset(known[name.upper()] for name in names if name.upper() in known)
-    return found or (frozenset({Status.PUBLISHED}) if any(map(str.strip, given)) else found)
+    names = list_parameters.values(list_parameters.parts("status", parameters, MAX_VALUES))
+    parsed = frozenset(known[name.upper()] for name in names if name.upper() in known)
+    return parsed or (frozenset({Status.PUBLISHED}) if any(map(str.strip, parameters)) else parsed)
 
 
-def texts(given: Mapping[str, str | None]) -> tuple[tuple[str, str], ...]:
-    """Return the folded words of texts with the fields that each may stand in.
+def texts(parameters: Mapping[str, str | None]) -> tuple[tuple[str, str], ...]:
+    """Tokenize the text parameters into (word, codes of the fields to search) pairs.
 
     Raises:
-        InvalidError: a text longer than 200 characters, or of more words than anybody types.
+        InvalidError: a text exceeds 200 characters or 40 words.
     """
-    found = []
-    for name, fields in TEXTS.items():
-        text = given.get(name) or ""
+    words = []
+    for name, fields in FIELDS_BY_PARAMETER.items():
+        text = parameters.get(name) or ""
         if len(text) > MAX_TEXT:
             raise InvalidError(f"{name}: at most {MAX_TEXT} characters", field=name)
         tokens = tokenizer.query_tokens(text)
         if len(tokens) > tokenizer.MAX_QUERY_WORDS:
             raise InvalidError(f"{name}: at most {tokenizer.MAX_QUERY_WORDS} words", field=name)
-        found += [(word, fields) for word in tokens]
-    return tuple(found)
+        words += [(word, fields) for word in tokens]
+    return tuple(words)
 
 
-def unreadable(
+def unparsable(
     texts: Mapping[str, str | None],
     moments: Mapping[str, str | None],
     tags: tuple[str, ...] | None,
     other: str | None = None,
 ) -> tuple[str, ...]:
-    """Return the names of parameters that hold something, but nothing that an event could have.
+    """Return the names of the search parameters that are not blank but have no usable value.
 
     Args:
-        texts: what has words, by name.
-        moments: what is a date-time, by name.
-        tags: as they were read; a feed is not filtered by them.
-        other: the list that is asked for.
+        texts: the text parameters by name.
+        moments: the date parameters by name.
+        tags: the parsed tags, or None if all were unknown.
+        other: the requested preset list. The "feed" preset does not filter by tags.
     """
-    found = [name for name, text in _said(texts) if not tokenizer.query_tokens(text)]
-    found += [name for name, text in _said(moments) if moment(text) is None]
-    return (*found, *(["tags"] if tags is None and other != "feed" else []))
+    names = [name for name, text in _non_blank(texts) if not tokenizer.query_tokens(text)]
+    names += [name for name, text in _non_blank(moments) if moment(text) is None]
+    return (*names, *(["tags"] if tags is None and other != "feed" else []))
 
 
-def _said(given: Mapping[str, str | None]) -> list[tuple[str, str]]:
-    return [(name, text) for name, text in given.items() if text and text.strip()]
+def _non_blank(parameters: Mapping[str, str | None]) -> list[tuple[str, str]]:
+    return [(name, text) for name, text in parameters.items() if text and text.strip()]
 
 
-def tags(given: Sequence[str]) -> tuple[str, ...] | None:
-    """Return the known tags of lists, ``None`` where only unknown ones were named.
+def tags(parameters: Sequence[str]) -> tuple[str, ...] | None:
+    """Parse the `tags` parameters. Return None if all given tags are unknown.
 
     Raises:
-        InvalidError: too many.
+        InvalidError: there are too many values.
     """
-    pieces = lists.parts("tags", given, MAX_VALUES)
-    known = event.tags(list(lists.values(pieces)))
+    pieces = list_parameters.parts("tags", parameters, MAX_VALUES)
+    known = event.tags(list(list_parameters.values(pieces)))
     return known if known or not pieces else None
 
 
-def city_lists(given: Sequence[str]) -> tuple[tuple[str, ...], ...]:
-    """Return what stands between the commas of lists of cities, folded.
+def city_lists(parameters: Sequence[str]) -> tuple[tuple[str, ...], ...]:
+    """Normalize each `cities` parameter and split it at every comma.
 
     Raises:
-        InvalidError: more than 20.
+        InvalidError: there are more than 20 values.
     """
-    pieces = lists.parts("cities", given, MAX_CITIES, key=tokenizer.name_key)
+    pieces = list_parameters.parts("cities", parameters, MAX_CITIES, key=tokenizer.name_key)
     return tuple(map(tuple, pieces))
 
 
 def moment(text: str | None, *, last: bool = False) -> datetime | None:
-    """Return a date-time, naive UTC; a mere date is its first moment, or the last.
+    """Parse an ISO 8601 date or datetime to naive UTC. Return None if it is blank or invalid.
 
-    Returns:
-        ``None`` also for what cannot be read.
+    A date without a time means the start of that day, or its end if `last` is True.
     """
-    found = _MOMENT.fullmatch((text or "").strip())
-    if not found:
+    match = _MOMENT.fullmatch((text or "").strip())
+    if not match:
         return None
-    day, clock, zone = found.groups()
-    # A plus that was not escaped arrives as a space.
+    day, clock, zone = match.groups()
+    # An unescaped "+" in a query string is decoded as a space.
     zone = (zone or "Z").replace(" ", "+")
     with suppress(ValueError, OverflowError):
-        at = datetime.fromisoformat(f"{day}T{clock or (LAST if last else FIRST)}{zone}")
+        at = datetime.fromisoformat(
+            f"{day}T{clock or (END_OF_DAY if last else START_OF_DAY)}{zone}"
+        )
         return at.astimezone(UTC).replace(tzinfo=None)
     return None
 
 
 def near(text: str | None) -> tuple[float, float] | None:
-    """Return a position.
+    """Parse the `near` parameter to (latitude, longitude). Return None if it is blank.
 
     Raises:
-        InvalidError: not ``lat,lon`` in degrees.
+        InvalidError: the value is not ``lat,lon`` in degrees.
     """
     if not (text or "").strip():
         return None
@@ -205,27 +205,27 @@ def near(text: str | None) -> tuple[float, float] | None:
 
 
 def price(text: str | None) -> tuple[float, float] | None:
-    """Return a range of prices; the upper end may be the word Infinity.
+    """Parse the `price` parameter to (minimum, maximum). The maximum may be "Infinity".
 
     Raises:
-        InvalidError: not ``min,max``, negative, or the wrong way round.
+        InvalidError: the value is not ``min,max`` with 0 <= min <= max.
     """
     if not (text or "").strip():
         return None
     try:
         low, high = (text or "").split(",")
-        least = _number(low)
-        most = inf if high.strip() == "Infinity" else _number(high)
+        minimum = _number(low)
+        maximum = inf if high.strip() == "Infinity" else _number(high)
     except ValueError:
-        least = -1.0
-        most = -1.0
-    if not (isfinite(least) and 0 <= least <= most):
+        minimum = -1.0
+        maximum = -1.0
+    if not (isfinite(minimum) and 0 <= minimum <= maximum):
         raise InvalidError("price: expected min,max, like 0,20 or 10,Infinity", field="price")
-    return least, most
+    return minimum, maximum
 
 
 def _number(text: str) -> float:
-    """Return a decimal number; `float` alone takes much more for one."""
+    """Parse a decimal number, rejecting other forms that `float` accepts, such as "nan"."""
     if not _NUMBER.fullmatch(text.strip()):
         raise ValueError("expected a decimal number")
     return float(text)

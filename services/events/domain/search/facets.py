@@ -1,4 +1,4 @@
-"""What a search can be narrowed down by: each value with the parameters that choose it."""
+"""Search facets: result counts by tag, city, price band and date range."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -11,13 +11,13 @@ from services.contracts.errors import InvalidError
 from services.events.domain import times
 
 NAMES: Final = ("tags", "cities", "price", "date")
-# In major units; a band is what the price parameter of the same two numbers finds.
+# The (minimum, maximum) bands of the price facet, inclusive and in major currency units.
 PRICE_BANDS: Final = ((0.0, 0.0), (0.0, 10.0), (10.0, 20.0), (20.0, 50.0), (50.0, inf))
 
 
 @dataclass(frozen=True)
 class DateRange:
-    """A named stretch of time, both ends included; naive UTC, ``None`` for open."""
+    """A named, inclusive date range in naive UTC. None means unbounded."""
 
     name: str
     start: datetime | None
@@ -26,7 +26,7 @@ class DateRange:
 
 @dataclass(frozen=True)
 class Count:
-    """A value and how many events have it; ``dates`` where it is a stretch of time."""
+    """A facet value and its number of events. `dates` is set only for the date facet."""
 
     value: str
     count: int
@@ -35,12 +35,12 @@ class Count:
 
 @dataclass(frozen=True)
 class Facets:
-    """How many events a search finds, and how many each narrower one would.
+    """The total and the facet counts of a search.
 
-    Args:
-        total: of the search itself.
-        exact: false where there are so many that only a part was counted.
-        counts: per name, without what the search itself chose of that name.
+    Attributes:
+        total: the number of matching events.
+        exact: False if counting stopped at the limit.
+        counts: the values of each facet, counted without the search's filter on that facet.
     """
 
     total: int
@@ -49,29 +49,29 @@ class Facets:
 
 
 def names(text: str | None) -> tuple[str, ...]:
-    """Return the known names of a CSV.
+    """Parse the comma-separated `facets` parameter.
 
     Raises:
-        InvalidError: an unknown one.
+        InvalidError: a facet name is unknown.
     """
-    asked = [name.strip() for name in (text or "").split(",") if name.strip()]
-    if not set(asked) <= set(NAMES):
+    requested = [name.strip() for name in (text or "").split(",") if name.strip()]
+    if not set(requested) <= set(NAMES):
         raise InvalidError(f"facets: expected some of {', '.join(NAMES)}", field="facets")
-    return tuple(name for name in NAMES if name in asked)
+    return tuple(name for name in NAMES if name in requested)
 
 
 def date_ranges(now: datetime, zone: str | None) -> list[DateRange]:
-    """Return the stretches of time that people choose from, by the days of a time zone.
+    """Return the ranges of the date facet, such as today and this weekend, in a time zone.
 
-    The weekend is what is left of it, as `when` means it.
+    During a weekend, "weekend" covers only the remaining time.
 
     Args:
-        now: naive UTC.
-        zone: its IANA name, ``None`` for UTC.
+        now: the current time in naive UTC.
+        zone: an IANA time zone name, or None for UTC.
     """
     today = nights.local(now, zone).date()
     second = now.replace(microsecond=0)
-    weekend = times.stretch("weekend", second, zone)
+    weekend = times.time_range("weekend", second, zone)
     return [
         _days("today", today, 1, zone),
         _days("tomorrow", today + timedelta(days=1), 1, zone),
@@ -92,5 +92,5 @@ def _days(name: str, first: date, count: int, zone: str | None) -> DateRange:
 
 
 def band_text(band: tuple[float, float]) -> str:
-    """Return a band as the price parameter that chooses it."""
+    """Format a price band as a value of the `price` parameter, such as "10,20"."""
     return ",".join("Infinity" if end == inf else f"{end:g}" for end in band)

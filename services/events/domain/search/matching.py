@@ -1,8 +1,8 @@
-"""Compares a query's word with an indexed one: equal, a part of it, or equal but for typos.
+"""Matches a query word against an indexed word: exact, inflected, prefix, infix or by typo.
 
-An indexed word is found by its suffixes (an infix is the prefix of one of them) and by its deletes,
-which is what is left of it when letters are deleted (SymSpell): words that differ by a typo share
-one. Sharing one is not enough, so the edit distance is computed before a word is taken.
+Infix matches are looked up as prefixes of a word's suffixes. Typo candidates are looked up by their
+"deletes", the variants of a word with letters removed (SymSpell), and then verified by edit
+distance.
 """
 
 import unicodedata
@@ -13,7 +13,7 @@ from typing import Final
 TYPO_PREFIX: Final = 8
 ONE_TYPO_FROM = 4
 TWO_TYPOS_FROM = 8
-# Where no indexed word matches, more is forgiven.
+# Minimum word lengths for one and two typos if the word has no match without typos.
 UNMATCHED_ONE_FROM = 3
 UNMATCHED_TWO_FROM = 6
 MAX_TYPOS: Final = 2
@@ -21,7 +21,7 @@ INFLECTED_FROM: Final = 5
 
 
 class MatchKind(IntEnum):
-    """How a query's word matches an indexed one, the better the greater."""
+    """How a query word matches an indexed word. Higher values are better matches."""
 
     TWO_TYPOS = 1
     TYPO = 2
@@ -36,32 +36,32 @@ def suffixes(word: str) -> list[str]:
     return [word[start:] for start in range(1, len(word))]
 
 
-def deletes(word: str, most: int = MAX_TYPOS) -> set[str]:
-    """Return the beginning of a word with up to so many letters deleted."""
+def deletes(word: str, max_edits: int = MAX_TYPOS) -> set[str]:
+    """Return all variants of a word's first 8 letters with up to `max_edits` letters deleted."""
     head = word[:TYPO_PREFIX]
-    kept = range(max(len(head) - most, 1), len(head) + 1)
-    return {"".join(letters) for count in kept for letters in combinations(head, count)}
+    lengths = range(max(len(head) - max_edits, 1), len(head) + 1)
+    return {"".join(letters) for count in lengths for letters in combinations(head, count)}
 
 
 def max_typos(word: str, *, unmatched: bool) -> int:
-    """Return how many typos a query's word may have; figures are never mistyped.
+    """Return the number of typos tolerated in a query word, based on its length.
 
-    Of ideographs and syllables each says too much to be a slip of another.
+    Words with digits or CJK characters tolerate none, because one character changes the meaning.
 
     Args:
-        word: folded.
-        unmatched: whether no indexed word matches it without typos.
+        word: the case- and accent-folded query word.
+        unmatched: whether no indexed word matches without typos, which raises the tolerance.
     """
     if any(map(str.isdigit, word)) or _has_wide(word):
         return 0
-    one, two = (
+    one_typo_from, two_typos_from = (
         (UNMATCHED_ONE_FROM, UNMATCHED_TWO_FROM) if unmatched else (ONE_TYPO_FROM, TWO_TYPOS_FROM)
     )
-    return (len(word) >= one) + (len(word) >= two)
+    return (len(word) >= one_typo_from) + (len(word) >= two_typos_from)
 
 
 def stem(word: str) -> str:
-    """Return what the forms of a word have in common: concert of concerto and concerti."""
+    """Drop the last letter of a long word, so that "concerto" and "concerti" share a stem."""
     inflected = len(word) >= INFLECTED_FROM and word.isalpha() and not _has_wide(word)
     return word[:-1] if inflected else word
 
@@ -71,7 +71,7 @@ def _has_wide(word: str) -> bool:
 
 
 def match_kind(word: str, indexed: str) -> MatchKind | None:
-    """Return how a query's word matches an indexed one, ``None`` if only a typo can explain it."""
+    """Return how a query word matches an indexed word without typos, or None if it does not."""
     if indexed == word:
         return MatchKind.EXACT
     if _is_inflected(word, indexed):
@@ -88,44 +88,45 @@ def _is_inflected(word: str, indexed: str) -> bool:
     return len(indexed) <= len(word) or (indexed.startswith(word) and len(indexed) == len(word) + 1)
 
 
-def edit_distance(one: str, other: str, most: int) -> int:
-    """Return how many letters to add, drop, change or swap with the next turn one into the other.
+def edit_distance(first: str, second: str, max_edits: int) -> int:
+    """Return the number of insertions, deletions, substitutions and swaps between two words.
 
-    Returns:
-        ``most + 1`` for anything above ``most``.
+    This is the optimal string alignment distance, capped at `max_edits + 1`.
     """
-    if abs(len(one) - len(other)) > most:
-        return most + 1
-    one, other = _core(one, other)
+    if abs(len(first) - len(second)) > max_edits:
+        return max_edits + 1
+    first, second = _strip_common_affixes(first, second)
     before: list[int] = []
-    row = list(range(len(other) + 1))
-    for i, left in enumerate(one, 1):
+    row = list(range(len(second) + 1))
+    for i, left in enumerate(first, 1):
         oldest = before
         before = row
         row = [i]
-        for j, right in enumerate(other, 1):
+        for j, right in enumerate(second, 1):
             cost = min(before[j] + 1, row[j - 1] + 1, before[j - 1] + (left != right))
-            if i > 1 and j > 1 and left == other[j - 2] and one[i - 2] == right:
+            if i > 1 and j > 1 and left == second[j - 2] and first[i - 2] == right:
                 cost = min(cost, oldest[j - 2] + 1)
             row.append(cost)
-        if min(row) > most:
-            return most + 1
-    return min(row[-1], most + 1)
+        if min(row) > max_edits:
+            return max_edits + 1
+    return min(row[-1], max_edits + 1)
 
 
-def _core(one: str, other: str) -> tuple[str, str]:
-    """Return two words without the beginning and the end that they share."""
+def _strip_common_affixes(first: str, second: str) -> tuple[str, str]:
+    """Strip the common prefix and suffix from two words."""
     start = 0
-    shorter = min(len(one), len(other))
-    while start < shorter and one[start] == other[start]:
+    shorter = min(len(first), len(second))
+    while start < shorter and first[start] == second[start]:
         start += 1
     end = 0
-    while end < shorter - start and one[-1 - end] == other[-1 - end]:
+    while end < shorter - start and first[-1 - end] == second[-1 - end]:
         end += 1
-    return one[start : len(one) - end], other[start : len(other) - end]
+    return first[start : len(first) - end], second[start : len(second) - end]
 
 
-def typo_match_kind(word: str, indexed: str, most: int) -> MatchKind | None:
-    """Return how a query's word matches an indexed one but for typos, ``None`` for more of them."""
-    found = edit_distance(word, indexed, most)
-    return None if found > most else MatchKind.TYPO if found <= 1 else MatchKind.TWO_TYPOS
+def typo_match_kind(word: str, indexed: str, max_edits: int) -> MatchKind | None:
+    """Return whether two words differ by one or two typos, or None if above `max_edits`."""
+    distance = edit_distance(word, indexed, max_edits)
+    return (
+        None if distance > max_edits else MatchKind.TYPO if distance <= 1 else MatchKind.TWO_TYPOS
+    )

@@ -1,7 +1,7 @@
-"""Expands one word of a query into the indexed terms that it may match, each with a weight.
+"""Expands a query word into the indexed terms that it matches, each with a weight.
 
-A term is an indexed word with the field where it stands: ``t:`` title, ``n:`` place, ``c:`` city;
-``g:`` is a tag's name as a whole.
+A term is a word prefixed with its field: ``t:`` title, ``n:`` venue name, ``c:`` city. A ``g:``
+term holds a whole tag name.
 """
 
 from bisect import bisect_left
@@ -23,20 +23,20 @@ WEIGHTS: Final[Mapping[MatchKind, Mapping[str, int]]] = {
     MatchKind.TYPO: {"t": 5, "n": 4, "c": 4, "g": 3},
     MatchKind.TWO_TYPOS: {"t": 2, "n": 1, "c": 1, "g": 1},
 }
-# The least weight of a match without typos.
+# The lowest weight of a match without typos. All typo matches weigh less.
 MIN_MATCH_WEIGHT: Final = 6
 TEXT_FIELDS: Final = "tnc"
 USUAL_ENDINGS: Final = "aeios"
 
 
 def _synonyms() -> dict[str, tuple[str, ...]]:
-    """Return the terms that a word means by itself: tags and cities in other languages."""
-    found: defaultdict[str, list[str]] = defaultdict(list)
+    """Map each synonym to the tag and city terms that it stands for."""
+    terms_by_word: defaultdict[str, list[str]] = defaultdict(list)
     for word, tags in TAGS_BY_WORD.items():
-        found[word] += [f"g:{tag}" for tag in tags]
+        terms_by_word[word] += [f"g:{tag}" for tag in tags]
     for word, names in CITIES_BY_WORD.items():
-        found[word] += [f"c:{name}" for name in names]
-    return {word: tuple(terms) for word, terms in found.items()}
+        terms_by_word[word] += [f"c:{name}" for name in names]
+    return {word: tuple(terms) for word, terms in terms_by_word.items()}
 
 
 SYNONYMS: Final = _synonyms()
@@ -44,11 +44,11 @@ SORTED_SYNONYMS: Final = sorted(SYNONYMS)
 
 
 def _by_delete() -> dict[str, list[str]]:
-    found: defaultdict[str, list[str]] = defaultdict(list)
+    words_by_delete: defaultdict[str, list[str]] = defaultdict(list)
     for word in SYNONYMS:
-        for rest in matching.deletes(word):
-            found[rest].append(word)
-    return dict(found)
+        for variant in matching.deletes(word):
+            words_by_delete[variant].append(word)
+    return dict(words_by_delete)
 
 
 SYNONYMS_BY_DELETE: Final = _by_delete()
@@ -56,17 +56,17 @@ SYNONYMS_BY_DELETE: Final = _by_delete()
 
 @dataclass
 class QueryTerm:
-    """One word of a query.
+    """A query word and the indexed terms that it matches.
 
-    Args:
-        word: folded.
-        fields: where it may stand.
-        matches: weights of indexed terms that match it without typos, synonyms among them.
-        typo_matches: weights of indexed terms that match it but for typos.
-        too_many_matches: so many indexed words match it that they are not listed.
-        prefixes_listed: those that begin with it are listed all the same.
-        events: in about how many events they are, at most.
-        typo_events: how many of those are by typos.
+    Attributes:
+        word: the case- and accent-folded query word.
+        fields: the codes of the fields to search.
+        matches: the weights of the terms that match without typos, including synonyms.
+        typo_matches: the weights of the terms that match only with typos.
+        too_many_matches: `matches` is incomplete, so terms must also be matched by pattern.
+        prefixes_listed: `matches` has all prefix matches, even if `too_many_matches` is set.
+        events: an estimated upper bound on the number of matching events.
+        typo_events: the part of `events` that comes from typo matches.
     """
 
     word: str
@@ -77,46 +77,48 @@ class QueryTerm:
     prefixes_listed: bool = False
     events: int = 0
     typo_events: int = 0
-    # Weights that were computed: the events of one search share most of their terms.
+    # Cache of computed term weights. The results of one search share most of their terms.
     _unlisted: dict[str, int] = field(default_factory=dict, compare=False)
 
     @cached_property
     def stem(self) -> str:
-        """What the word's forms have in common."""
+        """The stem that the query word shares with its inflected forms."""
         return matching.stem(self.word)
 
     @cached_property
     def synonym_terms(self) -> dict[str, MatchKind]:
-        """Terms of tags and cities that the word means, or is the beginning of a word for."""
-        found = dict[str, MatchKind]()
+        """The tag and city terms with a synonym that matches the query word or starts with it."""
+        kinds = dict[str, MatchKind]()
         for known in SORTED_SYNONYMS[bisect_left(SORTED_SYNONYMS, self.stem) :]:
             if not known.startswith(self.stem):
                 break
-            _keep_better(found, SYNONYMS[known], matching.match_kind(self.word, known))
-        return found
+            _keep_better(kinds, SYNONYMS[known], matching.match_kind(self.word, known))
+        return kinds
 
     @cached_property
     def typo_synonym_terms(self) -> dict[str, MatchKind]:
-        """Terms of tags and cities that the word means but for typos."""
-        found = dict[str, MatchKind]()
-        known = {one for rest in self.deletes() for one in SYNONYMS_BY_DELETE.get(rest, ())}
+        """The tag and city terms with a synonym that matches the query word with typos."""
+        kinds = dict[str, MatchKind]()
+        known = {
+            synonym for variant in self.deletes() for synonym in SYNONYMS_BY_DELETE.get(variant, ())
+        }
         for word in known:
             kind = matching.typo_match_kind(self.word, word, self.max_typos)
-            _keep_better(found, SYNONYMS[word], kind)
-        return found
+            _keep_better(kinds, SYNONYMS[word], kind)
+        return kinds
 
     @property
     def is_city(self) -> bool:
-        """Whether it is the name of a city that events are in."""
+        """Whether the query word is an indexed city name."""
         return self.matches.get(f"c:{self.word}", 0) > 0
 
     @property
     def max_typos(self) -> int:
-        """How many typos are allowed: more where nothing matches without."""
+        """The number of typos tolerated, which is higher if the word has no other matches."""
         return matching.max_typos(self.word, unmatched=not (self.matches or self.too_many_matches))
 
     def deletes(self) -> set[str]:
-        """Return what the word shares with those that it may be a typo of."""
+        """Return the query word's variants with letters deleted, for looking up typo candidates."""
         return matching.deletes(self.word, self.max_typos) if self.max_typos else set()
 
     def add_match(self, indexed: str, fields: Iterable[str], events: int) -> None:
@@ -126,14 +128,14 @@ class QueryTerm:
             self.events += events
 
     def add_typo_match(self, indexed: str, fields: Iterable[str], events: int) -> None:
-        """Add an indexed word or tag if it matches but for typos."""
+        """Add an indexed word or tag if it matches the query word with typos."""
         kind = matching.typo_match_kind(self.word, indexed, self.max_typos)
         if self._add(self.typo_matches, indexed, fields, kind, self.typo_synonym_terms):
             self.events += events
             self.typo_events += events
 
     def match_unindexed(self) -> None:
-        """Match words that are not indexed, too: its forms, its synonyms, all that contain it."""
+        """Enable matching of words missing from the word index, such as those only in drafts."""
         self.too_many_matches = True
         self.prefixes_listed = False
         for form in (self.word, self.stem, *(self.stem + ending for ending in USUAL_ENDINGS)):
@@ -143,25 +145,25 @@ class QueryTerm:
 
     def weight(self, term: str) -> int:
         """Return the weight of a term that matches without typos; 0 if it does not match."""
-        found = self.matches.get(term, 0)
-        listed = not self.too_many_matches
-        if found or listed or term[0] not in self.fields or term[0] not in TEXT_FIELDS:
-            return found
+        listed_weight = self.matches.get(term, 0)
+        is_complete = not self.too_many_matches
+        if listed_weight or is_complete or term[0] not in self.fields or term[0] not in TEXT_FIELDS:
+            return listed_weight
         if term not in self._unlisted:
             kind = matching.match_kind(self.word, term[2:])
             self._unlisted[term] = 0 if kind is None else WEIGHTS[kind][term[0]]
         return self._unlisted[term]
 
     def best_weight(self, terms: Sequence[str]) -> int:
-        """Return the weight of the best of an event's terms, typos not counted."""
+        """Return the highest match weight among an event's terms, ignoring typo matches."""
         if not self.too_many_matches:
             return _best(self.matches, terms)
-        # Whatever matches without being listed has the word's stem in it.
+        # A term that is not in `matches` can only match if it contains the query word's stem.
         candidates = [term for term in terms if self.stem in term or term in self.matches]
         return max(map(self.weight, candidates), default=0)
 
     def best_typo_weight(self, terms: Sequence[str]) -> int:
-        """Return the weight of the best of an event's terms that match but for typos."""
+        """Return the highest weight among an event's terms that match only with typos."""
         return _best(self.typo_matches, terms)
 
     def _add(
@@ -187,6 +189,6 @@ def _best(weights: Mapping[str, int], terms: Iterable[str]) -> int:
     return max(map(weights.__getitem__, weights.keys() & terms), default=0)
 
 
-def _keep_better(found: dict[str, MatchKind], terms: Iterable[str], kind: MatchKind | None) -> None:
+def _keep_better(kinds: dict[str, MatchKind], terms: Iterable[str], kind: MatchKind | None) -> None:
     if kind is not None:
-        found |= {term: max(kind, found.get(term, kind)) for term in terms}
+        kinds |= {term: max(kind, kinds.get(term, kind)) for term in terms}

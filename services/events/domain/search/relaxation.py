@@ -1,42 +1,42 @@
-"""What to leave out of a search that finds nothing."""
+"""Suggests which filter or word to drop from a search that has no results."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
 from services.events.domain.event import Status
-from services.events.domain.search.criteria import TEXTS, Criteria
+from services.events.domain.search.criteria import FIELDS_BY_PARAMETER, Criteria
 
-# What a search without a stretch of time finds where no status is named.
-COMING: Final = frozenset({Status.PUBLISHED})
+# The default statuses of a search without the `when` parameter.
+DEFAULT_STATUSES: Final = frozenset({Status.PUBLISHED})
 ALL: Final = frozenset(Status)
 
 Change = Mapping[str, str]
 
 
 def relaxations(criteria: Criteria) -> Iterator[tuple[Change, Criteria]]:
-    """Yield searches that ask for one thing less, the least missed first.
+    """Yield variants of a search with one constraint removed, least important first.
 
     Yields:
-        the parameters that change, each with its new value, empty to leave it out; and the search.
+        The changed parameters (an empty value means "omit") and the relaxed criteria.
     """
-    if criteria.unreadable:
-        yield dict.fromkeys(criteria.unreadable, ""), replace(criteria, unreadable=())
+    if criteria.unparsable:
+        yield dict.fromkeys(criteria.unparsable, ""), replace(criteria, unparsable=())
         return
     if criteria.price is not None:
         yield {"price": ""}, replace(criteria, price=None)
     if criteria.start is not None or criteria.end is not None:
         yield {"startDate": "", "endDate": ""}, replace(criteria, start=None, end=None)
     if criteria.when is not None:
-        statuses = (criteria.statuses or ALL) & COMING or criteria.statuses
-        yield {"when": ""}, replace(criteria, when=None, stretch=None, statuses=statuses)
+        statuses = (criteria.statuses or ALL) & DEFAULT_STATUSES or criteria.statuses
+        yield {"when": ""}, replace(criteria, when=None, time_range=None, statuses=statuses)
     if criteria.tags and criteria.other != "feed":
         yield {"tags": ""}, replace(criteria, tags=())
     if criteria.cities:
         yield {"cities": ""}, replace(criteria, cities=())
     for dropped in reversed(criteria.texts):
-        texts = tuple(one for one in criteria.texts if one != dropped)
-        (name,) = (name for name, fields in TEXTS.items() if fields == dropped[1])
-        left = " ".join(word for word, fields in texts if fields == dropped[1])
-        if texts or left:
-            yield {name: left}, replace(criteria, texts=texts)
+        texts = tuple(text for text in criteria.texts if text != dropped)
+        (name,) = (name for name, fields in FIELDS_BY_PARAMETER.items() if fields == dropped[1])
+        remaining = " ".join(word for word, fields in texts if fields == dropped[1])
+        if texts or remaining:
+            yield {name: remaining}, replace(criteria, texts=texts)

@@ -1,4 +1,4 @@
-"""Scores how well an event answers the words of a query."""
+"""Computes the relevance score of an event for a text query."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -13,81 +13,88 @@ from services.events.domain.search.query_term import WEIGHTS, QueryTerm
 
 PHRASE_BONUS = 8
 WHOLE_TITLE_BONUS = 6
-# A stop word adds a quarter of its weight.
+# A matching stop word adds a quarter of its match weight to the score.
 STOP_WORD_DIVISOR: Final = 4
 MIN_STOP_WORD_WEIGHT: Final = WEIGHTS[MatchKind.PREFIX]["c"]
 SAME_WORD: Final = WEIGHTS[MatchKind.INFLECTED]["c"]
-# Up to so many events a word counts as rare, and weighs more than its neighbours.
+# Words that occur in at most this many events get a higher weight. See `idf_weight`.
 RARE = 30
 UNCOMMON = 600
 
 
 def idf_weight(events: int) -> int:
-    """Return the factor of a word that so many events have: the rarer, the greater."""
+    """Return a word's rarity multiplier (1 to 3), given the number of events that contain it."""
     return 3 if events <= RARE else 2 if events <= UNCOMMON else 1
 
 
 @dataclass(frozen=True)
 class Query:
-    """The words of a search.
+    """A parsed text query that can score events.
 
-    Args:
-        required: an event must match all of them.
-        optional: stop words, which only make an event better.
-        idf_weights: of the required, in their order.
+    Attributes:
+        required: the words that an event must match.
+        optional: stop words, which raise the score if they match.
+        idf_weights: the rarity multiplier of each required word.
     """
 
     required: Sequence[QueryTerm]
     optional: Sequence[QueryTerm] = ()
     idf_weights: Sequence[int] = ()
-    # The events of one search share most of their titles' words.
-    _named: dict[str, bool] = field(default_factory=dict, init=False, compare=False)
+    # Cache for `_is_query_word`. The results of one search share most of their title words.
+    _query_word_cache: dict[str, bool] = field(default_factory=dict, init=False, compare=False)
 
     def score(self, terms: Sequence[str], *, typos: bool) -> int | None:
-        """Return an event's score, ``None`` if a required word is missing.
+        """Return an event's relevance score, or None if a required word does not match.
 
         Args:
-            terms: the event's.
-            typos: score what matches by typos only; ``None`` then also for what needs none.
+            terms: the event's search terms.
+            typos: if True, tolerate typos and return None for events that match without them.
         """
         weights = [word.best_weight(terms) for word in self.required]
         if typos == all(weights):
             return None
         if typos:
             pairs = zip(weights, self.required, strict=True)
-            weights = [found or word.best_typo_weight(terms) for found, word in pairs]
+            weights = [weight or word.best_typo_weight(terms) for weight, word in pairs]
             if not all(weights):
                 return None
         total: int = sum(starmap(mul, zip(weights, self.idf_weights, strict=True)))
         return total + self._stop_word_bonus(terms) + self._title_bonus(terms)
 
     def _stop_word_bonus(self, terms: Sequence[str]) -> int:
-        """Return what stop words add, of which the last may still be being typed."""
+        """Return the score bonus for stop words.
+
+        Prefixes count, as the user may still be typing.
+        """
         if not self.optional:
             return 0
-        found = [word.best_weight(terms) for word in self.optional]
-        return sum(one // STOP_WORD_DIVISOR for one in found if one >= MIN_STOP_WORD_WEIGHT)
+        weights = [word.best_weight(terms) for word in self.optional]
+        return sum(
+            weight // STOP_WORD_DIVISOR for weight in weights if weight >= MIN_STOP_WORD_WEIGHT
+        )
 
     def _title_bonus(self, terms: Sequence[str]) -> int:
-        telling = shingles.telling([term[2:] for term in terms if term[0] == "t"])
-        phrase = len(self.required) > 1 and (
-            self._phrase in " ".join(telling)
-            # Terms have each word once: only shingles know where it stands a second time.
+        title_words = shingles.significant_words([term[2:] for term in terms if term[0] == "t"])
+        is_phrase = len(self.required) > 1 and (
+            self._phrase in " ".join(title_words)
+            # Terms are deduplicated, so a phrase with a repeated title word needs the shingles.
             or (bool(self._shingles) and self._shingles.issubset(terms))
         )
-        whole = telling and all(map(self._names, telling))
-        return (PHRASE_BONUS if phrase else 0) + (WHOLE_TITLE_BONUS if whole else 0)
+        is_whole_title = title_words and all(map(self._is_query_word, title_words))
+        return (PHRASE_BONUS if is_phrase else 0) + (WHOLE_TITLE_BONUS if is_whole_title else 0)
 
     @cached_property
     def _phrase(self) -> str:
-        return " ".join(one.word for one in self.required)
+        return " ".join(term.word for term in self.required)
 
     @cached_property
     def _shingles(self) -> frozenset[str]:
-        return frozenset(shingles.terms([one.word for one in self.required]))
+        return frozenset(shingles.terms([term.word for term in self.required]))
 
-    def _names(self, word: str) -> bool:
-        """Tell whether a title's word is one of the query, or a form of one."""
-        if word not in self._named:
-            self._named[word] = any(one.weight(f"t:{word}") >= SAME_WORD for one in self.required)
-        return self._named[word]
+    def _is_query_word(self, word: str) -> bool:
+        """Return whether a title word equals a query word or is an inflected form of one."""
+        if word not in self._query_word_cache:
+            self._query_word_cache[word] = any(
+                term.weight(f"t:{word}") >= SAME_WORD for term in self.required
+            )
+        return self._query_word_cache[word]

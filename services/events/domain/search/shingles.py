@@ -1,4 +1,4 @@
-"""Pairs of words side by side, by which the words of a query are found as a phrase."""
+"""Shingles: pairs of adjacent title words, indexed to find phrase matches."""
 
 from collections.abc import Sequence
 from itertools import pairwise
@@ -7,21 +7,21 @@ from typing import Final
 from services.events.domain.search import tokenizer
 from services.events.domain.search.synonyms import STOP_WORDS
 
-# Where a term stands in the title, the place or elsewhere, its field has another letter.
+# The term prefix of shingles. Single words use the prefix of their field, such as "t:".
 PREFIX: Final = "s:"
 
 
-def telling(words: Sequence[str]) -> Sequence[str]:
-    """Return words without stop words, or all where there are no others."""
+def significant_words(words: Sequence[str]) -> Sequence[str]:
+    """Remove stop words from a list of words, unless it contains only stop words."""
     return [word for word in words if word not in STOP_WORDS] or words
 
 
 def terms(words: Sequence[str]) -> list[str]:
-    """Return the terms of a text's shingles; stop words between two words do not part them."""
-    return [f"{PREFIX}{one} {other}" for one, other in pairwise(telling(words))]
+    """Return one shingle term per pair of adjacent words, skipping stop words."""
+    return [f"{PREFIX}{first} {second}" for first, second in pairwise(significant_words(words))]
 
 
 def of_title(title: str | None) -> list[str]:
-    """Return a title's shingles as it stands, and as a query has it: without repeated words."""
-    standing = tokenizer.token_stream(title)[: tokenizer.MAX_WORDS]
-    return list(dict.fromkeys([*terms(standing), *terms(list(dict.fromkeys(standing)))]))
+    """Return a title's shingles both with and without repeated words, since queries drop them."""
+    words = tokenizer.token_stream(title)[: tokenizer.MAX_WORDS]
+    return list(dict.fromkeys([*terms(words), *terms(list(dict.fromkeys(words)))]))

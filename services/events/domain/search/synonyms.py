@@ -1,8 +1,4 @@
-"""Synonyms of tags and cities in the languages of the clients, and stop words.
-
-Tags and cities are found by their names in each language; a stop word may stand in a query without
-standing in the event.
-"""
+"""Multilingual synonyms of tags and cities, and the stop words that are optional in a query."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -10,7 +6,7 @@ from typing import Final
 
 from services.events.domain.search.tokenizer import tokens
 
-# Tag: its words in English, Italian, German, Spanish and French, and styles that belong to it.
+# Synonyms of each tag in English, Italian, German, Spanish and French, and related genres.
 TAG_WORDS: Final = {
     "Live Music": "live music musica vivo livemusik musik directo musique "
     "concert concerts concerto concerti konzert konzerte concierto conciertos",
@@ -52,7 +48,7 @@ TAG_WORDS: Final = {
     "Reservations Required": "reservation reservations required prenotazione reservierung reserva",
 }
 
-# Each line is one city in several languages; the first that an event names finds it by all.
+# Each line lists the names of one city. Searching for any of the names matches all of them.
 CITY_NAMES: Final = """
 roma rome rom
 milano milan mailand
@@ -101,7 +97,7 @@ edimburgo edinburgh
 anversa antwerpen antwerp anvers
 """
 
-# Small words, and what is said of any night: days, "event", "in the centre".
+# Articles, prepositions and generic words such as weekdays, "event" and "centre".
 STOP_WORDS: Final = frozenset(
     tokens(
         """
@@ -127,11 +123,11 @@ STOP_WORDS: Final = frozenset(
 
 
 def _tags_by_word() -> dict[str, tuple[str, ...]]:
-    found: defaultdict[str, list[str]] = defaultdict(list)
+    tags_by_word: defaultdict[str, list[str]] = defaultdict(list)
     for tag, text in TAG_WORDS.items():
         for word in tokens(f"{tag} {text}"):
-            found[word].append(tag)
-    return {word: tuple(tags) for word, tags in found.items()}
+            tags_by_word[word].append(tag)
+    return {word: tuple(tags) for word, tags in tags_by_word.items()}
 
 
 TAGS_BY_WORD: Final = _tags_by_word()
@@ -141,13 +137,12 @@ CITIES_BY_WORD: Final = {
 
 
 def required_words(texts: Iterable[tuple[str, str]]) -> set[tuple[str, str]]:
-    """Return the words of a query that an event must have: all but stop words.
+    """Return the query words that an event must match: all except stop words.
 
     Args:
-        texts: words, each with the fields where it may stand; where a field was given nothing but
-            stop words, they are required after all.
+        texts: (word, fields) pairs. If a parameter has only stop words, they are required.
     """
-    asked = set(texts)
-    telling = {(word, fields) for word, fields in asked if word not in STOP_WORDS}
-    covered = {fields for _, fields in telling}
-    return telling | {(word, fields) for word, fields in asked if fields not in covered}
+    words = set(texts)
+    significant = {(word, fields) for word, fields in words if word not in STOP_WORDS}
+    covered = {fields for _, fields in significant}
+    return significant | {(word, fields) for word, fields in words if fields not in covered}

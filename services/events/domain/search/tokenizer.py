@@ -1,4 +1,4 @@
-"""Splits texts into words, folded: without case, accents and the signs between them."""
+"""Splits text into search tokens, folding case and accents and dropping punctuation."""
 
 import re
 import unicodedata
@@ -8,90 +8,94 @@ from services.contracts.folding import fold
 
 MAX_WORDS: Final = 100
 MAX_WORD: Final = 40
-# Windows of a long run overlap by so many letters, so each piece of that length is whole in one.
+# Long unspaced text is indexed in windows with this overlap, so short substrings are never split.
 STRIDE: Final = MAX_WORD // 2
 MAX_QUERY_WORDS: Final = 40
-SHORT: Final = 2
-SCANNED: Final = range(0xA0, 0x1F000)
+MAX_ABBREVIATION_PART: Final = 2
+CODE_POINTS: Final = range(0xA0, 0x1F000)
 
 
 def _marks_within_words() -> str:
-    """Return the vowel signs and other marks that stay in a word when accents are taken off."""
-    signs = map(chr, SCANNED)
-    return "".join(one for one in signs if unicodedata.category(one) in {"Mn", "Mc"})
+    """Return the Unicode combining marks, such as vowel signs, that count as part of a word."""
+    chars = map(chr, CODE_POINTS)
+    return "".join(char for char in chars if unicodedata.category(char) in {"Mn", "Mc"})
 
 
-def _pictures() -> str:
-    """Return the signs that stand for something by themselves, like stars, hearts and arrows."""
-    return "".join(one for one in map(chr, SCANNED) if unicodedata.category(one) == "So")
+def _symbols() -> str:
+    """Return the Unicode symbols that form a token on their own, such as stars and hearts."""
+    return "".join(char for char in map(chr, CODE_POINTS) if unicodedata.category(char) == "So")
 
 
 RUN: Final = re.compile(rf"(?:[^\W_]|[{_marks_within_words()}])+")
-# A flag is a pair of letters. The blocks of emoji are named whole, as they grow with each Unicode,
-# without the colours of skin.
-PICTURE: Final = re.compile(
+# A flag is two regional indicators. Whole emoji blocks are matched, except for skin tones, so that
+# emoji from newer Unicode versions work too.
+SYMBOL: Final = re.compile(
     "[\U0001f1e6-\U0001f1ff]{2}"
-    rf"|[{_pictures()}\u2194\u25fd\u25fe\U0001f000-\U0001f3fa\U0001f400-\U0001faff]"
+    rf"|[{_symbols()}\u2194\u25fd\u25fe\U0001f000-\U0001f3fa\U0001f400-\U0001faff]"
 )
-TOKEN: Final = re.compile(f"{PICTURE.pattern}|{RUN.pattern}")
+TOKEN: Final = re.compile(f"{SYMBOL.pattern}|{RUN.pattern}")
 
 
 def name_key(text: str) -> str:
-    """Return what tells names apart: neither case nor accents nor spacing do."""
+    """Return a comparison key for a name that ignores case, accents and extra whitespace."""
     return " ".join(fold(text).split())
 
 
 def tokens(text: str | None, limit: int = MAX_WORDS) -> list[str]:
-    """Return the folded words of a text, once each, at most so many, each cut to a bound.
+    """Return up to `limit` unique, normalized tokens of a text, each at most 40 characters long.
 
-    A picture is a word by itself: what is glued to it is found without it.
+    An emoji or symbol is a separate token, even if it is attached to a word.
     """
     return list(dict.fromkeys(token_stream(text)))[:limit]
 
 
 def token_stream(text: str | None) -> list[str]:
-    """Return the words of `tokens` as they stand in the text, repeated ones again."""
-    return [one for run in TOKEN.findall(fold(text or "")) for one in _windows(run, MAX_WORD)]
+    """Return the normalized tokens of a text in order, including duplicates."""
+    return [token for run in TOKEN.findall(fold(text or "")) for token in _windows(run, MAX_WORD)]
 
 
 def query_tokens(text: str) -> list[str]:
-    """Return the folded words of a query, once each; R&B and the like are one."""
-    found: list[str] = []
+    """Return the unique, normalized tokens of a query. Abbreviations like "R&B" are one token."""
+    words: list[str] = []
     for chunk in fold(text).split():
-        runs, pictures = _parts(chunk)
-        together = "".join(runs)
-        short = len(runs) > 1 and max(map(len, runs)) <= SHORT and len(together) <= MAX_WORD
-        short = short and not _is_wide(together)  # two ideographs are a whole word
-        found += [together] if short else [one for run in runs for one in _windows(run, STRIDE)]
-        found += pictures
-    return list(dict.fromkeys(found))
+        runs, symbols = _parts(chunk)
+        joined = "".join(runs)
+        short = (
+            len(runs) > 1
+            and max(map(len, runs)) <= MAX_ABBREVIATION_PART
+            and len(joined) <= MAX_WORD
+        )
+        short = short and not _is_wide(joined)  # Two CJK characters are already a full word.
+        words += [joined] if short else [token for run in runs for token in _windows(run, STRIDE)]
+        words += symbols
+    return list(dict.fromkeys(words))
 
 
 def compound_tokens(text: str | None) -> list[str]:
-    """Return what words become without the signs inside them: rocknroll of Rock'n'Roll."""
-    signed = (one for one in fold(text or "").split()[:MAX_WORDS] if not one.isalnum())
-    chunks = (_parts(chunk)[0] for chunk in signed)
-    together = ("".join(runs) for runs in chunks if len(runs) > 1)
-    return [word for word in dict.fromkeys(together) if len(word) <= MAX_WORD]
+    """Return punctuated words with the punctuation removed: "Rock'n'Roll" gives "rocknroll"."""
+    punctuated = (word for word in fold(text or "").split()[:MAX_WORDS] if not word.isalnum())
+    chunks = (_parts(chunk)[0] for chunk in punctuated)
+    joined = ("".join(runs) for runs in chunks if len(runs) > 1)
+    return [word for word in dict.fromkeys(joined) if len(word) <= MAX_WORD]
 
 
 def _windows(run: str, length: int) -> list[str]:
-    """Return a run cut to a bound; in a script without case, windows of a length that cover it.
+    """Truncate a long word, or split it into overlapping windows if its script has no case.
 
-    Chinese, Japanese and Thai have no spaces: one run may be a whole title.
+    Chinese, Japanese and Thai do not use spaces, so a whole title can be a single word.
     """
-    if len(run) <= length or all(unicodedata.category(one) != "Lo" for one in run):
+    if len(run) <= length or all(unicodedata.category(char) != "Lo" for char in run):
         return [run[:MAX_WORD]]
     last = len(run) - length
     return [run[start : start + length] for start in (*range(0, last, STRIDE), last)]
 
 
 def _is_wide(run: str) -> bool:
-    return any(unicodedata.east_asian_width(one) == "W" for one in run)
+    return any(unicodedata.east_asian_width(char) == "W" for char in run)
 
 
 def _parts(chunk: str) -> tuple[list[str], list[str]]:
-    """Return the runs of letters and figures in a text without spaces, and the pictures in it."""
+    """Split text without spaces into its alphanumeric runs and its emoji or symbols."""
     tokens = TOKEN.findall(chunk)
-    pictures = [token for token in tokens if PICTURE.fullmatch(token)]
-    return [token for token in tokens if not PICTURE.fullmatch(token)], pictures
+    symbols = [token for token in tokens if SYMBOL.fullmatch(token)]
+    return [token for token in tokens if not SYMBOL.fullmatch(token)], symbols

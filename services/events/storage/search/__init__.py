@@ -1,1 +1,1 @@
-"""Answers searches from the collections of events, of their terms and of their places."""
+"""Executes searches against the `events`, `searchWords` and `searchPlaces` collections."""

@@ -1,8 +1,7 @@
-"""Scans events by distance, the nearest first; what is equally far in the order of the search.
+"""Reads events in order of distance, breaking ties by the search's sort order.
 
-Places come from the nearest outwards, and with each the events there. One place, or several that
-are equally far, is a scan of an index; of many at once all that fits is read and sorted, as long
-as that is little.
+Places are read in batches, nearest first. The events of a batch are sorted in memory, and a batch
+with too many events is split. Events at a single distance are read in index order.
 """
 
 from collections.abc import Iterable, Sequence
@@ -17,10 +16,10 @@ from services.events.storage.search.places import Places, groups
 from services.kit.storage.mongo import Document
 
 MAX_PLACES: Final = 1_024
-# Some places have nothing that fits, and asking again costs more than reading them.
+# Fetch extra places, because some have no matching events and a second query costs more.
 PLACES_PER_HIT: Final = 1.5
-# Of places where more happens than is sorted, so many times fewer are looked at next.
-FEWER: Final = 8
+# A batch of places with too many events to sort is reduced by this factor.
+SPLIT_FACTOR: Final = 8
 MAX_SORTED: Final = 200
 
 Group = tuple[float, list[str]]
@@ -28,79 +27,86 @@ Group = tuple[float, list[str]]
 
 @dataclass(frozen=True)
 class DistanceScan:
-    """What a scan would find that has coordinates, by distance in metres."""
+    """A result stream of events with coordinates, ordered by distance from `origin`."""
 
     scan: IndexScan
     places: Places
-    here: Position
+    origin: Position
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
-        """Return hits after a position: distance, value and id."""
+        """Return the hits after a cursor position, which is [distance, sort value, event ID]."""
         wanted = skip + limit
-        found: list[Hit] = []
-        far = -1.0
-        more = True
-        asked = int(wanted * PLACES_PER_HIT) + 1
+        results: list[Hit] = []
+        distance = -1.0
+        has_more = True
+        batch_size = int(wanted * PLACES_PER_HIT) + 1
         if after is not None:
-            far = after[0]
-            found = await self._at((far, await self.places.at(self.here, far)), after[1:], wanted)
-        while more and len(found) < wanted:
-            read, more = await self.places.beyond(self.here, far, asked)
-            around = groups(read)
-            found += await self._among(around, wanted - len(found))
-            far = around[-1][0] if around else far
-            asked = min(asked * 4, MAX_PLACES)
-        return found[skip:wanted]
+            distance = after[0]
+            results = await self._read_group(
+                (distance, await self.places.at(self.origin, distance)), after[1:], wanted
+            )
+        while has_more and len(results) < wanted:
+            places, has_more = await self.places.beyond(self.origin, distance, batch_size)
+            place_groups = groups(places)
+            results += await self._read_groups(place_groups, wanted - len(results))
+            distance = place_groups[-1][0] if place_groups else distance
+            batch_size = min(batch_size * 4, MAX_PLACES)
+        return results[skip:wanted]
 
-    async def size(self, most: int) -> int:
-        """Return how many there are, at most so many."""
-        return await self._scan({"spot": {"$gt": ""}}).size(most)
+    async def size(self, limit: int) -> int:
+        """Count the matching events that have coordinates, up to `limit`."""
+        return await self._scan({"placeId": {"$gt": ""}}).size(limit)
 
     def _scan(self, condition: Document) -> IndexScan:
         return replace(self.scan, conditions=[*self.scan.conditions, condition])
 
-    async def _among(self, around: Sequence[Group], limit: int) -> list[Hit]:
-        """Return the first hits of several places, the nearest place first."""
-        if limit <= 0 or not around:
+    async def _read_groups(self, place_groups: Sequence[Group], limit: int) -> list[Hit]:
+        """Return the first `limit` hits at a batch of places, nearest first."""
+        if limit <= 0 or not place_groups:
             return []
-        if len(around) == 1:
-            return await self._at(around[0], None, limit)
-        hits = await self._all(around)
+        if len(place_groups) == 1:
+            return await self._read_group(place_groups[0], None, limit)
+        hits = await self._read_unsorted(place_groups)
         if len(hits) <= MAX_SORTED:
             return self._sorted(hits)[:limit]
-        near = max(len(around) // FEWER, 1)
-        found = await self._among(around[:near], limit)
-        return found + await self._among(around[near:], limit - len(found))
+        split = max(len(place_groups) // SPLIT_FACTOR, 1)
+        results = await self._read_groups(place_groups[:split], limit)
+        return results + await self._read_groups(place_groups[split:], limit - len(results))
 
-    async def _at(self, group: Group, after: Sequence[Any] | None, limit: int) -> list[Hit]:
-        """Return hits at one distance, in the order of the search."""
-        far, names = group
-        hits = await self._scan({"spot": {"$in": names}}).read(after, 0, limit)
-        return [hit._replace(position=[far, *hit.position]) for hit in hits]
+    async def _read_group(self, group: Group, after: Sequence[Any] | None, limit: int) -> list[Hit]:
+        """Return the hits at equally distant places, in the search's sort order."""
+        distance, place_ids = group
+        hits = await self._scan({"placeId": {"$in": place_ids}}).read(after, 0, limit)
+        return [hit._replace(position=[distance, *hit.position]) for hit in hits]
 
-    async def _all(self, around: Sequence[Group]) -> list[Hit]:
-        """Return all hits of several places in no order, or one too many."""
-        far = {name: distance for distance, names in around for name in names}
-        scan = self._scan({"spot": {"$in": list(far)}})
+    async def _read_unsorted(self, place_groups: Sequence[Group]) -> list[Hit]:
+        """Return up to `MAX_SORTED + 1` unsorted hits at a batch of places."""
+        distances = {
+            place_id: distance for distance, place_ids in place_groups for place_id in place_ids
+        }
+        scan = self._scan({"placeId": {"$in": list(distances)}})
         sort_key = self.scan.sort_key
-        query = filters.every([filters.some(scan.alternatives), *scan.conditions])
-        rows = scan.rows.find(query, {"spot": 1, sort_key.field: 1}).limit(MAX_SORTED + 1)
-        return [Hit(row["_id"], [far[row["spot"]], *sort_key.position(row)]) async for row in rows]
+        query = filters.all_of([filters.any_of(scan.alternatives), *scan.conditions])
+        rows = scan.rows.find(query, {"placeId": 1, sort_key.field: 1}).limit(MAX_SORTED + 1)
+        return [
+            Hit(row["_id"], [distances[row["placeId"]], *sort_key.position(row)])
+            async for row in rows
+        ]
 
     def _sorted(self, hits: Iterable[Hit]) -> list[Hit]:
-        def compare(one: Hit, other: Hit) -> int:
-            (far, *left) = one.position
-            (away, *right) = other.position
-            if far != away:
-                return -1 if far < away else 1
+        def compare(hit: Hit, other: Hit) -> int:
+            (distance, *left) = hit.position
+            (other_distance, *right) = other.position
+            if distance != other_distance:
+                return -1 if distance < other_distance else 1
             lower = _comparable(left)
             upper = _comparable(right)
-            way = -1 if self.scan.sort_key.descending else 1
-            return 0 if lower == upper else -way if lower < upper else way
+            direction = -1 if self.scan.sort_key.descending else 1
+            return 0 if lower == upper else -direction if lower < upper else direction
 
         return sorted(hits, key=cmp_to_key(compare))
 
 
 def _comparable(position: Sequence[Any]) -> tuple[Any, ...]:
-    value, last = position
-    return (value is not None, value, last)
+    value, event_id = position
+    return (value is not None, value, event_id)

@@ -1,7 +1,7 @@
-"""Counts of what a search could be narrowed down by.
+"""Counts search facets with MongoDB aggregations.
 
-Each is counted over what the search finds without its own choice of that name, so that the count
-beside another tag or city is what choosing it instead would find.
+Each facet ignores the search's own filter on that facet. For example, the count for a city is the
+number of results after switching to that city.
 """
 
 import asyncio
@@ -14,7 +14,7 @@ from services.events.domain.search import facets
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import PRICE_BANDS, Count, DateRange, Facets
 from services.events.storage.search import filters, price_bins
-from services.events.storage.search.pages import Search
+from services.events.storage.search.executor import Search
 from services.kit.storage.mongo import Collection, Document
 
 MAX_COUNTED: Final = 20_000
@@ -30,7 +30,7 @@ MOST_FREQUENT: Final[list[Document]] = [
 
 
 class FacetCounter:
-    """Counts one search's facets."""
+    """Counts the facets of one search."""
 
     def __init__(
         self,
@@ -47,33 +47,33 @@ class FacetCounter:
         self._date_ranges = facets.date_ranges(now.astimezone(UTC).replace(tzinfo=None), zone)
 
     async def count(self, names: Sequence[str]) -> Facets:
-        """Return the total and the facets of these names."""
+        """Return the total number of results and the counts of the named facets."""
         groups: defaultdict[str, list[str]] = defaultdict(list)
         for name in (TOTAL, *names):
-            groups[name if name in self._chosen() else ""].append(name)
-        found: dict[str, list[Document]] = {}
-        for one in await asyncio.gather(*(self._group(*group) for group in groups.items())):
-            found |= one
-        total = found[TOTAL][0]["count"] if found[TOTAL] else 0
-        counts = {name: self._counts(name, found[name]) for name in names}
+            groups[name if name in self._active_filters() else ""].append(name)
+        rows_by_facet: dict[str, list[Document]] = {}
+        for result in await asyncio.gather(*(self._group(*group) for group in groups.items())):
+            rows_by_facet |= result
+        total = rows_by_facet[TOTAL][0]["count"] if rows_by_facet[TOTAL] else 0
+        counts = {name: self._counts(name, rows_by_facet[name]) for name in names}
         return Facets(min(total, MAX_COUNTED), total <= MAX_COUNTED, counts)
 
-    def _chosen(self) -> set[str]:
-        """Return the names that the search itself makes a choice of."""
+    def _active_filters(self) -> set[str]:
+        """Return the names of the facets that the search filters on."""
         criteria = self._criteria
-        chosen = {
+        active = {
             "tags": bool(criteria.tags) and criteria.other != "feed",
             "cities": bool(criteria.cities),
             "price": criteria.price is not None,
             "date": any(
-                one is not None for one in (criteria.start, criteria.end, criteria.stretch)
+                bound is not None for bound in (criteria.start, criteria.end, criteria.time_range)
             ),
         }
-        return {name for name, made in chosen.items() if made}
+        return {name for name, is_active in active.items() if is_active}
 
     async def _group(self, without: str, names: Sequence[str]) -> dict[str, list[Document]]:
-        """Return what stages find per name, over the search without one of its choices."""
-        query = await self._search.query(but=without)
+        """Aggregate the named facets over the search results, ignoring the filter `without`."""
+        query = await self._search.query(exclude=without)
         bands = {
             facets.band_text(band): _within(*price_bins.dollar_range(band, self._criteria.currency))
             for band in PRICE_BANDS
@@ -85,24 +85,26 @@ class FacetCounter:
             "price": [_sums(bands)],
             "date": [_sums({span.name: _during(span) for span in self._date_ranges})],
         }
-        wanted = {"$facet": {name: stages[name] for name in names}}
-        cursor = await self._rows.aggregate([*self._soonest(query), {"$project": FIELDS}, wanted])
+        facet_stage = {"$facet": {name: stages[name] for name in names}}
+        cursor = await self._rows.aggregate(
+            [*self._soonest(query), {"$project": FIELDS}, facet_stage]
+        )
         return dict((await cursor.to_list())[0])
 
     def _soonest(self, query: Document) -> list[Document]:
-        """Return stages that read what a query finds: what is to come before what is past."""
-        coming, past = (
-            filters.every([query, span])
+        """Return pipeline stages that select matches up to the count limit, upcoming first."""
+        upcoming, past = (
+            filters.all_of([query, span])
             for span in ({"date": {"$gte": self._now}}, {"$nor": [{"date": {"$gte": self._now}}]})
         )
-        most = {"$limit": MAX_COUNTED + 1}
-        others = {"coll": self._rows.name, "pipeline": [{"$match": past}, most]}
-        return [{"$match": coming}, most, {"$unionWith": others}, most]
+        limit_stage = {"$limit": MAX_COUNTED + 1}
+        others = {"coll": self._rows.name, "pipeline": [{"$match": past}, limit_stage]}
+        return [{"$match": upcoming}, limit_stage, {"$unionWith": others}, limit_stage]
 
-    def _counts(self, name: str, found: Sequence[Document]) -> list[Count]:
+    def _counts(self, name: str, rows: Sequence[Document]) -> list[Count]:
         if name in {"tags", "cities"}:
-            return [Count(row.get("name") or row["_id"], row["count"]) for row in found]
-        sums = found[0] if found else {}
+            return [Count(row.get("name") or row["_id"], row["count"]) for row in rows]
+        sums = rows[0] if rows else {}
         if name == "price":
             texts = [facets.band_text(band) for band in PRICE_BANDS]
             return [Count(text, sums.get(_key(text), 0)) for text in texts]
@@ -114,17 +116,19 @@ def _counted(key: Any) -> Document:
 
 
 def _spellings() -> list[Document]:
-    """Return stages that count cities, each under its most frequent spelling.
+    """Return pipeline stages that count events per city, labeled by its most common spelling.
 
-    Of equally frequent ones one that is neither all capitals nor all small letters is taken.
+    Ties go to a mixed-case spelling.
     """
     spelling = {"key": "$cityKey", "name": "$location.city"}
     name = "$_id.name"
-    shouted = {"$or": [{"$eq": [name, {way: name}]} for way in ("$toUpper", "$toLower")]}
+    is_single_case = {
+        "$or": [{"$eq": [name, {operator: name}]} for operator in ("$toUpper", "$toLower")]
+    }
     return [
         {"$group": _counted(spelling)},
-        {"$set": {"shouted": shouted}},
-        {"$sort": {"count": -1, "shouted": 1, "_id.name": 1}},
+        {"$set": {"isSingleCase": is_single_case}},
+        {"$sort": {"count": -1, "isSingleCase": 1, "_id.name": 1}},
         {"$group": {"_id": "$_id.key", "count": {"$sum": "$count"}, "name": {"$first": name}}},
     ]
 
@@ -135,16 +139,16 @@ def _sums(tests: dict[str, Any]) -> Document:
 
 
 def _key(name: str) -> str:
-    """Return a name as a field's name, in which a dot would mean a path."""
+    """Replace the dots in a field name, which MongoDB would read as a path."""
     return name.replace(".", "_")
 
 
-def _within(least: float, most: float) -> Any:
-    """Tell whether the price parameter of two bounds would find an event."""
-    if least == 0:
-        return {"$lte": ["$leastPrice", most]}
-    inside: list[Any] = [{"$gte": ["$$one.price", least]}, {"$lte": ["$$one.price", most]}]
-    tests = {"$map": {"input": "$prices", "as": "one", "in": {"$and": inside}}}
+def _within(minimum: float, maximum: float) -> Any:
+    """Build an aggregation expression that tests whether an event has a price in a range."""
+    if minimum == 0:
+        return {"$lte": ["$leastPrice", maximum]}
+    inside: list[Any] = [{"$gte": ["$$entry.price", minimum]}, {"$lte": ["$$entry.price", maximum]}]
+    tests = {"$map": {"input": "$prices", "as": "entry", "in": {"$and": inside}}}
     return {"$anyElementTrue": [tests]}
 
 

@@ -1,4 +1,4 @@
-"""A search without its words, as conditions on events."""
+"""Builds the MongoDB filters for all search criteria except text."""
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
@@ -6,17 +6,17 @@ from typing import Final
 
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria
-from services.events.domain.times import MAX_LENGTH, Stretch
+from services.events.domain.times import MAX_LENGTH, TimeRange
 from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
 
 PUBLISHED = Status.PUBLISHED.value
 COMPLETED = Status.COMPLETED.value
-# As an expression, so that no index is tried for it.
+# `$expr` stops the query planner from trying the status indexes for this filter.
 NO_DRAFT: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}
-EVERY: Final = frozenset(Status)
-# What of published events is past counts as completed, so these are upcoming or ongoing.
-COMING_ONLY: Final = frozenset({Status.PUBLISHED})
+ALL_STATUSES: Final = frozenset(Status)
+# Searching only PUBLISHED returns upcoming and ongoing events, since past ones count as completed.
+PUBLISHED_ONLY: Final = frozenset({Status.PUBLISHED})
 COMPLETES_AT: Final[Document] = {"$ifNull": ["$endDate", "$date"]}
 NOT_ARCHIVED: Final[Document] = {"isArchived": {"$ne": True}}
 
@@ -36,65 +36,65 @@ def due_for_completion(now: datetime) -> Document:
 
 
 def alternatives(statuses: frozenset[Status] | None, now: datetime) -> list[Document]:
-    """Return conditions of which one must hold, so that a status is that of now.
+    """Return disjoint filters whose union is the events with one of `statuses` at time `now`.
 
-    A published event counts as completed once it is over. Each condition is the beginning
-    of an index's range, and no event fulfils two.
+    A past event counts as completed even if it is still stored as published. Each filter can use an
+    index that starts with `status`.
     """
-    names = {status.value for status in statuses or EVERY}
+    names = {status.value for status in statuses or ALL_STATUSES}
     if {PUBLISHED, COMPLETED} <= names or not {PUBLISHED, COMPLETED} & names:
-        return [_among(names)]
+        return [_status_in(names)]
     if PUBLISHED in names:
-        coming = published(now)
+        upcoming = published(now)
         others = names - {PUBLISHED}
-        return [coming, _among(others)] if others else [coming]
-    return [_among(names), due_for_completion(now) | NOT_ARCHIVED]
+        return [upcoming, _status_in(others)] if others else [upcoming]
+    return [_status_in(names), due_for_completion(now) | NOT_ARCHIVED]
 
 
-def apart(options: Sequence[Document], status: str) -> list[Document]:
-    """Return alternatives with one status in a condition of its own."""
-    found: list[Document] = []
+def isolate_status(options: Sequence[Document], status: str) -> list[Document]:
+    """Split status filters so that `status` gets a filter, and so a query plan, of its own."""
+    split: list[Document] = []
     for option in options:
         names = option["status"].get("$in", []) if isinstance(option["status"], dict) else []
         if status in names and len(names) > 1:
-            found += [{**option, **_among(set(names) - {status})}, {**option, "status": status}]
+            split += [{**option, **_status_in(set(names) - {status})}, {**option, "status": status}]
         else:
-            found.append(option)
-    return found
+            split.append(option)
+    return split
 
 
-def conditions(criteria: Criteria, *, but: Iterable[str] = ()) -> list[Document]:
-    """Return what must hold besides the status and the words.
+def conditions(criteria: Criteria, *, exclude: Iterable[str] = ()) -> list[Document]:
+    """Return the filters for tags, cities, price, date and organization.
 
     Args:
         criteria: the search.
-        but: parts of it to leave out: tags, cities, price or date.
+        exclude: the names of the filters to omit: "tags", "cities", "price" or "date".
     """
     parts: dict[str, list[Document]] = {
         "tags": _tags(criteria),
         "cities": [{"cityKey": {"$in": list(criteria.cities)}}] if criteria.cities else [],
         "price": [_price(criteria.price, criteria.currency)] if criteria.price is not None else [],
-        "date": [*_dates(criteria.start, criteria.end), *_during(criteria.stretch)],
+        "date": [*_dates(criteria.start, criteria.end), *_during(criteria.time_range)],
         "organization": [{"organizations": criteria.organization_id}]
         if criteria.organization_id is not None
         else [],
     }
-    left_out = set(but)
-    return [one for name, found in parts.items() if name not in left_out for one in found]
+    left_out = set(exclude)
+    return [clause for name, clauses in parts.items() if name not in left_out for clause in clauses]
 
 
-def every(parts: Sequence[Document]) -> Document:
-    """Return the conjunction of conditions."""
+def all_of(parts: Sequence[Document]) -> Document:
+    """Combine filters with `$and`, skipping empty filters."""
     wanted = [part for part in parts if part]
     return wanted[0] if len(wanted) == 1 else {"$and": wanted} if wanted else {}
 
 
-def some(options: Sequence[Document]) -> Document:
-    """Return the disjunction of alternatives."""
+def any_of(options: Sequence[Document]) -> Document:
+    """Combine filters with `$or`."""
     return options[0] if len(options) == 1 else {"$or": list(options)}
 
 
-def _among(names: Iterable[str]) -> Document:
+def _status_in(names: Iterable[str]) -> Document:
     return {"status": {"$in": sorted(names)}, **NOT_ARCHIVED}
 
 
@@ -104,27 +104,27 @@ def _tags(criteria: Criteria) -> list[Document]:
 
 
 def _dates(start: datetime | None, end: datetime | None) -> list[Document]:
-    found: list[Document] = []
+    clauses: list[Document] = []
     if start is not None:
-        found.append({"date": {"$gte": start.replace(tzinfo=UTC)}})
+        clauses.append({"date": {"$gte": start.replace(tzinfo=UTC)}})
     if end is not None:
-        found.append({"date": {"$lte": end.replace(tzinfo=UTC)}})
-    return found
+        clauses.append({"date": {"$lte": end.replace(tzinfo=UTC)}})
+    return clauses
 
 
-def _during(stretch: Stretch | None) -> list[Document]:
-    """Select what is on at some time of a stretch; nothing lasts so long that it began before."""
-    if stretch is None:
+def _during(time_range: TimeRange | None) -> list[Document]:
+    """Select events that overlap a time range. The maximum duration bounds the index scan."""
+    if time_range is None:
         return []
-    start, end = (moment.replace(tzinfo=UTC) for moment in (stretch.start, stretch.end))
+    start, end = (moment.replace(tzinfo=UTC) for moment in (time_range.start, time_range.end))
     return [{"date": {"$gt": start - MAX_LENGTH, "$lte": end}}, {"endsAt": {"$gt": start}}]
 
 
 def _price(searched: tuple[float, float], currency: str) -> Document:
-    """Select events with a ticket in a range; a range from zero takes the free ones in."""
-    least, most = price_bins.dollar_range(searched, currency)
-    if least == 0:
-        return {"leastPrice": {"$lte": most}}
-    bounds = {"$gte": least, "$lte": most}
-    bins = price_bins.between(least, most)
+    """Select events with a ticket in a price range. A minimum of 0 includes free events."""
+    minimum, maximum = price_bins.dollar_range(searched, currency)
+    if minimum == 0:
+        return {"leastPrice": {"$lte": maximum}}
+    bounds = {"$gte": minimum, "$lte": maximum}
+    bins = price_bins.between(minimum, maximum)
     return {"priceBins": {"$in": bins}, "prices": {"$elemMatch": {"price": bounds}}}

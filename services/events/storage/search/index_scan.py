@@ -1,4 +1,4 @@
-"""Streams of a search's results, and the one that scans an index in its order."""
+"""The interface of search result streams, and a stream that reads events in index order."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -8,12 +8,12 @@ from services.events.storage.search import filters
 from services.events.storage.search.sort_keys import SortKey
 from services.kit.storage.mongo import Collection, Document
 
-# What events are only found by; sort keys are read, as cursors hold them.
-DERIVED = dict.fromkeys(
+# Projection that omits lookup-only fields. Sort keys are included because cursors need them.
+EVENT_PROJECTION = dict.fromkeys(
     (
         "terms",
         "geo",
-        "spot",
+        "placeId",
         "cityKey",
         "organizations",
         "endsAt",
@@ -23,12 +23,12 @@ DERIVED = dict.fromkeys(
     ),
     0,
 )
-# Above so many terms an index's ranges cannot be merged in order any more.
+# The maximum number of index ranges that a query relies on MongoDB to merge in sort order.
 MAX_MERGED_RANGES = 150
 
 
 class Hit(NamedTuple):
-    """An event that was found, where it stands in its stream, and its document if it was read."""
+    """A search hit: the event ID, its cursor position, and its document if already loaded."""
 
     id: str
     position: list[Any]
@@ -36,50 +36,52 @@ class Hit(NamedTuple):
 
 
 class ResultStream(Protocol):
-    """A part of a search's results, with an order of its own."""
+    """An ordered segment of a search's results. A search reads its streams in sequence."""
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
-        """Return hits after a position, some skipped."""
+        """Return up to `limit` hits after cursor position `after`, skipping the first `skip`."""
         ...
 
-    async def size(self, most: int) -> int:
-        """Return how many hits there are, at most so many."""
+    async def size(self, limit: int) -> int:
+        """Count the stream's hits, up to `limit`."""
         ...
 
 
 @dataclass(frozen=True)
 class IndexScan:
-    """Events that fulfil one of the alternatives and all conditions, in the order of an index."""
+    """A stream of events that match any of `alternatives` and all `conditions`, in index order."""
 
     rows: Collection
     alternatives: Sequence[Document]
     conditions: Sequence[Document]
     sort_key: SortKey
-    fields: Document = field(default_factory=lambda: dict(DERIVED))
+    fields: Document = field(default_factory=lambda: dict(EVENT_PROJECTION))
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
-        """Return hits after a position."""
-        found: list[Document] = []
+        """Return up to `limit` hits after cursor position `after`, skipping the first `skip`."""
+        rows: list[Document] = []
         steps = [({}, self.sort_key.sort)] if after is None else self.sort_key.seek(after)
-        for onward, sort in steps:
-            if len(found) < limit:
-                found += await self._find(onward, sort, skip, limit - len(found))
-        return [Hit(row["_id"], self.sort_key.position(row), row) for row in found]
+        for seek_filter, sort in steps:
+            if len(rows) < limit:
+                rows += await self._find(seek_filter, sort, skip, limit - len(rows))
+        return [Hit(row["_id"], self.sort_key.position(row), row) for row in rows]
 
-    async def size(self, most: int) -> int:
-        """Return how many there are, at most so many."""
-        query = filters.every([filters.some(self.alternatives), *self.conditions])
-        return await self.rows.count_documents(query, limit=most)
+    async def size(self, limit: int) -> int:
+        """Count the matching events, up to `limit`."""
+        query = filters.all_of([filters.any_of(self.alternatives), *self.conditions])
+        return await self.rows.count_documents(query, limit=limit)
 
     async def _find(
-        self, onward: Document, sort: dict[str, int], skip: int, limit: int
+        self, seek_filter: Document, sort: dict[str, int], skip: int, limit: int
     ) -> list[Document]:
-        queries = [filters.every([one, *self.conditions, onward]) for one in self.alternatives]
+        queries = [
+            filters.all_of([query, *self.conditions, seek_filter]) for query in self.alternatives
+        ]
         if len(queries) == 1:
             rows = self.rows.find(queries[0], self.fields).sort(sort)
             return await rows.skip(skip).limit(limit).to_list()
-        most: list[Document] = [{"$sort": sort}, {"$limit": skip + limit}]
-        first, *others = [[{"$match": one}, *most] for one in queries]
+        top_stages: list[Document] = [{"$sort": sort}, {"$limit": skip + limit}]
+        first, *others = [[{"$match": query}, *top_stages] for query in queries]
         stages: list[Document] = [
             {"$unionWith": {"coll": self.rows.name, "pipeline": other}} for other in others
         ]

@@ -1,32 +1,24 @@
-"""Keeps what searches read in step with the events: terms, places, price bins and term pairs."""
+"""Keeps the search data in sync with events: indexed words, places and dollar prices."""
 
 import asyncio
-from collections.abc import Iterator, Sequence
-from datetime import UTC, datetime, timedelta
+from collections.abc import Sequence
+from datetime import timedelta
 from typing import Final
-
-from pymongo import UpdateOne
 
 from services.events.domain.event import Status
 from services.events.domain.search import shingles
-from services.events.storage.search import price_bins, term_pairs
+from services.events.storage.search import price_bins
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
-from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Collection, Document, Mongo
 
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
-# Between two walks of the backfill.
-INITIAL_BACKOFF = timedelta(minutes=30)
-MAX_PAUSE = timedelta(days=1)
-BACKOFF_FACTOR: Final = 4
-PROJECTION: Final = ("leastPrice", "prices", "priceBins", "terms", term_pairs.FIELD)
 
 
 class IndexMaintenance:
-    """One service's; several replicas may do all of it at once without harm."""
+    """Maintains the search collections. Safe to run on several replicas concurrently."""
 
     def __init__(
         self, database: Mongo, events: Collection, term_index: TermIndex, places: Places
@@ -34,47 +26,50 @@ class IndexMaintenance:
         self._events = events
         self._term_index = term_index
         self._places = places
-        self._reindexing = database["reindexing"]
-        self._backfill = Backfill(events)
-        self._lease = Lease(database, "vocabulary", term=timedelta(seconds=2 * PAUSE_SECONDS))
+        self._rebuilds = database["searchRebuilds"]
+        # The ID of the last event that `refresh_prices` checked, or None once it has finished.
+        self._price_cursor: str | None = ""
+        self._lease = Lease(
+            database, "search-maintenance", term=timedelta(seconds=2 * PAUSE_SECONDS)
+        )
 
     async def prepare(self) -> None:
-        """Index the terms and places of all events where the collection of terms was lost.
+        """Rebuild the word and place collections from the events if the word collection is empty.
 
-        A mark stands for as long as that takes, so that it is done again after a crash.
+        A marker document exists during the rebuild, so that the rebuild restarts after a crash.
         """
-        mark = {"_id": "terms"}
-        if await self._term_index.is_empty() or await self._reindexing.find_one(mark):
-            await self._reindexing.replace_one(mark, mark, upsert=True)
+        marker = {"_id": "terms"}
+        if await self._term_index.is_empty() or await self._rebuilds.find_one(marker):
+            await self._rebuilds.replace_one(marker, marker, upsert=True)
             await self._reindex()
-            await self._reindexing.delete_one(mark)
+            await self._rebuilds.delete_one(marker)
 
     async def run(self) -> None:
-        """Recount terms and places, and backfill, until cancelled."""
+        """Run search maintenance until cancelled, on the replica that holds the lease."""
         clock = asyncio.get_running_loop().time
         try:
             while True:
                 started = clock()
                 busy = await self._lease.claim() and await self.run_once()
-                # As long as the batch took: searches share the process and the database with it.
+                # Pause for as long as the batch took, to leave capacity for searches.
                 await asyncio.sleep(clock() - started if busy else PAUSE_SECONDS)
         finally:
             await self._lease.release()
 
     async def run_once(self) -> bool:
-        """Do a batch of each and tell whether more waits."""
-        steps = self._term_index.recount, self._places.recount, self._backfill.advance
+        """Run one batch of each maintenance task. Return True if more work may remain."""
+        steps = self._term_index.recount, self._places.recount, self.refresh_prices
         return BATCH in [await step(BATCH) for step in steps]
 
     async def index(self, events: Sequence[Document]) -> None:
-        """Store the terms and places of events that are not there yet, before the events are.
+        """Add the words and places of events to the search collections, before saving the events.
 
         Args:
-            events: their documents, or of each the ``status``, ``terms`` and ``geo``.
+            events: event documents with at least `status`, `terms` and `geo`.
         """
         public = (event for event in events if event["status"] != Status.DRAFT.value)
         terms = (term for event in public for term in event["terms"])
-        await self._term_index.add(one for one in terms if not one.startswith(shingles.PREFIX))
+        await self._term_index.add(term for term in terms if not term.startswith(shingles.PREFIX))
         points = (event["geo"] for event in events)
         await self._places.add(point for point in points if point is not None)
 
@@ -84,36 +79,21 @@ class IndexMaintenance:
             await self.index(rows)
             last = rows[-1]["_id"]
 
+    async def refresh_prices(self, limit: int) -> int:
+        """Recompute the dollar prices of the next `limit` events and return how many were read.
 
-class Backfill:
-    """Walks all events by id, and stores the price bins and term pairs that are missing or stale.
-
-    A version that does not know these fields leaves them as they are when it changes a price or a
-    title. It only runs beside a process that has just started: so there is a walk at once, one
-    after half an hour, and ever fewer while all is well.
-    """
-
-    def __init__(self, events: Collection, *, clock: Clock = utc_now) -> None:
-        self._events = events
-        self._clock = clock
-        self._last = ""
-        self._due = datetime.fromtimestamp(0, tz=UTC)
-        self._pause = INITIAL_BACKOFF
-
-    async def advance(self, limit: int) -> int:
-        """Check the next events of the walk; return how many, 0 between two walks."""
-        if self._clock() < self._due:
+        Exchange rates ship with a package and change only on upgrade, so each process makes one
+        pass. With a stale rate, a search for up to 20 EUR could miss a ticket that costs 20 EUR.
+        """
+        if self._price_cursor is None:
             return 0
-        rows = await _page_after(self._events, self._last, PROJECTION, limit)
-        if repairs := [repair for row in rows for repair in _repairs(row)]:
-            await self._events.bulk_write(repairs, ordered=False)
-            self._pause = INITIAL_BACKOFF
-        if len(rows) < limit:
-            self._last = ""
-            self._due = self._clock() + self._pause
-            self._pause = min(BACKOFF_FACTOR * self._pause, MAX_PAUSE)
-        else:
-            self._last = rows[-1]["_id"]
+        rows = await _page_after(self._events, self._price_cursor, ("prices",), limit)
+        for row in rows:
+            prices = [price_bins.converted(entry) for entry in row["prices"]]
+            if prices != row["prices"]:
+                unchanged = {"_id": row["_id"], "prices": row["prices"]}
+                await self._events.update_one(unchanged, price_bins.update(prices))
+        self._price_cursor = rows[-1]["_id"] if len(rows) == limit else None
         return len(rows)
 
 
@@ -122,17 +102,3 @@ async def _page_after(
 ) -> list[Document]:
     rows = events.find({"_id": {"$gt": last_id}}, fields, batch_size=limit)
     return await rows.sort("_id").limit(limit).to_list()
-
-
-def _repairs(row: Document) -> Iterator[UpdateOne]:
-    converted = [price_bins.converted(entry) for entry in row["prices"]]
-    if converted != row["prices"]:  # A new release has other exchange rates.
-        yield UpdateOne({"_id": row["_id"], "prices": row["prices"]}, price_bins.update(converted))
-    prices = [row["leastPrice"], *(price["price"] for price in row["prices"])]
-    if sorted(row.get("priceBins", ())) != price_bins.of(prices):
-        yield UpdateOne({"_id": row["_id"]}, [price_bins.STAGE])
-    pairs = term_pairs.of(row["terms"])
-    if row.get(term_pairs.FIELD) != pairs:
-        # Whoever saves other terms meanwhile stores their pairs, too.
-        unchanged = {"_id": row["_id"], "terms": row["terms"]}
-        yield UpdateOne(unchanged, {"$set": {term_pairs.FIELD: pairs}}, hint="_id_")

@@ -1,7 +1,7 @@
-"""The places where events are, each once: what a search by distance reads.
+"""The distinct coordinates of events, used to sort search results by distance.
 
-There are far fewer places than events, and what is near does not depend on what is searched for. A
-place is written before the first event there and forgotten like a word (`term_index`).
+There are far fewer places than events, so geospatial queries on places are cheap. A place is stored
+before its first event, and deleted some hours after no event uses it.
 """
 
 import math
@@ -12,85 +12,93 @@ from typing import Final
 from pymongo import ASCENDING, GEOSPHERE, IndexModel, UpdateOne
 
 from services.events.domain.distance import Position, metres
-from services.events.storage.search.known_keys import KnownKeys
-from services.events.storage.search.term_index import COUNTED_FOR, REFRESH_INTERVAL, RETENTION
+from services.events.storage.search.key_cache import KeyCache
+from services.events.storage.search.term_index import RECOUNT_INTERVAL, REFRESH_INTERVAL, RETENTION
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
-COLLECTION = "places"
+COLLECTION = "searchPlaces"
 INDEXES: Indexes = {
     COLLECTION: [
-        IndexModel([("geo", GEOSPHERE)], name="geo"),
-        IndexModel([("countedAt", ASCENDING)], name="counted"),
+        IndexModel([("geo", GEOSPHERE)]),
+        IndexModel([("countedAt", ASCENDING)]),
     ]
 }
-# What the database's distances and ours may differ by, with room: most at the antipode, 0.2 m.
-DOUBT_METRES: Final = 1.0
+# Tolerance for the difference between MongoDB's distances and `metres`, which is up to 0.2 m.
+TOLERANCE_METRES: Final = 1.0
 
-Far = tuple[float, str]
+PlaceDistance = tuple[float, str]
 
 
-def name(point: Document) -> str:
-    """Return the name of a place by its point."""
+def id_of(point: Document) -> str:
+    """Return the place ID of a GeoJSON point, in the form "lat,lon"."""
     lat, lon = _position(point)
     return f"{lat!r},{lon!r}"
 
 
 class Places:
-    """Places in one collection."""
+    """The MongoDB repository of distinct event coordinates."""
 
     def __init__(self, database: Mongo, events: Collection, *, clock: Clock = utc_now) -> None:
         self._places = database[COLLECTION]
         self._events = events
         self._clock = clock
-        self._known_keys = KnownKeys()
+        self._key_cache = KeyCache()
 
     async def add(self, points: Iterable[Document]) -> None:
-        """Store the places that are not known; points are GeoJSON."""
+        """Store GeoJSON points as places, skipping places that were stored recently."""
         now = self._clock()
-        named = {name(point): point for point in points}
-        wanted = dict.fromkeys(named, ())
-        fresh = await self._known_keys.missing(self._places, wanted, now - REFRESH_INTERVAL)
-        if fresh:
-            changes = [_upsert(named[place], now) for place in fresh]
+        points_by_id = {id_of(point): point for point in points}
+        wanted = dict.fromkeys(points_by_id, ())
+        missing = await self._key_cache.missing(self._places, wanted, now - REFRESH_INTERVAL)
+        if missing:
+            changes = [_upsert(points_by_id[place], now) for place in missing]
             await self._places.bulk_write(changes, ordered=False)
 
-    async def at(self, here: Position, distance: float) -> list[str]:
-        """Return the places that are exactly so far away."""
-        found = await self._near(here, distance - DOUBT_METRES, distance + DOUBT_METRES, 0)
-        return [place for far, place in found if far == distance]
+    async def at(self, origin: Position, distance: float) -> list[str]:
+        """Return the IDs of the places exactly `distance` metres from `origin`."""
+        places = await self._near(
+            origin, distance - TOLERANCE_METRES, distance + TOLERANCE_METRES, 0
+        )
+        return [place for place_distance, place in places if place_distance == distance]
 
-    async def beyond(self, here: Position, distance: float, limit: int) -> tuple[list[Far], bool]:
-        """Return the nearest of what is further than a distance, and whether more follows.
+    async def beyond(
+        self, origin: Position, distance: float, limit: int
+    ) -> tuple[list[PlaceDistance], bool]:
+        """Return the nearest places beyond `distance` metres, and whether there are more.
 
-        What is as far as the last that was read may not have been read, and is left to the next
-        call.
+        Places at the far edge of the batch are left for the next call, so that equally distant
+        places are always returned together.
         """
-        read = await self._near(here, distance - DOUBT_METRES, None, limit)
-        more = len(read) == limit
-        edge = read[-1][0] - DOUBT_METRES if more else math.inf
-        found = sorted(one for one in read if distance < one[0] <= edge)
-        return (found, more) if found or not more else await self.beyond(here, distance, 2 * limit)
+        candidates = await self._near(origin, distance - TOLERANCE_METRES, None, limit)
+        has_more = len(candidates) == limit
+        edge = candidates[-1][0] - TOLERANCE_METRES if has_more else math.inf
+        places = sorted(candidate for candidate in candidates if distance < candidate[0] <= edge)
+        return (
+            (places, has_more)
+            if places or not has_more
+            else await self.beyond(origin, distance, 2 * limit)
+        )
 
     async def _near(
-        self, here: Position, least: float, most: float | None, limit: int
-    ) -> list[Far]:
-        lat, lon = here
+        self, origin: Position, min_distance: float, max_distance: float | None, limit: int
+    ) -> list[PlaceDistance]:
+        lat, lon = origin
         point: Document = {"$geometry": {"type": "Point", "coordinates": [lon, lat]}}
-        point |= {"$minDistance": max(least, 0.0)}
-        point |= {} if most is None else {"$maxDistance": most}
+        point |= {"$minDistance": max(min_distance, 0.0)}
+        point |= {} if max_distance is None else {"$maxDistance": max_distance}
         rows = self._places.find({"geo": {"$near": point}}, {"geo.coordinates": 1}).limit(limit)
-        return [(metres(here, _position(row["geo"])), row["_id"]) async for row in rows]
+        return [(metres(origin, _position(row["geo"])), row["_id"]) async for row in rows]
 
     async def recount(self, limit: int) -> int:
-        """Look at the places that were looked at longest ago, forget those without events."""
+        """Check the places that are due and delete unused ones. Return the number checked."""
         now = self._clock()
-        due = {"countedAt": {"$lt": now - COUNTED_FOR}}
+        due = {"countedAt": {"$lt": now - RECOUNT_INTERVAL}}
         rows = self._places.find(due, {"seenAt": 1}).sort("countedAt").limit(limit)
         return sum([await self._recount(row, now) async for row in rows])
 
     async def _recount(self, row: Document, now: datetime) -> int:
-        used = await self._events.find_one({"spot": row["_id"]}, {"_id": 1}) is not None
+        used = await self._events.find_one({"placeId": row["_id"]}, {"_id": 1}) is not None
         if not used and row["seenAt"] < now - RETENTION:
             await self._places.delete_one(row)
         else:
@@ -105,12 +113,12 @@ def _position(point: Document) -> Position:
 
 def _upsert(point: Document, now: datetime) -> UpdateOne:
     change = {"$set": {"seenAt": now, "geo": point}, "$setOnInsert": {"countedAt": now}}
-    return UpdateOne({"_id": name(point)}, change, upsert=True)
+    return UpdateOne({"_id": id_of(point)}, change, upsert=True)
 
 
-def groups(found: Sequence[Far]) -> list[tuple[float, list[str]]]:
-    """Return places that are equally far together, the nearest first."""
-    together: dict[float, list[str]] = {}
-    for far, place in found:
-        together.setdefault(far, []).append(place)
-    return sorted(together.items())
+def groups(places: Sequence[PlaceDistance]) -> list[tuple[float, list[str]]]:
+    """Group place IDs by distance, nearest first."""
+    by_distance: dict[float, list[str]] = {}
+    for place_distance, place in places:
+        by_distance.setdefault(place_distance, []).append(place)
+    return sorted(by_distance.items())

@@ -1,7 +1,7 @@
-"""Prices in bins of growing width, so that a range of them is a few scans of an index by date.
+"""Groups prices into exponentially growing bins, for price filters sorted by date.
 
-An index of the prices themselves has no order of dates, and one of dates is walked far for a rare
-price. The scans of a range's bins are merged in order; only the two at its ends hold other prices.
+An index on price cannot return events in date order, and an index on date is slow for rare prices.
+With an index on bin and date, MongoDB merges one date-ordered scan per bin.
 
 Events store prices in US dollars, so that one index serves searches in every currency.
 """
@@ -15,25 +15,25 @@ from services.kit.storage.mongo import Document
 
 # The stored price of a ticket type that cannot be bought now. It is above every searched range.
 UNAVAILABLE: Final = 1e12
-# Where each bin but the first begins: 1, 1.4, 2, 2.8, ... some 740,000. They are in stored events.
+# Bin boundaries in dollars: 1, 1.4, 2, 2.8, ... Changing them invalidates stored `priceBins`.
 EDGES: Final = [round(2 ** (step / 2), 1) for step in range(40)]
 
 _BIN: Final = {"$size": {"$filter": {"input": EDGES, "cond": {"$lte": ["$$this", "$$price"]}}}}
 _PRICES: Final = {"$concatArrays": [["$leastPrice"], "$prices.price"]}
-# The stage of an update that stores what `of` returns for an event's least price and all others.
+# Update pipeline stage that recomputes `priceBins`. It must agree with the function `of`.
 STAGE: Final[Document] = {
     "$set": {"priceBins": {"$setUnion": {"$map": {"input": _PRICES, "as": "price", "in": _BIN}}}}
 }
 
 
 def of(prices: Iterable[float]) -> list[int]:
-    """Return the bins that some prices are in, ascending."""
+    """Return the sorted, unique bin numbers of the given dollar prices."""
     return sorted({bisect_right(EDGES, price) for price in prices})
 
 
-def between(least: float, most: float) -> list[int | None]:
-    """Return every bin that may have a price of a range; ``None`` is that of events without."""
-    return [None, *range(bisect_right(EDGES, least), bisect_right(EDGES, most) + 1)]
+def between(minimum: float, maximum: float) -> list[int]:
+    """Return the numbers of all bins that overlap a dollar price range."""
+    return list(range(bisect_right(EDGES, minimum), bisect_right(EDGES, maximum) + 1))
 
 
 def converted(entry: Document) -> Document:
@@ -45,8 +45,8 @@ def converted(entry: Document) -> Document:
 
 def dollar_range(bounds: tuple[float, float], currency: str) -> tuple[float, float]:
     """Convert a searched price range to dollars, and exclude `UNAVAILABLE` from it."""
-    least, most = (to_dollars(bound, currency) for bound in bounds)
-    return least, min(most, UNAVAILABLE - 1)
+    minimum, maximum = (to_dollars(bound, currency) for bound in bounds)
+    return minimum, min(maximum, UNAVAILABLE - 1)
 
 
 def update(prices: Any) -> list[Document]:

@@ -1,4 +1,4 @@
-"""Sort keys that indexes have in order, and what follows a given row (keyset paging)."""
+"""Sort keys and range filters for keyset pagination."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -13,36 +13,35 @@ NULLABLE: Final = "date"
 
 @dataclass(frozen=True)
 class SortKey:
-    """One field, then the id, both the same way."""
+    """A sort order on one field, with `_id` as the tie-breaker in the same direction."""
 
     field: str
     descending: bool = False
 
     @property
     def sort(self) -> dict[str, int]:
-        """The sort specification."""
-        way = -1 if self.descending else 1
-        return {self.field: way, "_id": way}
+        """The MongoDB sort specification."""
+        direction = -1 if self.descending else 1
+        return {self.field: direction, "_id": direction}
 
     def position(self, row: Document) -> list[Any]:
-        """Return where a row stands."""
+        """Return a document's cursor position: its sort value and its ID."""
         return [row[self.field], row["_id"]]
 
     def seek(self, position: Sequence[Any]) -> list[tuple[Document, dict[str, int]]]:
-        """Return what follows a position: one range of an index after the other, with its sort.
+        """Return the (filter, sort) queries that read, in sequence, everything after a position.
 
-        The rest of those that are equal comes first; it is sorted by id alone, as no index is known
-        to give the other order once the field is one value. Absent values are the least of all, and
-        no comparison with a present one finds them.
+        The first query reads the remaining ties, sorted by `_id` alone so that an index provides
+        the order. Nulls sort lowest and need their own query, because range operators skip them.
         """
-        value, last = position
-        beyond = "$lt" if self.descending else "$gt"
+        value, last_id = position
+        operator = "$lt" if self.descending else "$gt"
         by_id = {"_id": self.sort["_id"]}
-        equal: Document = {self.field: value, "_id": {beyond: last}}
+        equal: Document = {self.field: value, "_id": {operator: last_id}}
         if value is not None:
-            found = [(equal, by_id), ({self.field: {beyond: value}}, self.sort)]
-            absent = self.descending and self.field == NULLABLE
-            return [*found, ({self.field: None}, by_id)] if absent else found
+            queries = [(equal, by_id), ({self.field: {operator: value}}, self.sort)]
+            nulls_follow = self.descending and self.field == NULLABLE
+            return [*queries, ({self.field: None}, by_id)] if nulls_follow else queries
         if self.descending:
             return [(equal, by_id)]
         return [(equal, by_id), ({self.field: {"$gte": EARLIEST}}, self.sort)]

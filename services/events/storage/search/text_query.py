@@ -1,8 +1,8 @@
-"""Searches by words: first what matches them all, then what matches but for typos, the best first.
+"""Text search by relevance: matches without typos first, then matches with typos.
 
-Few matches are read and scored one by one (`ScoredScan`). Where there are many, reading them all
-would take longer than anybody waits: they come in relevance buckets, each a scan of an index, from
-what has every word in its title down to what has one as a part of another word.
+A small result set is loaded and scored in Python (`ScoredScan`). A large one would take too long,
+so it is read in relevance buckets, from exact title matches down to infix matches. Each bucket is
+an index scan in date order.
 """
 
 from collections.abc import AsyncIterator, Iterator, Sequence
@@ -18,32 +18,32 @@ from services.events.domain.search.query_term import MIN_MATCH_WEIGHT, QueryTerm
 from services.events.domain.search.scoring import Query
 from services.events.storage.search import buckets, filters
 from services.events.storage.search.buckets import TYPOS
-from services.events.storage.search.index_scan import DERIVED, Hit, IndexScan, ResultStream
+from services.events.storage.search.index_scan import EVENT_PROJECTION, Hit, IndexScan, ResultStream
 from services.events.storage.search.sort_keys import EARLIEST, SortKey
 from services.events.storage.search.term_index import MAX_COUNTED, TermIndex, TermReader
 from services.events.storage.search.term_pairs import Statistics
 from services.kit.storage.mongo import Collection, Document
 
-# So many words are looked up with their forms and typos; more of them must stand as they are.
+# Only this many query words are expanded with synonyms and typos. The rest match literally.
 MAX_LOOKED_UP: Final = 12
-# How a stage is read: scored one by one, or by buckets.
+# The two ways to read matches: scored individually, or in relevance buckets.
 SCORED = 0
 BUCKETS = 1
 UPCOMING = 0
 PAST = 1
 UNDATED = 2
 TYPOS_BELOW: Final = 20
-# A word in so few events, past ones among them, has its matches scored one by one.
-FEW = 300
-# With more matches than this, a page fills soon enough bucket by bucket.
+# If a query word occurs in at most this many events, try scoring the matches individually.
+MAX_SELECTIVE_EVENTS = 300
+# With more matches than this, use relevance buckets instead of scoring each event.
 MAX_SCORED = 200
-# On later pages, which keep the order of the first, however many events have come since.
+# Later pages have a higher scoring limit, because they must keep the order of the first page.
 MAX_SCORED_LATER = 2_000
 FILTERED_SHARE = 0.2
-# To read so many whole events, about half of which are past, costs what a second command does.
+# Up to this many matches, loading full documents is cheaper than a second query for the page.
 MAX_READ_WHOLE = 150
 SCORED_BY: Final = {"terms": 1, "date": 1}
-WITH_TERMS: Final = {name: 0 for name in DERIVED if name != "terms"}
+WITH_TERMS: Final = {name: 0 for name in EVENT_PROJECTION if name != "terms"}
 
 StreamKey = tuple[int, ...]
 BY_DATE = SortKey("date")
@@ -52,7 +52,7 @@ LATEST_FIRST = SortKey("date", descending=True)
 
 @dataclass
 class TextQuery:
-    """The words of a search as the database is asked for them."""
+    """Plans the text part of a search and builds its MongoDB filters and result streams."""
 
     rows: Collection
     terms: TermReader
@@ -61,7 +61,7 @@ class TextQuery:
     criteria: Criteria
     now: datetime
     as_of: datetime
-    # Whether typos count, once that is decided; later pages keep what the first one decided.
+    # Whether typo matches are included. None until decided, then fixed for all later pages.
     with_typos: bool | None = None
     _are_typos_listed: bool = False
 
@@ -75,23 +75,25 @@ class TextQuery:
         as_of: datetime,
         idf_weights: Sequence[int] = (),
     ) -> Self:
-        """Look a search's words up; ``idf_weights`` are those of its first page, one per term."""
-        must = synonyms.required_words(criteria.texts)
-        asked = [one for one in criteria.texts if one in must]
+        """Build a text query from the word index. Later pages pass the cursor's `idf_weights`."""
+        required_words = synonyms.required_words(criteria.texts)
+        required_texts = [text for text in criteria.texts if text in required_words]
         terms = term_index.reader(fresh=criteria.is_fresh)
-        splits = len(idf_weights) - len(asked) if idf_weights else None
-        required = await terms.query_terms(asked[:MAX_LOOKED_UP], splits)
-        required += [_as_it_is(*one) for one in asked[MAX_LOOKED_UP:]]
-        optional = [_as_it_is(*one) for one in criteria.texts if one not in must]
+        splits = len(idf_weights) - len(required_texts) if idf_weights else None
+        required = await terms.query_terms(required_texts[:MAX_LOOKED_UP], splits)
+        required += [_unexpanded_term(*text) for text in required_texts[MAX_LOOKED_UP:]]
+        optional = [
+            _unexpanded_term(*text) for text in criteria.texts if text not in required_words
+        ]
         if len(idf_weights) != len(required):
             idf_weights = tuple(scoring.idf_weight(word.events) for word in required)
         query = Query(required, optional, idf_weights)
         return cls(rows, terms, await term_index.statistics(), query, criteria, now, as_of)
 
     async def allows_typos(self) -> bool:
-        """Tell whether typos count: only where hardly any event matches the words as they are.
+        """Return whether to include typo matches, which applies if under 20 events match exactly.
 
-        Filters are left out of it, so that a search means the same words with and without them.
+        The count ignores filters, so that adding a filter does not change which words match.
         """
         if self.with_typos is None:
             self.with_typos = await self._few_match()
@@ -101,48 +103,48 @@ class TextQuery:
         return self.with_typos
 
     async def extend_to_drafts(self) -> None:
-        """Have the words compared with one organization's events: drafts are not in `TermIndex`."""
+        """Make the query words match drafts too, whose words are not in the word index."""
         await self.allows_typos()
         for word in self.query.required:
             word.match_unindexed()
 
     @property
     def may_scan_all(self) -> bool:
-        """Whether no index finds the words, and, as they are several, no event may have them."""
+        """Whether the query could scan every event: it has several words and no usable index."""
         are_several = len(self.query.required) > 1
         return are_several and buckets.index_of(self.matching(MIN_MATCH_WEIGHT)) is None
 
     async def _few_match(self) -> bool:
         required = self.query.required
-        if any(not one.too_many_matches and one.events < TYPOS_BELOW for one in required):
+        if any(not word.too_many_matches and word.events < TYPOS_BELOW for word in required):
             return True
         exact = self.matching(MIN_MATCH_WEIGHT)
         index = buckets.index_of(exact)
-        if index is None:  # each is a part of hundreds of words
+        if index is None:  # Every query word is a substring of hundreds of indexed words.
             return False
-        public = filters.every([exact, filters.NO_DRAFT])
-        # A count is an aggregation, and without the hint the planner would race other indexes.
+        public = filters.all_of([exact, filters.NO_DRAFT])
+        # A hinted find with `skip` is cheaper than a count, which runs as an aggregation.
         last = self.rows.find_one(public, {"_id": 1}, skip=TYPOS_BELOW - 1, hint=index)
         return await last is None
 
     async def filter(self) -> Document:
-        """Return the words as a condition, for a search that has another order."""
+        """Return the text query as a filter, for searches that are not sorted by relevance."""
         return self.matching(1 if await self.allows_typos() else MIN_MATCH_WEIGHT)
 
     @cached_property
     def alternatives(self) -> list[Document]:
-        """Conditions on the status."""
+        """The search's status filters, of which an event must match one."""
         return filters.alternatives(self.criteria.statuses, self.now)
 
     @cached_property
     def conditions(self) -> list[Document]:
-        """All conditions but status and words."""
+        """The search's filters other than status and text."""
         return filters.conditions(self.criteria)
 
     async def streams(
         self, stage: int, mode: int | None
     ) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
-        """Yield the streams of a stage; ``mode`` is the one that an earlier page was read in."""
+        """Yield the result streams of the exact or typo stage, reusing the cursor's `mode`."""
         required = self.query.required
         if stage == TYPOS and not any(word.typo_matches for word in required):
             return
@@ -155,19 +157,19 @@ class TextQuery:
                 return
             if mode == SCORED:
                 raise InvalidError("cursor: too much has changed; leave it out", field="cursor")
-        found = list(buckets.relevance_buckets(self.query, stage, self.statistics))
+        ranked_buckets = list(buckets.relevance_buckets(self.query, stage, self.statistics))
         for undated in (False, True):
-            for floor, condition in found:
-                for when, stream in self._scans(condition, undated=undated):
-                    yield (stage, BUCKETS, int(undated), -floor, when), stream
+            for floor, condition in ranked_buckets:
+                for period, stream in self._scans(condition, undated=undated):
+                    yield (stage, BUCKETS, int(undated), -floor, period), stream
 
     def _is_selective(self) -> bool:
-        """Tell whether matches are likely few enough to be scored one by one."""
+        """Estimate whether there are few enough matches to score each one."""
         if self.criteria.includes_drafts:
             return True
         required = self.query.required
         counts = [MAX_COUNTED if word.too_many_matches else word.events for word in required]
-        if min(counts) <= FEW:
+        if min(counts) <= MAX_SELECTIVE_EVENTS:
             return True
         if min(counts) >= MAX_COUNTED or (len(counts) == 1 and not self.conditions):
             return False
@@ -177,79 +179,79 @@ class TextQuery:
             expected *= min(count / total, 1)
         return expected < MAX_SCORED
 
-    def matching(self, least: int) -> Document:
-        """Select events in which each required word matches with at least a weight."""
-        return buckets.matching(self.query.required, least, self.statistics)
+    def matching(self, min_weight: int) -> Document:
+        """Select events that match every required word with at least `min_weight`."""
+        return buckets.matching(self.query.required, min_weight, self.statistics)
 
     def _scans(self, condition: Document, *, undated: bool) -> Iterator[tuple[int, ResultStream]]:
-        """Yield what is to come, soonest first, then what is past, latest first."""
-        whens: list[tuple[Document, SortKey]] = [
+        """Yield scans of upcoming events, soonest first, then of past events, latest first."""
+        periods: list[tuple[Document, SortKey]] = [
             ({"date": {"$gte": self.as_of}}, BY_DATE),
             ({"date": {"$gte": EARLIEST, "$lt": self.as_of}}, LATEST_FIRST),
         ]
-        if self.criteria.statuses == filters.COMING_ONLY:
-            del whens[1:]
+        if self.criteria.statuses == filters.PUBLISHED_ONLY:
+            del periods[1:]
         if undated:
-            whens = [({"date": None}, BY_DATE)] if len(whens) > 1 else []
-        for when, (dates, sort_key) in enumerate(whens):
-            conditions = [condition, dates, filters.some(self.alternatives), *self.conditions]
-            yield when, IndexScan(self.rows, [{}], conditions, sort_key)
+            periods = [({"date": None}, BY_DATE)] if len(periods) > 1 else []
+        for period, (dates, sort_key) in enumerate(periods):
+            conditions = [condition, dates, filters.any_of(self.alternatives), *self.conditions]
+            yield period, IndexScan(self.rows, [{}], conditions, sort_key)
 
 
 @dataclass
 class ScoredScan:
-    """All matches, scored one by one, if they are no more than ``most``."""
+    """A result stream that loads up to `max_hits` matches and sorts them by relevance score."""
 
     text: TextQuery
     stage: int
-    most: int
+    max_hits: int
     _hits: list[Hit] = field(default_factory=list)
-    _found: list[Document] | None = None
+    _rows: list[Document] | None = None
 
     @cached_property
     def reads_documents(self) -> bool:
-        """Whether so few are likely that their documents are read at once.
+        """Whether few enough matches are expected to load full documents in the first query.
 
-        Words of titles may always come together, as "silent disco" does; a city has its share.
+        The estimate assumes that words occur together, like "silent disco", except for city names.
         """
         words = self.text.query.required
         total = max(self.text.statistics.events, 1)
-        expected: float = min((one.events for one in words if not one.is_city), default=total)
-        for city in (one for one in words if one.is_city):
+        expected: float = min((word.events for word in words if not word.is_city), default=total)
+        for city in (word for word in words if word.is_city):
             expected *= min(city.events / total, 1)
         return expected <= MAX_READ_WHOLE
 
     async def overflows(self) -> bool:
-        """Tell whether there are too many."""
-        return len(await self._read()) > self.most
+        """Return whether there are too many matches to score individually."""
+        return len(await self._read()) > self.max_hits
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
-        """Return the best after a position."""
+        """Return the hits after cursor position `after`, in order of relevance."""
         hits = await self._scored()
-        left = hits if after is None else [hit for hit in hits if hit.position > list(after)]
-        return left[skip : skip + limit]
+        remaining = hits if after is None else [hit for hit in hits if hit.position > list(after)]
+        return remaining[skip : skip + limit]
 
-    async def size(self, most: int) -> int:
-        """Return how many there are, at most so many."""
-        return min(len(await self._scored()), most)
+    async def size(self, limit: int) -> int:
+        """Count the matching events, up to `limit`."""
+        return min(len(await self._scored()), limit)
 
     async def _read(self) -> list[Document]:
-        if self._found is None:
+        if self._rows is None:
             text = self.text
             words = (
                 buckets.matching_by_typos(text.query.required, text.statistics)
                 if self.stage == TYPOS
                 else text.matching(MIN_MATCH_WEIGHT)
             )
-            conditions = [words, filters.some(text.alternatives), *text.conditions]
+            conditions = [words, filters.any_of(text.alternatives), *text.conditions]
             fields = WITH_TERMS if self.reads_documents else SCORED_BY
-            rows = text.rows.find(filters.every(conditions), fields)
+            rows = text.rows.find(filters.all_of(conditions), fields)
             if not text.conditions:
-                # The planner would race every index that begins with the status against it.
+                # Without a hint, the planner would also try every index that starts with `status`.
                 rows = rows.hint(buckets.index_of(words))
-            most = self.most + 1
-            self._found = await rows.batch_size(most).limit(most).to_list()
-        return self._found
+            limit = self.max_hits + 1
+            self._rows = await rows.batch_size(limit).limit(limit).to_list()
+        return self._rows
 
     async def _scored(self) -> list[Hit]:
         if not self._hits:
@@ -269,8 +271,8 @@ class ScoredScan:
         return [UPCOMING, ahead] if ahead >= 0 else [PAST, -ahead]
 
 
-def _as_it_is(word: str, fields: str) -> QueryTerm:
-    """Return the query term of a word that nobody looks up."""
+def _unexpanded_term(word: str, fields: str) -> QueryTerm:
+    """Build a query term that matches by pattern, without a lookup in the word index."""
     term = QueryTerm(word, fields, too_many_matches=True)
     term.add_match(word, fields, 0)
     return term

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from client import Person, eventually, local_date, picture
+from client import Person, eventually, local_date, picture, same_picture
 from in_process.backend import Backend
 
 
@@ -16,27 +16,31 @@ async def organizer(backend: Backend) -> Person:
 
 async def read(backend: Backend, event_id: str, person: Person | None = None) -> Any:
     headers = person.auth if person else {}
-    answer = await backend.events("GET", f"/{event_id}", headers=headers)
-    return answer.json() if answer.status_code == 200 else answer.status_code
+    response = await backend.events("GET", f"/{event_id}", headers=headers)
+    return response.json() if response.status_code == 200 else response.status_code
 
 
-async def test_an_event_is_published_with_its_poster(backend: Backend, organizer: Person) -> None:
+async def test_created_event_is_returned_with_its_poster(
+    backend: Backend, organizer: Person
+) -> None:
     event_id = await backend.create_event(organizer, title="  Gran Notte  ")
-    found = await read(backend, event_id)
-    assert found["status"] == "PUBLISHED"
-    assert found["title"] == "Gran Notte"
-    assert found["isFree"] is True
-    assert found["collaboratorIds"] == []
-    assert found["tags"] == ["Party", "Club"]
-    assert found["location"] == {
+    event = await read(backend, event_id)
+    assert event["status"] == "PUBLISHED"
+    assert event["title"] == "Gran Notte"
+    assert event["isFree"] is True
+    assert event["collaboratorIds"] == []
+    assert event["tags"] == ["Party", "Club"]
+    assert event["location"] == {
         "name": "Teatro Verdi",
         "city": "Cesena",
         "lat": 44.14,
         "lon": 12.24,
     }
-    assert found["poster"].endswith(f"/events/{event_id}/poster.jpg")
-    assert len(found["instant"]) in {20, 24}
-    assert (await backend.media("GET", f"/events/{event_id}/poster.jpg")).content == picture()
+    assert event["poster"].endswith(f"/events/{event_id}/poster.jpg")
+    assert len(event["instant"]) in {20, 24}
+    assert same_picture(
+        (await backend.media("GET", f"/events/{event_id}/poster.jpg")).content, picture()
+    )
 
 
 @pytest.mark.parametrize(
@@ -59,64 +63,68 @@ async def test_an_event_is_published_with_its_poster(backend: Backend, organizer
         ({"tags": "Party"}, "tags"),
     ],
 )
-async def test_a_wrong_event_names_the_field(
+async def test_invalid_event_returns_400_with_field(
     backend: Backend, organizer: Person, fields: dict[str, Any], word: str
 ) -> None:
     poster = picture()
-    answer = await backend.post_event(organizer, poster=poster, **fields)
-    assert answer.status_code == 400, answer.text
-    assert word in answer.json()["error"]
+    response = await backend.post_event(organizer, poster=poster, **fields)
+    assert response.status_code == 400, response.text
+    assert word in response.json()["error"]
 
 
 @pytest.mark.parametrize("status", ["DRAFT", "PUBLISHED"])
-async def test_one_key_sent_many_times_at_once_creates_one_event(
+async def test_concurrent_requests_with_same_idempotency_key_create_one_event(
     backend: Backend, status: str
 ) -> None:
     club = await backend.register("organization")
     date = local_date(days=3)
     posts = [backend.post_event(club, key="k", status=status, date=date) for _ in range(6)]
-    answers = await asyncio.gather(*posts)
-    assert {one.status_code for one in answers} == {201}
-    (event_id,) = {one.json()["eventId"] for one in answers}
+    responses = await asyncio.gather(*posts)
+    assert {item.status_code for item in responses} == {201}
+    (event_id,) = {item.json()["eventId"] for item in responses}
     query = {"organizationId": club.id, "status": status}
-    found = await backend.events("GET", "/search", params=query, headers=club.auth)
-    assert [one["eventId"] for one in found.json()["items"]] == [event_id]
+    result = await backend.events("GET", "/search", params=query, headers=club.auth)
+    assert [item["eventId"] for item in result.json()["items"]] == [event_id]
     other = await backend.post_event(club, key="k", title="Un'altra Notte")
     assert other.status_code == 422
     assert "Idempotency-Key" in other.json()["error"]
 
 
-async def test_who_may_create(backend: Backend, organizer: Person) -> None:
+async def test_only_organization_can_create_event_and_only_for_itself(
+    backend: Backend, organizer: Person
+) -> None:
     member = await backend.register()
-    refused = await backend.post_event(member)
-    assert refused.status_code == 400
-    assert "organizations" in refused.json()["error"]
+    rejected = await backend.post_event(member)
+    assert rejected.status_code == 400
+    assert "organizations" in rejected.json()["error"]
     foreign = await backend.post_event(organizer, creatorId=member.id)
     assert (foreign.status_code, foreign.json()["error"]) == (403, "Forbidden")
-    nobody = await backend.events("POST", "/", files={"event": (None, "{}")})
-    assert (nobody.status_code, nobody.json()["error"]) == (401, "Unauthorized")
+    anonymous = await backend.events("POST", "/", files={"event": (None, "{}")})
+    assert (anonymous.status_code, anonymous.json()["error"]) == (401, "Unauthorized")
 
 
 @pytest.mark.parametrize("text", ["{", "[]", '{"status":1}', "\x00", "[" * 5000])
-async def test_a_bad_form_is_400(backend: Backend, organizer: Person, text: str) -> None:
+async def test_malformed_event_form_returns_400(
+    backend: Backend, organizer: Person, text: str
+) -> None:
     files = {"event": (None, text), "poster": ("p.jpg", picture())}
-    answer = await backend.events("POST", "/", files=files, headers=organizer.auth)
-    assert answer.status_code == 400
+    response = await backend.events("POST", "/", files=files, headers=organizer.auth)
+    assert response.status_code == 400
     assert (await backend.events("POST", "/", json={}, headers=organizer.auth)).status_code == 400
 
 
-async def test_what_is_no_picture_creates_nothing(backend: Backend, organizer: Person) -> None:
+async def test_invalid_poster_creates_no_event(backend: Backend, organizer: Person) -> None:
     title = uuid.uuid4().hex
-    answer = await backend.post_event(organizer, poster=b"<script>", title=title)
-    assert answer.status_code == 400
+    response = await backend.post_event(organizer, poster=b"<script>", title=title)
+    assert response.status_code == 400
     expected = "poster: expected an AVIF, GIF, JPEG, PNG or WEBP picture"
-    assert answer.json()["error"] == expected
+    assert response.json()["error"] == expected
     query = {"organizationId": organizer.id, "title": title}
-    found = await backend.events("GET", "/search", params=query, headers=organizer.auth)
-    assert found.json()["items"] == []
+    result = await backend.events("GET", "/search", params=query, headers=organizer.auth)
+    assert result.json()["items"] == []
 
 
-async def test_a_draft_is_private_on_every_route(backend: Backend, organizer: Person) -> None:
+async def test_draft_is_private_on_every_route(backend: Backend, organizer: Person) -> None:
     event_id = await backend.create_event(
         organizer, status="DRAFT", title=None, date=None, location=None
     )
@@ -130,43 +138,45 @@ async def test_a_draft_is_private_on_every_route(backend: Backend, organizer: Pe
         as_stranger = await backend.events("GET", "/search", params=query, headers=stranger.auth)
         assert as_stranger.status_code == 403
         own = await backend.events("GET", "/search", params=query, headers=organizer.auth)
-        assert event_id in {one["eventId"] for one in own.json()["items"]}
+        assert event_id in {item["eventId"] for item in own.json()["items"]}
     assert (
         await backend.events("GET", "/search", params={"status": "DRAFT"}, headers=organizer.auth)
     ).status_code == 403
     for query in ({"organizationId": organizer.id}, {"other": "recently_added", "limit": "20"}):
         seen = (await backend.events("GET", "/search", params=query)).json()["items"]
-        assert event_id not in {one["eventId"] for one in seen}
+        assert event_id not in {item["eventId"] for item in seen}
 
 
-async def test_a_collaborator_edits_and_only_the_creator_deletes(
+async def test_collaborator_can_edit_but_not_delete_event(
     backend: Backend, organizer: Person
 ) -> None:
     friend = await backend.register("organization")
     fields: dict[str, Any] = {"title": "Insieme", "date": local_date(days=3)}
 
     async def created() -> Any:
-        answer = await backend.post_event(organizer, collaboratorIds=[friend.id], **fields)
-        return answer.json().get("eventId") if answer.status_code == 201 else None
+        response = await backend.post_event(organizer, collaboratorIds=[friend.id], **fields)
+        return response.json().get("eventId") if response.status_code == 201 else None
 
     event_id = await eventually(created)
     await backend.accept_invitation(friend, event_id)
     body = {**fields, "status": "PUBLISHED", "title": "Nuovo titolo"}
-    done = await backend.events("PUT", f"/{event_id}", json=body, headers=friend.auth)
-    assert done.status_code == 200, done.text
-    assert "message" in done.json()
+    updated = await backend.events("PUT", f"/{event_id}", json=body, headers=friend.auth)
+    assert updated.status_code == 200, updated.text
+    assert "message" in updated.json()
     assert (await read(backend, event_id))["title"] == "Nuovo titolo"
-    gone = await backend.events("DELETE", f"/{event_id}", headers=friend.auth)
-    assert gone.status_code == 403
+    deletion = await backend.events("DELETE", f"/{event_id}", headers=friend.auth)
+    assert deletion.status_code == 403
     stranger = await backend.register("organization")
-    refused = await backend.events("PUT", f"/{event_id}", json=body, headers=stranger.auth)
-    assert refused.status_code == 403
+    rejected = await backend.events("PUT", f"/{event_id}", json=body, headers=stranger.auth)
+    assert rejected.status_code == 403
     assert (
         await backend.events("PUT", "/nothing", json=body, headers=friend.auth)
     ).status_code == 403
 
 
-async def test_deleting_cancels_first_and_removes_then(backend: Backend, organizer: Person) -> None:
+async def test_first_delete_cancels_event_and_second_removes_it(
+    backend: Backend, organizer: Person
+) -> None:
     event_id = await backend.create_event(organizer)
     path = f"/{event_id}"
     assert (await backend.events("DELETE", path, headers=organizer.auth)).status_code == 200
@@ -176,36 +186,36 @@ async def test_deleting_cancels_first_and_removes_then(backend: Backend, organiz
     assert (await backend.events("DELETE", path, headers=organizer.auth)).status_code == 403
 
     async def poster_gone() -> bool:
-        found = await backend.media("GET", f"/events/{event_id}/poster.jpg")
-        return found.content != picture()
+        result = await backend.media("GET", f"/events/{event_id}/poster.jpg")
+        return not same_picture(result.content, picture())
 
     await eventually(poster_gone)
 
 
-async def test_who_means_to_delete_a_draft_cancels_nothing(
+async def test_delete_with_stale_if_status_leaves_event_unchanged(
     backend: Backend, organizer: Person
 ) -> None:
-    """A page that is old still shows the draft; one that asks again removes nothing either."""
+    """A stale "delete draft" must not cancel an event, and a retried cancel must not delete it."""
     event_id = await backend.create_event(organizer)
-    for meant, status, left in (
+    for if_status, status, final_status in (
         ("draft?", 400, "PUBLISHED"),
         ("DRAFT", 409, "PUBLISHED"),
         ("PUBLISHED", 200, "CANCELLED"),
         ("PUBLISHED", 200, "CANCELLED"),
     ):
-        asked = {"params": {"ifStatus": meant}, "headers": organizer.auth}
-        assert (await backend.events("DELETE", f"/{event_id}", **asked)).status_code == status
-        assert (await read(backend, event_id))["status"] == left
+        options = {"params": {"ifStatus": if_status}, "headers": organizer.auth}
+        assert (await backend.events("DELETE", f"/{event_id}", **options)).status_code == status
+        assert (await read(backend, event_id))["status"] == final_status
 
 
-async def test_posters_change_and_go(backend: Backend, organizer: Person) -> None:
+async def test_organizer_can_replace_and_delete_poster(backend: Backend, organizer: Person) -> None:
     event_id = await backend.create_event(organizer)
     path = f"/{event_id}/poster"
     new = picture("PNG", (30, 40))
-    done = await backend.events(
+    updated = await backend.events(
         "POST", path, files={"poster": ("p.jpg", new)}, headers=organizer.auth
     )
-    assert done.status_code == 200
+    assert updated.status_code == 200
     seen = await backend.media("GET", f"/events/{event_id}/poster.jpg")
     assert (seen.content, seen.headers["content-type"]) == (new, "image/png")
     assert (
@@ -223,7 +233,7 @@ async def test_posters_change_and_go(backend: Backend, organizer: Person) -> Non
     assert (await backend.events("DELETE", path)).status_code == 401
 
 
-async def test_a_past_event_is_completed_once_and_stays_so(
+async def test_past_event_is_completed_and_cannot_be_edited(
     backend: Backend, organizer: Person
 ) -> None:
     event_id = await backend.create_event(organizer, date=local_date(seconds=3))
@@ -233,34 +243,34 @@ async def test_a_past_event_is_completed_once_and_stays_so(
 
     await eventually(completed)
     body = {"status": "COMPLETED", "title": "Altro titolo", "date": local_date(days=3)}
-    refused = await backend.events("PUT", f"/{event_id}", json=body, headers=organizer.auth)
-    assert refused.status_code == 400
+    rejected = await backend.events("PUT", f"/{event_id}", json=body, headers=organizer.auth)
+    assert rejected.status_code == 400
     query = {"organizationId": organizer.id, "limit": "20"}
     published = await backend.events("GET", "/search", params={**query, "status": "PUBLISHED"})
-    assert event_id not in {one["eventId"] for one in published.json()["items"]}
+    assert event_id not in {item["eventId"] for item in published.json()["items"]}
     past = await backend.events("GET", "/search", params={**query, "status": "COMPLETED"})
-    assert event_id in {one["eventId"] for one in past.json()["items"]}
+    assert event_id in {item["eventId"] for item in past.json()["items"]}
 
 
-async def test_editing_at_once_loses_nothing(backend: Backend, organizer: Person) -> None:
+async def test_concurrent_event_updates_all_succeed(backend: Backend, organizer: Person) -> None:
     event_id = await backend.create_event(organizer)
     bodies = [
         {"status": "PUBLISHED", "title": f"Titolo {n}", "date": local_date(days=3)}
         for n in range(8)
     ]
-    answers = await asyncio.gather(
+    responses = await asyncio.gather(
         *(
             backend.events("PUT", f"/{event_id}", json=body, headers=organizer.auth)
             for body in bodies
         )
     )
-    assert {one.status_code for one in answers} == {200}
+    assert {item.status_code for item in responses} == {200}
 
 
-async def test_large_and_slow_things_are_refused(backend: Backend, organizer: Person) -> None:
+async def test_oversized_poster_returns_413(backend: Backend, organizer: Person) -> None:
     files = {
         "event": (None, json.dumps({"status": "DRAFT", "creatorId": organizer.id})),
         "poster": ("p.jpg", b"x" * 7_000_000),
     }
-    answer = await backend.events("POST", "/", files=files, headers=organizer.auth)
-    assert answer.status_code == 413
+    response = await backend.events("POST", "/", files=files, headers=organizer.auth)
+    assert response.status_code == 413

@@ -1,7 +1,7 @@
-"""Lists in one parameter: values between commas, repeated parameters, and values with commas.
+"""Parses comma-separated query parameters whose values may themselves contain commas.
 
-A value in double quotes is taken whole, quotes inside it are doubled (RFC 4180). A value that is
-not quoted may still hold commas where it is known as a whole: clients send back what they read.
+Values can be quoted as in CSV (RFC 4180). A known value such as `Paris, TX` needs no quotes, so
+that clients can send facet values back unchanged.
 """
 
 import re
@@ -15,30 +15,33 @@ _QUOTED: Final = re.compile(r'"([^"]*(?:""[^"]*)*)"')
 
 
 def parts(
-    field: str, texts: Sequence[str], most: int, *, key: Callable[[str], str] = str
+    field: str, texts: Sequence[str], limit: int, *, key: Callable[[str], str] = str
 ) -> list[list[str]]:
-    """Return what stands between the commas of each text; blank texts are as if absent.
+    """Split each occurrence of a query parameter at every comma, ignoring blank occurrences.
 
     Args:
-        field: the parameter's name.
-        texts: one for each time that it was given.
-        most: so many values at most.
-        key: what is compared of a text.
+        field: the parameter name, for error messages.
+        texts: one string per occurrence of the parameter.
+        limit: the maximum total number of values.
+        key: a function that normalizes each string before splitting.
 
     Raises:
-        InvalidError: too long, or too many.
+        InvalidError: the input is too long or has too many values.
     """
-    given = [text for text in texts if text.strip()]
-    if sum(map(len, given)) > MAX_LENGTH:
+    non_blank = [text for text in texts if text.strip()]
+    if sum(map(len, non_blank)) > MAX_LENGTH:
         raise InvalidError(f"{field}: at most {MAX_LENGTH} characters", field=field)
-    found = [key(text).split(",") for text in given]
-    if sum(map(len, found)) > most:
-        raise InvalidError(f"{field}: at most {most} values", field=field)
-    return found
+    pieces = [key(text).split(",") for text in non_blank]
+    if sum(map(len, pieces)) > limit:
+        raise InvalidError(f"{field}: at most {limit} values", field=field)
+    return pieces
 
 
-def doubtful(pieces: Sequence[Sequence[str]]) -> list[str]:
-    """Return what may be one value or several: runs with commas, and what begins with a quote."""
+def ambiguous_values(pieces: Sequence[Sequence[str]]) -> list[str]:
+    """Return the candidate values that contain a comma or start with a quote.
+
+    The caller looks up which candidates exist and passes them to `values` as `known`.
+    """
     return [
         run
         for row in pieces
@@ -49,7 +52,7 @@ def doubtful(pieces: Sequence[Sequence[str]]) -> list[str]:
 
 
 def values(pieces: Sequence[Sequence[str]], known: Collection[str] = ()) -> tuple[str, ...]:
-    """Return the values, once each; of what is known as a whole the longest is taken."""
+    """Rejoin comma-split pieces into unique values, preferring the longest known or quoted one."""
     return tuple(dict.fromkeys(value for row in pieces for value in _values(row, known) if value))
 
 
@@ -70,5 +73,5 @@ def _unquoted(text: str) -> str:
 
 
 def _runs(row: Sequence[str], start: int) -> Iterator[str]:
-    """Yield what begins at one of the parts: it alone, with the next, and so on."""
+    """Yield the piece at index `start`, then that piece joined with the next, and so on."""
     return (",".join(row[start:end]).strip() for end in range(start + 1, len(row) + 1))

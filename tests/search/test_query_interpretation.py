@@ -1,4 +1,4 @@
-"""What a query means while words and cities come and go, here or at another replica."""
+"""Tests how queries are interpreted while indexed words and cities change."""
 
 import uuid
 from dataclasses import replace
@@ -38,65 +38,68 @@ async def publish(events: MongoEvents, title: str, **fields: Any) -> str:
 
 
 async def search(
-    events: MongoEvents, asked: Criteria, visitor: Identity | None = None, **options: Any
+    events: MongoEvents, query: Criteria, visitor: Identity | None = None, **options: Any
 ) -> SearchResult:
-    searching = SearchEvents(events=events, cursors=Cursors(lambda: "s"))
-    return await searching.search(visitor, asked, Window(2, 0), **options)
+    use_case = SearchEvents(events=events, cursors=Cursors(lambda: "s"))
+    return await use_case.search(visitor, query, Window(2, 0), **options)
 
 
-async def found(events: MongoEvents, visitor: Identity | None) -> int:
+async def count_hits(events: MongoEvents, visitor: Identity | None) -> int:
     result = await search(events, Criteria(texts=texts({"query": "zarzu"})), visitor)
     return len(result.page.items)
 
 
-async def test_a_new_word_is_found_before_the_stream_tells_of_it(
+async def test_organizer_finds_new_word_on_other_replica_before_cache_invalidation(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(ChangeStream, "is_whole", True)
     await database.ensure_indexes(INDEXES)
-    here = MongoEvents(database)
-    elsewhere = MongoEvents(database)
-    assert (await found(here, None), await found(elsewhere, None)) == (0, 0)
-    await publish(here, "Zarzuela")
-    assert await found(here, None) == 1
-    assert await found(elsewhere, ORGANIZER) == 1
-    # The control: what is kept answers everybody else, until the stream ends it.
-    assert (await found(elsewhere, None), await found(elsewhere, MEMBER)) == (0, 0)
+    writer = MongoEvents(database)
+    other_replica = MongoEvents(database)
+    assert (await count_hits(writer, None), await count_hits(other_replica, None)) == (0, 0)
+    await publish(writer, "Zarzuela")
+    assert await count_hits(writer, None) == 1
+    assert await count_hits(other_replica, ORGANIZER) == 1
+    # Control: other users get the cached lookup until the change stream invalidates it.
+    assert (await count_hits(other_replica, None), await count_hits(other_replica, MEMBER)) == (
+        0,
+        0,
+    )
 
 
-def test_cursors_are_the_same_for_everybody() -> None:
+def test_cursor_scope_ignores_cache_bypass_flag() -> None:
     assert Criteria(is_fresh=True).scope() == Criteria().scope()
 
 
-async def test_words_that_run_together_stay_two_while_one_of_them_comes_and_goes(
+async def test_split_query_word_stays_split_across_pages(
     database: Mongo,
 ) -> None:
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
-    asked = Criteria(texts=texts({"query": "lunapark"}))
-    apart = {await publish(events, "Luna Park") for _ in range(4)}
-    first = await search(events, asked)
+    query = Criteria(texts=texts({"query": "lunapark"}))
+    two_word_ids = {await publish(events, "Luna Park") for _ in range(4)}
+    first = await search(events, query)
     joined = await publish(events, "Lunapark")
-    second = await search(events, asked, cursor=first.cursor)
-    assert {event.id for event in (*first.page.items, *second.page.items)} == apart
-    assert [event.id for event in (await search(events, asked)).page.items] == [joined]
+    second = await search(events, query, cursor=first.cursor)
+    assert {event.id for event in (*first.page.items, *second.page.items)} == two_word_ids
+    assert [event.id for event in (await search(events, query)).page.items] == [joined]
     await events.remove(joined)
-    assert (await search(events, asked)).page.items == first.page.items
+    assert (await search(events, query)).page.items == first.page.items
 
 
-async def test_a_draft_makes_one_city_of_two_for_its_organization_only(database: Mongo) -> None:
+async def test_city_with_comma_in_draft_affects_only_owner_search(database: Mongo) -> None:
     await database.ensure_indexes(INDEXES)
     events = MongoEvents(database)
-    asked = Criteria(city_lists=city_lists(["Cesena, Rimini"]))
+    query = Criteria(city_lists=city_lists(["Cesena, Rimini"]))
     public = await publish(events, "Notte", location=Location(city="Rimini"))
     place = Location(city="Cesena, Rimini")
     draft = await publish(events, "Alba", location=place, status=Status.DRAFT)
-    own = replace(asked, organization_id="club", statuses=None)
+    own = replace(query, organization_id="club", statuses=None)
     for criteria, visitor, expected in (
-        (asked, None, public),
+        (query, None, public),
         (own, MEMBER, public),
         (own, ORGANIZER, draft),
     ):
-        assert [one.id for one in (await search(events, criteria, visitor)).page.items] == [
+        assert [event.id for event in (await search(events, criteria, visitor)).page.items] == [
             expected
         ]

@@ -1,4 +1,4 @@
-"""Reads a search page by page: streams of results one after the other, and cursors within them."""
+"""Executes a search: chooses its result streams and reads one page from them."""
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
@@ -15,7 +15,7 @@ from services.events.storage import documents
 from services.events.storage.search import filters
 from services.events.storage.search.buckets import EXACT, TYPOS
 from services.events.storage.search.distance_scan import DistanceScan
-from services.events.storage.search.index_scan import DERIVED, Hit, IndexScan, ResultStream
+from services.events.storage.search.index_scan import EVENT_PROJECTION, Hit, IndexScan, ResultStream
 from services.events.storage.search.places import Places
 from services.events.storage.search.sort_keys import EARLIEST, SortKey
 from services.events.storage.search.term_index import TermIndex
@@ -23,10 +23,15 @@ from services.events.storage.search.text_query import TextQuery
 from services.kit.http.paging import Page, Window
 from services.kit.storage.mongo import Collection, Document
 
-KEYS: Final = {"date": "date", "instant": "createdAt", "title": "titleKey", "price": "leastPrice"}
+SORT_FIELDS: Final = {
+    "date": "date",
+    "instant": "createdAt",
+    "title": "titleKey",
+    "price": "leastPrice",
+}
 BY_DATE = SortKey("date")
 NEWEST = SortKey("createdAt", descending=True)
-MOST_VOTED: Final = SortKey("popularity", descending=True)
+MOST_POPULAR: Final = SortKey("popularity", descending=True)
 AWARE: Final = CodecOptions[Document](tz_aware=True)
 
 StreamKey = tuple[int, ...]
@@ -34,14 +39,14 @@ StreamKey = tuple[int, ...]
 
 @dataclass(frozen=True)
 class Position:
-    """Where a page begins.
+    """The contents of a search cursor.
 
-    Args:
-        as_of: what was to come then counts as to come on all pages; see `Search._as_of`.
-        stream: the one that the last page ended in.
-        after: where in that stream.
-        idf_weights: of the words, as they were on the first page.
-        with_typos: whether typos count, where a page has decided that.
+    Attributes:
+        as_of: the boundary between upcoming and past events, fixed for all pages.
+        stream: the key of the result stream in which the previous page ended.
+        after: the position of the previous page's last hit in that stream.
+        idf_weights: the rarity weights of the query words, fixed on the first page.
+        with_typos: whether typo matches are included, or None if not yet decided.
     """
 
     as_of: datetime
@@ -52,17 +57,17 @@ class Position:
 
     @classmethod
     def decode(cls, position: bytes) -> "Position":
-        """Return what `encode` wrote."""
+        """Decode a cursor position from BSON."""
         as_of, stream, after, idf_weights, *with_typos = bson.decode(position, AWARE).values()
         return cls(as_of, tuple(stream), after, tuple(idf_weights), *with_typos)
 
     def encode(self) -> bytes:
-        """Return it as bytes."""
-        return bson.encode({name: one for name, one in vars(self).items() if one is not None})
+        """Encode the cursor position as BSON."""
+        return bson.encode({name: value for name, value in vars(self).items() if value is not None})
 
 
 class Search:
-    """One search."""
+    """Executes one search against MongoDB."""
 
     def __init__(
         self,
@@ -79,58 +84,58 @@ class Search:
         self._now = now
         self._text: TextQuery | None = None
 
-    async def page(self, asked: Window, position: bytes | None) -> Page[Event]:
-        """Return a page; ``position`` is where the last one said that it goes on."""
+    async def page(self, window: Window, position: bytes | None) -> Page[Event]:
+        """Return a page of results, continuing from the previous page's `position` if given."""
         start = Position.decode(position) if position else Position(self._as_of())
-        wanted = asked.limit + 1
-        skip = asked.offset
-        found: list[tuple[StreamKey, Hit]] = []
+        wanted = window.limit + 1
+        skip = window.offset
+        results: list[tuple[StreamKey, Hit]] = []
         async for key, stream in self._streams(start):
             after = start.after if key == start.stream else None
-            hits = await stream.read(after, skip, wanted - len(found))
-            found += [(key, hit) for hit in hits]
-            if len(found) == wanted:
+            hits = await stream.read(after, skip, wanted - len(results))
+            results += [(key, hit) for hit in hits]
+            if len(results) == wanted:
                 break
             if skip:
                 skip = 0 if hits else skip - await stream.size(skip)
-        return await self._page(found, asked, start.as_of)
+        return await self._page(results, window, start.as_of)
 
     def _as_of(self) -> datetime:
-        """Return what parts coming from past events on all pages; it is a part of the cursor.
+        """Return the boundary between upcoming and past events, to be stored in the cursor.
 
-        Where the order does not depend on it, it is a midnight before the start of every ongoing
-        event. An unchanged page thus keeps its ETag.
+        If the order does not depend on the boundary, use a midnight before the start of every
+        ongoing event. The cursor and ETag of an unchanged page then stay the same all day.
         """
         criteria = self._criteria
-        if criteria.statuses != filters.COMING_ONLY and (criteria.texts or criteria.other):
+        if criteria.statuses != filters.PUBLISHED_ONLY and (criteria.texts or criteria.other):
             return self._now
         return self._now.replace(hour=0, minute=0, second=0, microsecond=0) - MAX_LENGTH
 
     async def _page(
-        self, found: list[tuple[StreamKey, Hit]], asked: Window, as_of: datetime
+        self, results: list[tuple[StreamKey, Hit]], window: Window, as_of: datetime
     ) -> Page[Event]:
-        shown = found[: asked.limit]
+        shown = results[: window.limit]
         rows = await self._rows_of([hit for _, hit in shown])
-        has_more = len(found) > asked.limit
+        has_more = len(results) > window.limit
         position = b""
         if has_more:
             key, last = shown[-1]
             idf_weights = tuple(self._text.query.idf_weights) if self._text else ()
             with_typos = self._text.with_typos if self._text else None
             position = Position(as_of, key, last.position, idf_weights, with_typos).encode()
-        return Page([documents.event(row) for row in rows], asked, has_more, position)
+        return Page([documents.event(row) for row in rows], window, has_more, position)
 
     async def _rows_of(self, hits: list[Hit]) -> list[Document]:
-        """Return the documents of hits; one that was removed meanwhile is left out."""
+        """Load the event documents of search hits, skipping events deleted in the meantime."""
         missing = [hit.id for hit in hits if hit.row is None]
-        read: dict[str, Document] = {hit.id: hit.row for hit in hits if hit.row is not None}
+        rows_by_id: dict[str, Document] = {hit.id: hit.row for hit in hits if hit.row is not None}
         if missing:
-            rows = self._rows.find({"_id": {"$in": missing}}, DERIVED).limit(len(missing))
-            read |= {row["_id"]: row async for row in rows}
-        return [read[hit.id] for hit in hits if hit.id in read]
+            rows = self._rows.find({"_id": {"$in": missing}}, EVENT_PROJECTION).limit(len(missing))
+            rows_by_id |= {row["_id"]: row async for row in rows}
+        return [rows_by_id[hit.id] for hit in hits if hit.id in rows_by_id]
 
     async def _streams(self, start: Position) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
-        """Yield the streams of a search from where a page begins, each with its key."""
+        """Yield the search's (key, result stream) pairs, starting at the cursor's stream."""
         async for key, stream in self._all_streams(start):
             if start.stream is None or key >= start.stream:
                 yield key, stream
@@ -146,7 +151,7 @@ class Search:
             yield (number,), stream
 
     async def _text_query(self, start: Position) -> TextQuery | None:
-        """Return the words of the search, as they weighed on its first page."""
+        """Build the text query once, reusing the word weights stored in the cursor."""
         if self._criteria.texts and self._text is None:
             text = self._text = await TextQuery.read(
                 self._rows,
@@ -173,37 +178,37 @@ class Search:
                 yield keyed
 
     async def _sorted(self, as_of: datetime) -> list[ResultStream]:
-        """Return the streams of a search that has another order than relevance."""
+        """Return the result streams of a search that is not sorted by relevance."""
         criteria = self._criteria
         conditions = await self.conditions()
         if criteria.other is not None:
-            return self._named(conditions, as_of)
-        sort_key = SortKey(KEYS[criteria.sort_by or "date"], criteria.descending)
+            return self._preset_streams(conditions, as_of)
+        sort_key = SortKey(SORT_FIELDS[criteria.sort_by or "date"], criteria.descending)
         if criteria.near is None:
             return [self._scan(sort_key, conditions)]
         nearest = DistanceScan(self._scan(sort_key, conditions), self._places, criteria.near)
-        return [nearest, self._scan(sort_key, [*conditions, {"spot": None}])]
+        return [nearest, self._scan(sort_key, [*conditions, {"placeId": None}])]
 
     @property
     def alternatives(self) -> list[Document]:
-        """Conditions on the status."""
+        """The search's status filters, of which an event must match one."""
         return filters.alternatives(self._criteria.statuses, self._now)
 
-    async def conditions(self, *, but: str = "") -> list[Document]:
-        """Return all conditions but the status; ``but`` is a part of the search to leave out."""
+    async def conditions(self, *, exclude: str = "") -> list[Document]:
+        """Return the search's filters, except for the status and the filter named by `exclude`."""
         text = await self._text_query(Position(self._now))
-        plain = filters.conditions(self._criteria, but=[but])
+        plain = filters.conditions(self._criteria, exclude=[exclude])
         return [*plain, await text.filter()] if text else plain
 
-    async def query(self, *, but: str = "") -> Document:
-        """Return the whole search as one condition, whatever its order."""
-        conditions = await self.conditions(but=but)
+    async def query(self, *, exclude: str = "") -> Document:
+        """Return the whole search as a single MongoDB filter, without its sort order."""
+        conditions = await self.conditions(exclude=exclude)
         if self._criteria.other == "upcoming":
             conditions.append({"date": {"$gte": self._now}})
-        return filters.every([filters.some(self.alternatives), *conditions])
+        return filters.all_of([filters.any_of(self.alternatives), *conditions])
 
-    async def finds_any(self) -> bool:
-        """Tell whether the search finds anything; no, where all events might be read for it."""
+    async def has_results(self) -> bool:
+        """Return whether the search has results, or False if checking could scan all events."""
         text = await self._text_query(Position(self._now))
         if text and text.may_scan_all and self._criteria.organization_id is None:
             return False
@@ -217,11 +222,11 @@ class Search:
     ) -> IndexScan:
         return IndexScan(self._rows, alternatives or self.alternatives, conditions, sort_key)
 
-    def _named(self, conditions: list[Document], as_of: datetime) -> list[ResultStream]:
+    def _preset_streams(self, conditions: list[Document], as_of: datetime) -> list[ResultStream]:
         criteria = self._criteria
-        coming: Document = {"date": {"$gte": as_of}}
+        upcoming: Document = {"date": {"$gte": as_of}}
         if criteria.other == "upcoming":
-            return [self._scan(BY_DATE, [*conditions, coming])]
+            return [self._scan(BY_DATE, [*conditions, upcoming])]
         if criteria.other == "recently_added":
             return [self._scan(NEWEST, conditions)]
         if criteria.other == "popular":
@@ -229,21 +234,21 @@ class Search:
         if criteria.other == "feed" and criteria.tags:
             liked = list(criteria.tags)
             return [
-                self._scan(BY_DATE, [*conditions, {"tags": {way: liked}}])
-                for way in ("$in", "$nin")
+                self._scan(BY_DATE, [*conditions, {"tags": {operator: liked}}])
+                for operator in ("$in", "$nin")
             ]
         return [self._scan(BY_DATE, conditions)]
 
     def _popular(self, conditions: list[Document], as_of: datetime) -> list[ResultStream]:
-        """Return what is to come, then the rest.
+        """Return result streams ordered by popularity: upcoming events first, then the rest.
 
-        Completed events that are to come and published ones that are past hardly exist, but an
-        index by votes would be walked to its end to find that out: they are read by date.
+        Upcoming completed events and past published events are rare, so looking for them would scan
+        the whole popularity index. They get separate filters that can use the date index.
         """
-        coming = filters.apart(self.alternatives, filters.COMPLETED)
-        past = filters.apart(self.alternatives, filters.PUBLISHED)
-        streams = [self._scan(MOST_VOTED, [*conditions, {"date": {"$gte": as_of}}], coming)]
-        if self._criteria.statuses != filters.COMING_ONLY:
+        upcoming = filters.isolate_status(self.alternatives, filters.COMPLETED)
+        past = filters.isolate_status(self.alternatives, filters.PUBLISHED)
+        streams = [self._scan(MOST_POPULAR, [*conditions, {"date": {"$gte": as_of}}], upcoming)]
+        if self._criteria.statuses != filters.PUBLISHED_ONLY:
             spans: list[Document] = [{"date": {"$gte": EARLIEST, "$lt": as_of}}, {"date": None}]
-            streams += [self._scan(MOST_VOTED, [*conditions, span], past) for span in spans]
+            streams += [self._scan(MOST_POPULAR, [*conditions, span], past) for span in spans]
         return list(streams)

@@ -1,4 +1,4 @@
-"""Bounds of what an event holds, and what is said where they are broken."""
+"""Tests of event field validation and its error messages."""
 
 import math
 from datetime import UTC, datetime, timedelta, timezone
@@ -7,13 +7,13 @@ import pytest
 
 from error_assertions import refusal
 from services.events.domain import event
-from services.events.domain.event import Draft, Event, Location, Status
+from services.events.domain.event import Event, EventValues, Location, Status
 
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)
 LATER = datetime.fromisoformat("2026-07-01T22:00")
-ADDRESS = "expected a web address like https://example.com, without user or password"
-CONTROL = "must not contain control characters"
-NIGHT = Event(
+URL_ERROR = "expected a web address like https://example.com, without user or password"
+CONTROL_ERROR = "must not contain control characters"
+DRAFT = Event(
     id="e",
     creator_id="c",
     status=Status.DRAFT,
@@ -23,38 +23,43 @@ NIGHT = Event(
     date=LATER,
     collaborator_ids=("x",),
 )
-PUBLISHED = NIGHT.moved(Status.PUBLISHED, NOW)
+PUBLISHED = DRAFT.with_status(Status.PUBLISHED, NOW)
 
 
-def test_who_made_an_event_or_collaborates_may_edit_it() -> None:
-    assert [NIGHT.may_edit(one) for one in ("c", "x", "e", None)] == [True, True, False, False]
+def test_only_creator_and_collaborators_may_edit_event() -> None:
+    assert [DRAFT.may_edit(value) for value in ("c", "x", "e", None)] == [True, True, False, False]
 
 
-def test_a_draft_is_seen_by_its_editors_only() -> None:
-    assert [NIGHT.seen_by(one) for one in ("c", "x", "e", None)] == [True, True, False, False]
-    assert PUBLISHED.seen_by(None)
+def test_draft_is_visible_only_to_editors() -> None:
+    assert [DRAFT.is_visible_to(value) for value in ("c", "x", "e", None)] == [
+        True,
+        True,
+        False,
+        False,
+    ]
+    assert PUBLISHED.is_visible_to(None)
 
 
-def test_refused_moves_say_why() -> None:
+def test_rejected_status_transition_reports_reason() -> None:
     ended = LATER.replace(tzinfo=UTC)
     completed = ("status", "status: a completed event is not changed any more")
-    assert refusal(lambda: PUBLISHED.moved(Status.CANCELLED, ended)) == completed
-    assert PUBLISHED.moved(Status.CANCELLED, NOW).status is Status.CANCELLED
-    assert refusal(lambda: NIGHT.moved(Status.PUBLISHED, ended)) == (
+    assert refusal(lambda: PUBLISHED.with_status(Status.CANCELLED, ended)) == completed
+    assert PUBLISHED.with_status(Status.CANCELLED, NOW).status is Status.CANCELLED
+    assert refusal(lambda: DRAFT.with_status(Status.PUBLISHED, ended)) == (
         "date",
         "date: must be in the future to publish",
     )
-    bare = Draft(status=Status.DRAFT).applied_to(NIGHT, NOW)
-    assert bare.collaborator_ids == NIGHT.collaborator_ids
-    assert refusal(lambda: bare.moved(Status.PUBLISHED, NOW)) == (
+    bare = EventValues(status=Status.DRAFT).applied_to(DRAFT, NOW)
+    assert bare.collaborator_ids == DRAFT.collaborator_ids
+    assert refusal(lambda: bare.with_status(Status.PUBLISHED, NOW)) == (
         "date",
         "date: is needed to publish",
     )
 
 
-def test_an_update_sets_what_it_gives_on_top_of_the_present_status() -> None:
+def test_update_applies_values_unless_event_is_completed() -> None:
     soon = LATER + timedelta(hours=1)
-    draft = Draft(
+    draft = EventValues(
         status=Status.PUBLISHED,
         title="Altra",
         description="d",
@@ -66,8 +71,8 @@ def test_an_update_sets_what_it_gives_on_top_of_the_present_status() -> None:
     changed = draft.applied_to(PUBLISHED, NOW)
     assert (changed.title, changed.description, changed.location) == ("Altra", "d", draft.location)
     assert (changed.tags, changed.date, changed.invited_ids) == (("Rock",), soon, ("y",))
-    over = draft.applied_to
-    assert refusal(lambda: over(PUBLISHED, LATER.replace(tzinfo=UTC)))[0] == "status"
+    apply = draft.applied_to
+    assert refusal(lambda: apply(PUBLISHED, LATER.replace(tzinfo=UTC)))[0] == "status"
 
 
 def test_dates_are_compared_in_utc() -> None:
@@ -76,7 +81,7 @@ def test_dates_are_compared_in_utc() -> None:
     assert event.naive(LATER) == LATER
 
 
-def test_collaborators_are_trimmed_and_named_once() -> None:
+def test_collaborator_ids_are_trimmed_deduplicated_and_limited() -> None:
     assert event.collaborators([" a ", "b", "", " ", "a"]) == ("a", "b")
     assert event.collaborators(None) is None
     assert event.collaborators([]) == event.collaborators([" "]) == ()
@@ -92,34 +97,34 @@ def test_collaborators_are_trimmed_and_named_once() -> None:
     )
 
 
-def test_titles_are_of_3_to_200_characters() -> None:
-    assert [event.title(one) for one in (None, " ", " abc ", "a" * 200)] == [
+def test_title_requires_3_to_200_characters() -> None:
+    assert [event.title(value) for value in (None, " ", " abc ", "a" * 200)] == [
         None,
         None,
         "abc",
         "a" * 200,
     ]
     for wrong in ("ab", "a" * 201):
-        found = refusal(lambda wrong=wrong: event.title(wrong))  # type: ignore[misc]
-        assert found == ("title", "title: expected 3 to 200 characters")
-    assert refusal(lambda: event.title("a\x00b")) == ("title", f"title: {CONTROL}")
+        error = refusal(lambda wrong=wrong: event.title(wrong))  # type: ignore[misc]
+        assert error == ("title", "title: expected 3 to 200 characters")
+    assert refusal(lambda: event.title("a\x00b")) == ("title", f"title: {CONTROL_ERROR}")
 
 
-def test_descriptions_may_have_lines_and_5000_characters() -> None:
-    kept = (None, " a\n\r\tb ", "a" * 5_000)
-    assert tuple(event.description(one) for one in kept) == kept
+def test_description_allows_line_breaks_and_5000_characters() -> None:
+    valid = (None, " a\n\r\tb ", "a" * 5_000)
+    assert tuple(event.description(value) for value in valid) == valid
     assert event.description(" ") is None
     assert refusal(lambda: event.description("a" * 5_001)) == (
         "description",
         "description: at most 5000 characters",
     )
-    for sign in ("\x00", "\x7f", "\ud800"):
-        found = refusal(lambda sign=sign: event.description(sign + "a"))  # type: ignore[misc]
-        assert found == ("description", f"description: {CONTROL}")
+    for char in ("\x00", "\x7f", "\ud800"):
+        error = refusal(lambda char=char: event.description(char + "a"))  # type: ignore[misc]
+        assert error == ("description", f"description: {CONTROL_ERROR}")
     assert event.description("X") == "X"
 
 
-def test_no_tags_are_none() -> None:
+def test_omitted_tags_become_empty_tuple() -> None:
     assert event.tags(None) == ()
 
 
@@ -130,13 +135,15 @@ def test_no_tags_are_none() -> None:
         (Location(lat=1, lon=2), "location", "needs a name or a city"),
         (Location(lat=1), "location", "needs a name or a city"),
         (Location(lon=1), "location", "needs a name or a city"),
-        (Location(name="n", link="java script:x"), "location.link", ADDRESS),
-        (Location(city="n", link="DATA:x"), "location.link", ADDRESS),
+        (Location(name="n", link="java script:x"), "location.link", URL_ERROR),
+        (Location(city="n", link="DATA:x"), "location.link", URL_ERROR),
         (Location(name="n" * 501), "location.name", "at most 500 characters"),
-        (Location(name="n", road="a\x00"), "location.road", CONTROL),
+        (Location(name="n", road="a\x00"), "location.road", CONTROL_ERROR),
     ],
 )
-def test_a_refused_place_says_why(place: Location, field: str, message: str) -> None:
+def test_invalid_location_reports_field_and_reason(
+    place: Location, field: str, message: str
+) -> None:
     assert refusal(lambda: event.location(place)) == (field, f"{field}: {message}")
 
 
@@ -149,7 +156,7 @@ def test_a_refused_place_says_why(place: Location, field: str, message: str) -> 
         Location(name="n", link="http://x/javascript:"),
     ],
 )
-def test_a_sound_place_is_kept_as_it_is(place: Location) -> None:
+def test_valid_location_is_unchanged(place: Location) -> None:
     assert event.location(place) == place
 
 
@@ -157,16 +164,16 @@ def test_a_sound_place_is_kept_as_it_is(place: Location) -> None:
     ("lat", "lon"),
     [(90.5, 0), (0, 180.5), (math.nan, 0), (0, math.nan), (math.inf, 0), (None, 0), (0, None)],
 )
-def test_coordinates_are_both_inside_or_both_left_out(lat: float | None, lon: float | None) -> None:
+def test_invalid_or_partial_coordinates_are_dropped(lat: float | None, lon: float | None) -> None:
     assert event.location(Location(name="n", lat=lat, lon=lon)) == Location(name="n")
 
 
-def test_a_place_may_be_missing() -> None:
+def test_empty_location_becomes_none() -> None:
     assert event.location(None) is None
     assert event.location(Location()) is None
 
 
-def test_a_vote_weighs_and_time_halves_it_every_week() -> None:
+def test_popularity_vote_weight_halves_every_week() -> None:
     week = timedelta(days=7)
     old = event.first_popularity(NOW)
     assert math.isclose(event.first_popularity(NOW + week), old + 1)
