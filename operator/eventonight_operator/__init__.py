@@ -1,1 +1,1 @@
-"""Reconciles an EvenToNight resource; also a library for the one-machine stack."""
+"""Kubernetes operator for EvenToNight resources, also used as a library by the local stack."""

@@ -14,42 +14,44 @@ MAX_DEAD_LETTERS = 1_000
 
 
 def run(_: argparse.Namespace) -> None:
-    """Keep the resources of a namespace until told to stop."""
+    """Reconcile the EvenToNight resources of a namespace until SIGTERM or SIGINT."""
     from eventonight_operator.process import main as operator  # noqa: PLC0415 - only here kopf is needed
 
     operator.main(load())
 
 
-def look(given: argparse.Namespace) -> None:
-    """Print how an installation is, and what a pass would do."""
-    inspect_pod.show(asyncio.run(inspect_pod.inspect(given.name)))
+def inspect(args: argparse.Namespace) -> None:
+    """Print the state of an installation and its planned changes as JSON."""
+    inspect_pod.show(asyncio.run(inspect_pod.inspect(args.name)))
 
 
-def replay(given: argparse.Namespace) -> None:
-    """Send dead letters back to their queue."""
-    inspect_pod.replay(given.name, given.queue, given.limit)
+def replay(args: argparse.Namespace) -> None:
+    """Move dead-lettered messages back to their original queue."""
+    inspect_pod.replay(args.name, args.queue, args.limit)
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m eventonight_operator", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("run", help=run.__doc__).set_defaults(handler=run)
-    looking = commands.add_parser("look", help=look.__doc__)
-    looking.add_argument("name")
-    looking.set_defaults(handler=look)
-    replaying = commands.add_parser("replay", help=replay.__doc__)
-    replaying.add_argument("name")
-    replaying.add_argument("queue")
-    replaying.add_argument("--limit", type=int, default=100, choices=range(1, MAX_DEAD_LETTERS + 1))
-    replaying.set_defaults(handler=replay)
+    inspect_parser = commands.add_parser("inspect", help=inspect.__doc__)
+    inspect_parser.add_argument("name")
+    inspect_parser.set_defaults(handler=inspect)
+    replay_parser = commands.add_parser("replay", help=replay.__doc__)
+    replay_parser.add_argument("name")
+    replay_parser.add_argument("queue")
+    replay_parser.add_argument(
+        "--limit", type=int, default=100, choices=range(1, MAX_DEAD_LETTERS + 1)
+    )
+    replay_parser.set_defaults(handler=replay)
     return parser
 
 
 def main(arguments: list[str] | None = None) -> int:
     """Run the command line and return its exit status."""
-    given = _parser().parse_args(arguments)
+    args = _parser().parse_args(arguments)
     try:
-        given.handler(given)
+        args.handler(args)
     except (
         AccessError,
         SettingsError,

@@ -1,4 +1,4 @@
-"""One attempt at one system: observe, plan purely, apply; each system fails alone."""
+"""Reconciles one system: observe, plan, apply. A failure does not affect other systems."""
 
 import asyncio
 import random
@@ -9,7 +9,7 @@ import msgspec
 
 from eventonight_operator.engine import adoption
 from eventonight_operator.engine.errors import (
-    ObjectRefusedError,
+    ObjectRejectedError,
     SystemFaultError,
 )
 from eventonight_operator.engine.health import SystemHealth
@@ -20,11 +20,11 @@ from eventonight_operator.engine.inventory import (
     key_of,
     of_system,
 )
-from eventonight_operator.engine.ownership import Ownership, Rights, sees_all_marks
+from eventonight_operator.engine.ownership import Ownership, OwnershipResult, all_markers_readable
 from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import SecretStore, ensure_secrets
 from eventonight_operator.engine.system import System
-from eventonight_operator.refusals import Refusals
+from eventonight_operator.rejected_actions import RejectedActions
 from eventonight_operator.spec import AdoptionPolicy, EvenToNight
 from eventonight_operator.spec.status import Reason
 from eventonight_operator.systems.keycloak import Keycloak
@@ -35,33 +35,33 @@ ROUNDS = 4
 TRIES = 5
 INITIAL_BACKOFF = 0.5
 SYSTEM_SECONDS = 120.0
-SHOWN = 5
+MAX_LISTED = 5
 MAX_MESSAGE = 30_000
 OnStep = Callable[[Action], None]
 Forget = Callable[[frozenset[str]], Awaitable[None]]
 
 
-async def nothing(_: object) -> None:
-    """Do nothing: the default of a hook."""
+async def noop(_: object) -> None:
+    """Do nothing. Used as the default for optional callbacks."""
 
 
 class Outcome(msgspec.Struct, frozen=True):
-    """How an attempt at one system ended.
+    """Result of one reconcile attempt for one system.
 
     Args:
-        system: its name.
-        done: steps taken.
-        left: steps not taken, or in vain, and what is only told of.
-        reason: why it is not ready, or ``AllReady``.
-        message: for people.
-        health: how it fares, where it was observed.
-        adopted: entries of what was taken over, or up again.
-        fault: whether it was given up on an error, and is to be left alone for a while.
+        system: Name of the system.
+        done: Actions that were applied.
+        remaining: Actions still needed, including blocked, waiting and informational ones.
+        reason: Condition reason why the system is not ready, or ``AllReady``.
+        message: Human-readable explanation of the reason.
+        health: Health of the system, or ``None`` if it could not be observed.
+        adopted: Inventory entries that were adopted or reclaimed from an earlier installation.
+        fault: Whether the attempt failed with an error and should be retried with backoff.
     """
 
     system: str
     done: tuple[Action, ...] = ()
-    left: tuple[Action, ...] = ()
+    remaining: tuple[Action, ...] = ()
     reason: Reason = "AllReady"
     message: str = ""
     health: SystemHealth | None = None
@@ -70,27 +70,29 @@ class Outcome(msgspec.Struct, frozen=True):
 
     @property
     def settled(self) -> bool:
-        """Whether the system is as desired."""
-        return self.reason == "AllReady" and all(one.verb == "notice" for one in self.left)
+        """Whether the system matches the spec."""
+        return self.reason == "AllReady" and all(
+            action.verb == "notice" for action in self.remaining
+        )
 
     @property
     def ready(self) -> bool:
-        """Whether the system is as desired and fares well."""
+        """Whether the system matches the spec and is healthy."""
         return self.settled and (self.health is None or self.health.reason == "AllReady")
 
 
-class Terms(msgspec.Struct, frozen=True):
-    """The terms of an attempt: whose it is, what it may take over, who is told.
+class ReconcileContext(msgspec.Struct, frozen=True):
+    """Ownership data, adoption policy and callbacks for a reconcile attempt.
 
     Args:
-        inventory: what is ours.
-        ownership: who we are, and who else there is.
-        policy: what to do with what is not ours.
-        others: the resource's other systems: nothing is adopted while one of them is in conflict.
-        on_step: is told each step when it is done, or refused.
-        forget: is told what was made and is gone, before that is forgotten.
-        has_moved: tells whether a system's entries were written at another address.
-        arrived: is told the system whose entries have been checked at this one.
+        inventory: Record of the objects that the resource owns.
+        ownership: Resolves ownership conflicts with other resources.
+        policy: Whether pre-existing objects may be adopted.
+        others: The resource's other systems. A conflict in any of them prevents adoption.
+        on_step: Called for each applied or rejected action.
+        forget: Called with the entries of deleted objects before they leave the inventory.
+        has_moved: Returns whether a system's inventory was recorded for different servers.
+        confirm_servers: Called after a system's inventory was verified on the current servers.
     """
 
     inventory: Inventory
@@ -98,13 +100,13 @@ class Terms(msgspec.Struct, frozen=True):
     policy: AdoptionPolicy = "Always"
     others: Collection[System] = ()
     on_step: OnStep = lambda _: None
-    forget: Forget = nothing
+    forget: Forget = noop
     has_moved: Callable[[str], bool] = lambda _: False
-    arrived: Callable[[str], Awaitable[None]] = nothing
+    confirm_servers: Callable[[str], Awaitable[None]] = noop
 
 
 def systems(resource: EvenToNight, secrets: SecretStore) -> list[System]:
-    """Return the outside systems of a resource that is not run by Kubernetes."""
+    """Return the MongoDB, RabbitMQ and Keycloak systems for use without Kubernetes."""
     spec = resource.spec
     return [
         Mongo(spec.mongodb, secrets, namespace=resource.metadata.namespace),
@@ -116,14 +118,16 @@ def systems(resource: EvenToNight, secrets: SecretStore) -> list[System]:
 async def dry_run(
     resource: EvenToNight, secrets: SecretStore, inventory: Inventory | None = None
 ) -> list[Outcome]:
-    """Return what an attempt at each system would do; writes nothing."""
-    terms = Terms(inventory or InMemoryInventory(), alone(resource))
-    found = systems(resource, secrets)
-    return list(await asyncio.gather(*(attempt(one, terms, apply=False) for one in found)))
+    """Plan the changes for each external system without applying them."""
+    context = ReconcileContext(inventory or InMemoryInventory(), local_ownership(resource))
+    selected = systems(resource, secrets)
+    return list(
+        await asyncio.gather(*(attempt(system, context, apply=False) for system in selected))
+    )
 
 
-def alone(resource: EvenToNight) -> Ownership:
-    """Return the ownership of a resource that is the only one."""
+def local_ownership(resource: EvenToNight) -> Ownership:
+    """Return an ownership resolver that assumes no other EvenToNight resources exist."""
     metadata = resource.metadata
     return Ownership(f"{metadata.namespace}/{metadata.name}")
 
@@ -134,19 +138,19 @@ async def reconcile(
     only: Collection[str] = (),
     inventory: Inventory | None = None,
 ) -> list[Outcome]:
-    """Bring every system, or only those named, to its desired state; return how each fared."""
+    """Reconcile all external systems, or those in ``only``, and return their outcomes."""
     await ensure_secrets(resource.spec, secrets)
-    terms = Terms(inventory or InMemoryInventory(), alone(resource))
-    found = [one for one in systems(resource, secrets) if not only or one.name in only]
-    return list(await asyncio.gather(*(_until_ready(one, terms) for one in found)))
+    context = ReconcileContext(inventory or InMemoryInventory(), local_ownership(resource))
+    selected = [system for system in systems(resource, secrets) if not only or system.name in only]
+    return list(await asyncio.gather(*(_until_ready(system, context) for system in selected)))
 
 
-async def _until_ready(system: System, terms: Terms) -> Outcome:
+async def _until_ready(system: System, context: ReconcileContext) -> Outcome:
     done: list[Action] = []
     for number in range(TRIES):
-        outcome = await attempt(system, terms)
+        outcome = await attempt(system, context)
         done += outcome.done
-        if outcome.ready or any(one.verb == "blocked" for one in outcome.left):
+        if outcome.ready or any(action.verb == "blocked" for action in outcome.remaining):
             break
         if number + 1 < TRIES:
             await asyncio.sleep(INITIAL_BACKOFF * 2 ** (number + 1) * random.uniform(0.5, 1))  # noqa: S311
@@ -155,31 +159,31 @@ async def _until_ready(system: System, terms: Terms) -> Outcome:
 
 async def attempt(
     system: System,
-    terms: Terms,
+    context: ReconcileContext,
     *,
     apply: bool = True,
     skip: Callable[[Action], bool] = lambda _: False,
     seconds: float = SYSTEM_SECONDS,
 ) -> Outcome:
-    """Observe a system and, unless told otherwise, bring it to its desired state.
+    """Run one reconcile attempt for a system.
 
-    Whatever the system refuses is told in the outcome, never raised.
+    System errors and timeouts are returned in the outcome instead of being raised.
 
     Args:
-        system: what is looked at.
-        terms: what it may do, and who is told.
-        apply: whether steps are taken at all.
-        skip: names steps that are left.
-        seconds: after which it is given up.
+        system: The system to reconcile.
+        context: Ownership data, adoption policy and callbacks.
+        apply: Set to False for a dry run.
+        skip: Returns True for actions that must not be applied.
+        seconds: Timeout for the whole attempt.
     """
-    work = _Attempt(system, terms, writes=apply)
+    work = _Attempt(system, context, writes=apply)
     run = work.run(skip)
     return await _run_and_report(work, run, seconds=seconds)
 
 
-async def removal(system: System, terms: Terms, seconds: float) -> Outcome:
-    """Remove what we made of a system, as far as that may be done now; never raises."""
-    work = _Attempt(system, terms, writes=True)
+async def removal(system: System, context: ReconcileContext, seconds: float) -> Outcome:
+    """Delete the objects the resource created in a system. Errors are returned in the outcome."""
+    work = _Attempt(system, context, writes=True)
     return await _run_and_report(work, work.remove(), seconds=seconds)
 
 
@@ -196,20 +200,20 @@ async def _run_and_report(
             await run
     except TimeoutError:
         reason = "DependencyTimeout"
-        message = f"no end within {seconds:g} s"
+        message = f"timed out after {seconds:g} s"
     except SystemFaultError as error:
         reason = error.reason
         message = error.message
         if reason == "AdoptionConflict":
-            work.left = []
+            work.remaining = []
     else:
         fault = False
-        reason, message = _verdict(work.left) if work.writes else ("AllReady", "")
+        reason, message = _reason_and_message(work.remaining) if work.writes else ("AllReady", "")
     return Outcome(
         work.system.name,
         tuple(work.done),
-        # After an error nobody has looked again at what was done before it.
-        tuple(one for one in work.left if not fault or one not in work.done),
+        # After an error the plan was not refreshed, so drop the actions already applied.
+        tuple(action for action in work.remaining if not fault or action not in work.done),
         reason,
         message,
         work.health,
@@ -219,223 +223,244 @@ async def _run_and_report(
 
 
 class _Attempt:
-    """What an attempt has come to so far, kept where an error does not lose it."""
+    """One reconcile attempt. Progress is stored in attributes so that it survives an error."""
 
-    def __init__(self, system: System, terms: Terms, *, writes: bool) -> None:
+    def __init__(self, system: System, context: ReconcileContext, *, writes: bool) -> None:
         self.system = system
         self.writes = writes
-        self._terms = terms
-        self._inventory = terms.inventory
-        self._ownership = terms.ownership
-        self._refusals = Refusals(system)
+        self._context = context
+        self._inventory = context.inventory
+        self._ownership = context.ownership
+        self._rejections = RejectedActions(system)
         self.done: list[Action] = []
-        self.left: list[Action] = []
+        self.remaining: list[Action] = []
         self.adopted: list[str] = []
         self.health: SystemHealth | None = None
-        self._kept: frozenset[str] = frozenset()
+        self._preexisting: frozenset[str] = frozenset()
 
     async def run(self, skip: Callable[[Action], bool]) -> None:
-        """Look and apply in rounds: a step may show further ones, as a new realm its clients."""
+        """Plan and apply repeatedly, since creating one object can reveal further actions."""
         for number in range(ROUNDS):
-            todo = [one for one in await self._look() if one.doable and not skip(one)]
+            todo = [
+                action for action in await self._plan() if action.is_executable and not skip(action)
+            ]
             if not self.writes:
-                await self._foresee(todo)
+                await self._predict_rejections(todo)
                 break
             if not todo and not self.adopted:
                 break
-            # Before anything is made: after a crash it would look like somebody else's.
-            await self._claim()
+            # Record objects before creating them, or they would appear unmanaged after a crash.
+            await self._record_inventory()
             if not todo:
                 break
-            # The last round only looks, so that the outcome tells what is there.
+            # The last round only observes, so that the outcome reflects the final state.
             if number + 1 < ROUNDS:
                 await self._apply(todo)
-        if self.writes and all(one.verb == "notice" for one in self.left):
-            await self._settle()
+        if self.writes and all(action.verb == "notice" for action in self.remaining):
+            await self._prune_inventory()
 
     async def remove(self) -> None:
-        """Remove what was made; take our marks off what was adopted, and forget it."""
+        """Delete created objects, release adopted ones, and clear the system's inventory."""
         for number in range(ROUNDS):
             observed = await self.system.observe()
-            made = await self._made(observed)
-            self.left = self._refusals.applied_to(self.system.removal(observed, made))
-            if number + 1 == ROUNDS or not any(one.doable for one in self.left):
+            made = await self._created(observed)
+            self.remaining = self._rejections.applied_to(self.system.removal(observed, made))
+            if number + 1 == ROUNDS or not any(action.is_executable for action in self.remaining):
                 break
             if self._is_unconfirmed(observed):
-                raise SystemFaultError("Progressing", "owner marks cannot be read at this address")
-            await self._apply([one for one in self.left if one.doable])
-        if not self.left:
-            units = map(key_of, sorted(made.intersection(self.system.marks(observed))))
+                raise SystemFaultError("Progressing", "owner markers cannot be read on this server")
+            await self._apply([action for action in self.remaining if action.is_executable])
+        if not self.remaining:
+            units = map(key_of, sorted(made.intersection(self.system.owner_markers(observed))))
             name = self.system.name
-            words = ("stays, as it holds what was not made here",)
-            self.left = [Action(name, "notice", *key, words) for key in units if key in observed]
-            await self._terms.forget(made)
+            message = ("retained because it contains objects that the operator did not create",)
+            self.remaining = [
+                Action(name, "notice", *key, message) for key in units if key in observed
+            ]
+            await self._context.forget(made)
             await self._apply(self._ownership.release(self.system, observed))
             await self._write(frozenset(), frozenset())
 
     async def check(self) -> None:
-        """Look without writing.
+        """Check the system for ownership conflicts without writing.
 
         Raises:
-            SystemFaultError: the system is in conflict, or cannot be looked at.
+            SystemFaultError: The system has a conflict or is unreachable.
         """
         await self._examine()
 
-    async def _made(self, observed: Objects) -> frozenset[str]:
-        """Return what we made and, as its marks say, still own."""
-        held, adopted = await self._held(observed)
-        rights = await self._ownership.rights(self.system, observed, held, adopted)
-        return frozenset(one for one in rights.made if self.system.unit(one) not in rights.disowned)
+    async def _created(self, observed: Objects) -> frozenset[str]:
+        """Return the inventory entries of objects that this resource created and still owns."""
+        owned, adopted = await self._verified_inventory(observed)
+        resolved = await self._ownership.resolve(self.system, observed, owned, adopted)
+        return frozenset(
+            entry_id
+            for entry_id in resolved.made
+            if self.system.marker_entry(entry_id) not in resolved.disowned
+        )
 
-    async def _look(self) -> list[Action]:
-        unmanaged, rights = await self._examine()
-        if unmanaged and self._terms.others:
+    async def _plan(self) -> list[Action]:
+        unmanaged, resolved = await self._examine()
+        if unmanaged and self._context.others:
             await self._wait_for_others(min(unmanaged))
-        self.adopted += sorted((unmanaged | rights.found).difference(self.adopted))
-        self._kept |= unmanaged | (rights.found - rights.made)
-        return self.left
+        self.adopted += sorted((unmanaged | resolved.reclaimed).difference(self.adopted))
+        self._preexisting |= unmanaged | (resolved.reclaimed - resolved.made)
+        return self.remaining
 
-    async def _examine(self) -> tuple[frozenset[str], Rights]:
-        """Plan; return what would be adopted, and what may be done with what is there."""
+    async def _examine(self) -> tuple[frozenset[str], OwnershipResult]:
+        """Observe the system and plan actions. Return the entries to adopt and their ownership."""
         system = self.system
         desired = await system.desired()
         observed = await system.observe()
-        held, adopted = await self._held(observed)
-        rights = await self._ownership.rights(system, observed, held, adopted)
-        if rights.contested:
-            raise SystemFaultError("AdoptionConflict", rights.refusal)
+        owned, adopted = await self._verified_inventory(observed)
+        resolved = await self._ownership.resolve(system, observed, owned, adopted)
+        if resolved.conflicts:
+            raise SystemFaultError("AdoptionConflict", resolved.conflict_message)
         self.health = system.health(observed)
-        unmanaged = system.unmanaged(observed, held | rights.found)
-        steps = system.plan(desired, observed, rights.made)
+        unmanaged = system.unmanaged(observed, owned | resolved.reclaimed)
+        steps = system.plan(desired, observed, resolved.made)
         if self._is_unconfirmed(observed):
-            # What is made before its unit can be marked would be taken for somebody else's.
-            steps = [one for one in steps if self._can_be_marked(one, observed)]
-        if system.marked:
-            adoption.check(self._terms.policy, steps, unmanaged, system.owning_entry)
+            # Postpone objects that cannot get an owner marker yet: they would appear unmanaged.
+            steps = [step for step in steps if self._can_be_marked(step, observed)]
+        if system.uses_markers:
+            adoption.check(self._context.policy, steps, unmanaged, system.owning_entry)
         else:
             steps, unmanaged = self._without_conflicts(steps, unmanaged)
-        kept = adopted | self._kept | unmanaged | (rights.found - rights.made)
-        marks = await self._ownership.marking(system, observed, held, kept)
-        # A unit is marked as soon as it is there: a neighbour could adopt an unmarked one.
-        units = system.marks(observed)
-        first = [one for one in steps if one.prerequisite]
-        first += [one for one in steps if entry(system.name, one.kind, one.name) in units]
-        rest = [one for one in steps if one not in first]
-        self.left = self._refusals.applied_to([*first, *marks, *rest])
-        return unmanaged, rights
+        preexisting = adopted | self._preexisting | unmanaged | (resolved.reclaimed - resolved.made)
+        markers = await self._ownership.marker_actions(system, observed, owned, preexisting)
+        # Write owner markers right after creation, before another resource can adopt the object.
+        units = system.owner_markers(observed)
+        first = [step for step in steps if step.prerequisite]
+        first += [step for step in steps if entry(system.name, step.kind, step.name) in units]
+        rest = [step for step in steps if step not in first]
+        self.remaining = self._rejections.applied_to([*first, *markers, *rest])
+        return unmanaged, resolved
 
     def _without_conflicts(
         self, steps: list[Action], unmanaged: frozenset[str]
     ) -> tuple[list[Action], frozenset[str]]:
-        """Return the steps that a conflict does not hold up, and what may be adopted beside it.
+        """Replace actions that have an adoption conflict with blocked ones.
 
-        In the cluster each object names its own owner. One that is somebody else's therefore holds
-        up only the making of what has its name, and nothing is adopted before that is settled.
+        Kubernetes objects record their owners individually, so a conflict only blocks unmanaged
+        objects and new objects with the same name. Return the actions and the entries to adopt,
+        which are empty while there is any conflict.
         """
         system = self.system
-        found = adoption.conflicts(self._terms.policy, steps, unmanaged, system.owning_entry)
-        if not found:
+        conflicts = adoption.conflicts(self._context.policy, steps, unmanaged, system.owning_entry)
+        if not conflicts:
             return steps, unmanaged
-        names = {key_of(one)[1] for one in unmanaged}
-        refused = [
-            Action(system.name, "blocked", *key_of(claim), (words,), reason="AdoptionConflict")
-            for claim, words in found.items()
+        names = {key_of(entry_id)[1] for entry_id in unmanaged}
+        rejected = [
+            Action(system.name, "blocked", *key_of(entry_id), (message,), reason="AdoptionConflict")
+            for entry_id, message in conflicts.items()
         ]
-        free = [
-            one
-            for one in steps
-            if system.owning_entry(one) not in unmanaged
-            and (one.verb != "create" or one.name not in names)
+        allowed = [
+            step
+            for step in steps
+            if system.owning_entry(step) not in unmanaged
+            and (step.verb != "create" or step.name not in names)
         ]
-        return [*refused, *free], frozenset()
+        return [*rejected, *allowed], frozenset()
 
-    async def _wait_for_others(self, claim: str) -> None:
-        """Adopt nothing before every system can be seen, and none is in conflict."""
-        for other in self._terms.others:
-            look = _Attempt(other, self._terms, writes=False)
+    async def _wait_for_others(self, entry_id: str) -> None:
+        """Raise to postpone adoption if another system is unreachable or has a conflict."""
+        for other in self._context.others:
+            probe = _Attempt(other, self._context, writes=False)
             try:
-                await look.check()
+                await probe.check()
             except SystemFaultError as error:
-                words = f"{' '.join(key_of(claim))} is not taken over before {other.name} is clear"
+                message = (
+                    f"{' '.join(key_of(entry_id))} cannot be adopted until {other.name} is free "
+                    "of errors"
+                )
                 reason: Reason = (
                     "AdoptionConflict" if error.reason == "AdoptionConflict" else "Progressing"
                 )
-                raise SystemFaultError(reason, f"{words}: {error.message}") from error
+                raise SystemFaultError(reason, f"{message}: {error.message}") from error
 
-    async def _held(self, observed: Objects) -> tuple[frozenset[str], frozenset[str]]:
-        """Return our entries, and the adopted ones; at a new address, as far as marks agree."""
+    async def _verified_inventory(self, observed: Objects) -> tuple[frozenset[str], frozenset[str]]:
+        """Return the owned and adopted inventory entries, re-verified if the server changed."""
         system = self.system
-        held = await self._own()
+        owned = await self._owned()
         adopted = await self._adopted()
-        if not self._terms.has_moved(system.name):
-            return held, adopted
-        held, adopted = self._ownership.confirmed(system, observed, held, adopted)
+        if not self._context.has_moved(system.name):
+            return owned, adopted
+        owned, adopted = self._ownership.confirmed(system, observed, owned, adopted)
         if self.writes:
-            await self._write(held, adopted)
-            if sees_all_marks(system, observed):
-                await self._terms.arrived(system.name)
-        return held, adopted
+            await self._write(owned, adopted)
+            if all_markers_readable(system, observed):
+                await self._context.confirm_servers(system.name)
+        return owned, adopted
 
     def _is_unconfirmed(self, observed: Objects) -> bool:
-        """Tell whether some entries may still speak of another server."""
-        return self._terms.has_moved(self.system.name) and not sees_all_marks(self.system, observed)
+        """Return whether some inventory entries may still refer to a previous server."""
+        return self._context.has_moved(self.system.name) and not all_markers_readable(
+            self.system, observed
+        )
 
     def _can_be_marked(self, step: Action, observed: Objects) -> bool:
-        itself = entry(step.system, step.kind, step.name)
-        is_declared = itself in self.system.declared_entries()
-        owner = itself if is_declared else self.system.owning_entry(step)
-        return owner is None or self.system.unit(owner) in self.system.marks(observed)
+        entry_id = entry(step.system, step.kind, step.name)
+        is_declared = entry_id in self.system.declared_entries()
+        owner = entry_id if is_declared else self.system.owning_entry(step)
+        return owner is None or self.system.marker_entry(owner) in self.system.owner_markers(
+            observed
+        )
 
-    async def _own(self) -> frozenset[str]:
+    async def _owned(self) -> frozenset[str]:
         return of_system(await self._inventory.entries(), self.system.name)
 
     async def _adopted(self) -> frozenset[str]:
-        return frozenset(filter(adoption.was_found, await self._inventory.adopted()))
+        return frozenset(filter(adoption.is_adoptable, await self._inventory.adopted()))
 
-    async def _claim(self) -> None:
+    async def _record_inventory(self) -> None:
         adopted = of_system(await self._adopted(), self.system.name)
-        await self._write(await self._own() | self.system.declared_entries(), adopted | self._kept)
+        await self._write(
+            await self._owned() | self.system.declared_entries(), adopted | self._preexisting
+        )
 
-    async def _settle(self) -> None:
-        """Forget what was ours, is no longer declared and, as nothing is left to do, gone."""
-        claims = self.system.declared_entries()
+    async def _prune_inventory(self) -> None:
+        """Drop undeclared objects from the inventory after all actions have been applied."""
+        entries = self.system.declared_entries()
         adopted = await self._adopted()
-        await self._terms.forget(await self._own() - claims - adopted)
-        await self._write(claims, (adopted | self._kept) & claims)
+        await self._context.forget(await self._owned() - entries - adopted)
+        await self._write(entries, (adopted | self._preexisting) & entries)
 
     async def _write(self, own: frozenset[str], adopted: frozenset[str]) -> None:
         name = self.system.name
         known = of_system(await self._inventory.adopted(), name)
-        if (own, adopted) != (await self._own(), known):
+        if (own, adopted) != (await self._owned(), known):
             await self._inventory.replace(name, own, adopted)
 
-    async def _foresee(self, todo: Sequence[Action]) -> None:
-        """Find which steps would be refused; Secrets that are missing are made before."""
+    async def _predict_rejections(self, todo: Sequence[Action]) -> None:
+        """Mark the actions that would be rejected as blocked, for a dry run.
+
+        Missing Secrets are ignored, because a real run generates them first.
+        """
         for action in todo:
             try:
                 await self.system.check(action)
-            except ObjectRefusedError as error:
+            except ObjectRejectedError as error:
                 if error.reason != "SecretMissing":
-                    self._refusals.note(action, error)
-        self.left = self._refusals.applied_to(self.left)
+                    self._rejections.record(action, error)
+        self.remaining = self._rejections.applied_to(self.remaining)
 
     async def _apply(self, todo: Sequence[Action]) -> None:
-        """Take steps; one that is refused holds up no other."""
-        for action in filterfalse(self._refusals.holds_up, todo):
+        """Apply actions in order, continuing after an individual action is rejected."""
+        for action in filterfalse(self._rejections.blocks, todo):
             try:
-                with self._refusals.following():
+                with self._rejections.dependent_failures():
                     await self.system.apply(action)
-            except ObjectRefusedError as error:
-                self._terms.on_step(self._refusals.note(action, error))
+            except ObjectRejectedError as error:
+                self._context.on_step(self._rejections.record(action, error))
             else:
                 self.done.append(action)
-                self._terms.on_step(action)
+                self._context.on_step(action)
 
 
-def _verdict(left: Sequence[Action]) -> tuple[Reason, str]:
+def _reason_and_message(remaining: Sequence[Action]) -> tuple[Reason, str]:
     for verb in ("blocked", "create", "update", "delete", "waiting"):
-        found = [one for one in left if one.verb == verb]
-        if found:
-            shown = found if verb == "blocked" else found[:SHOWN]
-            return found[0].reason, "; ".join(str(one) for one in shown)[:MAX_MESSAGE]
+        actions = [action for action in remaining if action.verb == verb]
+        if actions:
+            shown = actions if verb == "blocked" else actions[:MAX_LISTED]
+            return actions[0].reason, "; ".join(str(action) for action in shown)[:MAX_MESSAGE]
     return "AllReady", ""

@@ -20,7 +20,7 @@ import yaml
 from client import eventually
 from cluster.apiserver import TOKEN, ApiServer
 from eventonight_operator.engine.secretstore import logins
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from local import configuration
 from local.configuration import MANIFEST
 from local.ports import free_ports
@@ -72,7 +72,7 @@ class Operator:
 
     async def measure(self, name: str) -> float:
         """Return the sum of a measure over its labels."""
-        async with httpx.AsyncClient(verify=authorities.public()) as http:
+        async with httpx.AsyncClient(verify=ca_bundles.public()) as http:
             text = (await http.get(f"http://127.0.0.1:{self.port}/metrics")).text
         rows = [one for one in text.splitlines() if one.startswith((f"{name}{{", f"{name} "))]
         return sum(float(row.rpartition(" ")[2]) for row in rows)
@@ -105,7 +105,7 @@ class Installation:
         body = {"metadata": {"name": self.namespace}}
         (await self.http.post("/api/v1/namespaces", json=body)).raise_for_status()
         for name in GIVEN:
-            await self.secret(name, self.servers.setup.site.secrets.read(name) or {})
+            await self.secret(name, self.servers.setup.paths.secrets.read(name) or {})
         self._kubelet = asyncio.create_task(self._roll_out())
         return self
 
@@ -130,7 +130,7 @@ class Installation:
     def _document(self) -> Document:
         document = yaml.safe_load(MANIFEST.read_text())
         document = copy.deepcopy(
-            dict(configuration.with_local_ports(document, self.servers.setup.site.ports))
+            dict(configuration.with_local_ports(document, self.servers.setup.paths.ports))
         )
         document["metadata"] = {"name": NAME}
         spec = document["spec"]
@@ -257,10 +257,10 @@ class Installation:
     @contextlib.asynccontextmanager
     async def keycloak(self) -> AsyncIterator[httpx.AsyncClient]:
         """Yield an administrator's client of Keycloak."""
-        base = f"http://127.0.0.1:{self.servers.setup.site.ports['keycloak']}"
-        keys = self.servers.setup.site.secrets.read("keycloak-admin") or {}
+        base = f"http://127.0.0.1:{self.servers.setup.paths.ports['keycloak']}"
+        keys = self.servers.setup.paths.secrets.read("keycloak-admin") or {}
         form = {"grant_type": "password", "client_id": "admin-cli", **keys}
-        trusted = authorities.public()
+        trusted = ca_bundles.public()
         async with httpx.AsyncClient(base_url=base, timeout=20, verify=trusted) as http:
             answer = await http.post("/realms/master/protocol/openid-connect/token", data=form)
             http.headers["Authorization"] = f"Bearer {answer.json()['access_token']}"

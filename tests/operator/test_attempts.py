@@ -11,9 +11,9 @@ from client import eventually
 from eventonight_operator.controller.system_runs import Run, SystemRuns, log_step
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import InMemoryInventory
-from eventonight_operator.engine.ownership import Mark, Ownership
+from eventonight_operator.engine.ownership import OwnerMarker, Ownership
 from eventonight_operator.engine.plan import Action, Objects
-from eventonight_operator.reconcile import Outcome, Terms, attempt, nothing
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt, noop
 from eventonight_operator.spec.status import Status
 from eventonight_operator.status import conditions
 from eventonight_operator.status.status_store import StatusStore
@@ -23,7 +23,7 @@ class Idle:
     """A system that is as it should be."""
 
     name = "x"
-    marked = True
+    uses_markers = True
 
     async def desired(self) -> Objects:
         return {}
@@ -39,7 +39,7 @@ class Idle:
     def unmanaged(self, *_: object) -> frozenset[str]:
         return frozenset()
 
-    def marks(self, _: Objects) -> dict[str, Mark | None]:
+    def owner_markers(self, _: Objects) -> dict[str, OwnerMarker | None]:
         return {}
 
     def owning_entry(self, _: Action) -> None:
@@ -54,7 +54,7 @@ def installation(*marks: str) -> Any:
     policies = SimpleNamespace(adoption_policy="Always")
     return SimpleNamespace(
         resource=SimpleNamespace(spec=SimpleNamespace(reconciliation=policies)),
-        credentials=SimpleNamespace(forget=nothing),
+        credentials=SimpleNamespace(forget=noop),
         credentials_mark=AsyncMock(side_effect=marks),
         ownership=Ownership("default/test"),
         others=lambda _: [],
@@ -89,7 +89,10 @@ async def test_a_step_is_logged_when_it_is_taken_and_not_after_the_whole_attempt
 ) -> None:
     system: Any = Slow()
     running = asyncio.create_task(
-        attempt(system, Terms(InMemoryInventory(), Ownership("default/test"), on_step=log_step))
+        attempt(
+            system,
+            ReconcileContext(InMemoryInventory(), Ownership("default/test"), on_step=log_step),
+        )
     )
 
     async def logged() -> bool:
@@ -122,7 +125,7 @@ async def test_no_step_follows_a_look_during_which_a_later_generation_was_read()
     runs = SystemRuns(lambda: 0.0, AsyncMock())
     store = StatusStore(AsyncMock(), "test", {})
     outcome, _ = await runs._run_once(cast("Any", Overtaken()), now, store, reporting=False)
-    assert (outcome.done, outcome.left) == ((), (Stubborn.step,))
+    assert (outcome.done, outcome.remaining) == ((), (Stubborn.step,))
 
 
 async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each_time() -> None:
@@ -134,9 +137,11 @@ async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each
     work = Run(1, settled=True, reporting=False, task=AsyncMock())
     rests = []
     for _ in range(4):
-        outcome = await attempt(system, Terms(InMemoryInventory(), Ownership("default/test")))
+        outcome = await attempt(
+            system, ReconcileContext(InMemoryInventory(), Ownership("default/test"))
+        )
         assert (outcome.reason, outcome.message) == ("Progressing", str(Stubborn.step))
-        await runs._record(work, outcome, now, cast("Any", store), fresh=False)
+        await runs._record(work, outcome, now, cast("Any", store), secret_changed=False)
         rests.append(runs.schedule.next_in(["x"]))
     assert rests == sorted(rests)
     assert rests[-1] > 2 * rests[0] > 0
@@ -164,14 +169,14 @@ async def test_what_held_data_and_is_made_twice_is_told_of_as_lost(
     tell = AsyncMock()
     runs = SystemRuns(lambda: 0.0, tell)
     work = Run(1, settled, reporting=False, task=AsyncMock())
-    await runs._record(work, outcome, now, store, fresh=False)
+    await runs._record(work, outcome, now, store, secret_changed=False)
     assert (f"{words} lost" in store.status.data_loss) is settled
     assert ("DataLost" in {call.args[1] for call in tell.await_args_list}) is settled
     loss = store.status.data_loss
     said = conditions.conditions_for(1, runs.last_results, data_loss=loss)
     (ready,) = [one for one in said if one.type == condition]
     assert (ready.status, ready.message) == ("True", loss)
-    await runs._record(work, Outcome(system), now, store, fresh=False)
+    await runs._record(work, Outcome(system), now, store, secret_changed=False)
     assert store.status.data_loss == loss
 
 
@@ -184,7 +189,9 @@ async def test_a_dropped_database_that_its_service_brought_back_is_told_of_as_lo
     now: Any = SimpleNamespace(generation=1, interval=30.0)
     own = frozenset({"mongodb/database/rs0/chat"})
     work = Run(1, settled, reporting=False, task=AsyncMock(), own=own)
-    await SystemRuns(lambda: 0.0, AsyncMock())._record(work, outcome, now, store, fresh=False)
+    await SystemRuns(lambda: 0.0, AsyncMock())._record(
+        work, outcome, now, store, secret_changed=False
+    )
     assert ("database rs0/chat was lost" in store.status.data_loss) is settled
 
 
@@ -205,5 +212,7 @@ async def test_a_loss_is_told_of_whatever_else_was_changed_meanwhile(
     now: Any = SimpleNamespace(generation=2, interval=30.0)
     before = frozenset({own if known else own.replace(name, "other")})
     work = Run(2, settled=False, reporting=False, task=AsyncMock(), own=before)
-    await SystemRuns(lambda: 0.0, AsyncMock())._record(work, outcome, now, store, fresh=False)
+    await SystemRuns(lambda: 0.0, AsyncMock())._record(
+        work, outcome, now, store, secret_changed=False
+    )
     assert (f"{name} w" in store.status.data_loss) is known

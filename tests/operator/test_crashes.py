@@ -98,9 +98,9 @@ def _without_ids(value: Any) -> Any:
 
 
 async def in_database(installation: Installation) -> dict[str, Any]:
-    keys = installation.servers.setup.site.secrets.read("mongodb-admin") or {}
+    keys = installation.servers.setup.paths.secrets.read("mongodb-admin") or {}
     client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
-        f"127.0.0.1:{installation.servers.setup.site.ports['mongod']}",
+        f"127.0.0.1:{installation.servers.setup.paths.ports['mongod']}",
         username=keys["username"],
         password=keys["password"],
         directConnection=True,

@@ -34,7 +34,7 @@ async def test_conditions_are_told_though_the_status_is_written_already() -> Non
         return
 
     store = cast("StatusStore", UnchangedStatusStore())
-    await StatusReporter("0", cast("Any", tell)).unreadable(NAME, 1, store, "spec.services: wrong")
+    await StatusReporter("0", cast("Any", tell)).invalid(NAME, 1, store, "spec.services: wrong")
     assert condition("Ready", "True") == 0
     assert 1 in {condition("Ready", "False"), condition("Ready", "Unknown")}
     metrics.record_health(NAME, "mongodb", SystemHealth(2, 3, critical=1))

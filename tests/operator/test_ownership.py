@@ -9,32 +9,39 @@ import pytest
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
 from eventonight_operator.engine import declared, ownership
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import InMemoryInventory, entry, key_of
-from eventonight_operator.engine.ownership import Census, Mark, Neighbour, Ownership
+from eventonight_operator.engine.ownership import (
+    InstallationInfo,
+    InstallationList,
+    OwnerMarker,
+    Ownership,
+)
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.client import FORBIDDEN, Kube, KubeError
-from eventonight_operator.kube.neighbours import KubeNeighbours
-from eventonight_operator.reconcile import Outcome, Terms, attempt, removal
+from eventonight_operator.kube.installation_lister import KubeInstallationLister
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt, removal
 from eventonight_operator.spec import AdoptionPolicy
 
 SERVER = frozenset({"broker:1"})
 BOX = "x/box/a"
 CLAIMS = (BOX, "x/thing/t")
-UNKNOWN = "a cluster that is not known"
+UNKNOWN = "an unknown cluster"
 
 
 class Neighbours:
     """Neighbours that the test names."""
 
-    def __init__(self, *neighbours: Neighbour, everywhere: bool = True, cluster: str = "c") -> None:
-        self._census = Census(neighbours, everywhere)
+    def __init__(
+        self, *neighbours: InstallationInfo, all_namespaces: bool = True, cluster: str = "c"
+    ) -> None:
+        self._census = InstallationList(neighbours, all_namespaces)
         self._cluster = cluster
         self.asked = 0
 
-    async def census(self) -> Census:
+    async def list_installations(self) -> InstallationList:
         self.asked += 1
         return self._census
 
@@ -44,8 +51,8 @@ class Neighbours:
 
 def neighbour(
     name: str = "ns/first", uid: str = "1", created: str = "2020", *, held: Collection[str] = ()
-) -> Neighbour:
-    return Neighbour(name, uid, created, {BOX: SERVER, "y/box/b": SERVER}, frozenset(held))
+) -> InstallationInfo:
+    return InstallationInfo(name, uid, created, {BOX: SERVER, "y/box/b": SERVER}, frozenset(held))
 
 
 def owner(neighbours: Neighbours | None = None, *, gone: Collection[str] = ()) -> Ownership:
@@ -56,7 +63,7 @@ def owner(neighbours: Neighbours | None = None, *, gone: Collection[str] = ()) -
 class World:
     """A system in memory: a box that carries the mark, and things in it."""
 
-    marked = True
+    uses_markers = True
 
     def __init__(self, objects: dict[Key, Fields] | None = None, name: str = "x") -> None:
         self.name = name
@@ -98,18 +105,18 @@ class World:
     def owning_entry(self, action: Action) -> str | None:
         return entry(self.name, action.kind, action.name)
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
         mark = observed.get(("owner", "box/a"))
         return {entry(self.name, "box", "a"): ownership.read(mark)}
 
-    def unit(self, claim: str) -> str:  # noqa: ARG002 - there is but one
+    def marker_entry(self, claim: str) -> str:  # noqa: ARG002 - there is but one
         return entry(self.name, "box", "a")
 
     def health(self, observed: Objects) -> SystemHealth:  # noqa: ARG002 - it always works
         return SystemHealth()
 
 
-def boxed(mark: Mark | None = None, size: int = 1) -> World:
+def boxed(mark: OwnerMarker | None = None, size: int = 1) -> World:
     objects: dict[Key, Fields] = {("box", "a"): {"size": size}, ("thing", "t"): {}}
     return World(objects | ({("owner", "box/a"): mark.document()} if mark else {}))
 
@@ -124,20 +131,20 @@ async def tried(
     store = inventory or InMemoryInventory()
     outcome = await attempt(
         cast("System", world),
-        Terms(store, who, policy, cast("Collection[System]", others)),
+        ReconcileContext(store, who, policy, cast("Collection[System]", others)),
     )
     return outcome, store
 
 
-FIRST = Mark("ns/first", "1", "c", made=True)
-LEFT = Mark("ns/second", "old", "c", made=True, inside=("x/thing/t",))
+FIRST = OwnerMarker("ns/first", "1", "c", made=True)
+LEFT = OwnerMarker("ns/second", "old", "c", made=True, inside=("x/thing/t",))
 
 
 @pytest.mark.parametrize("policy", ["Never", "IfMatching", "Always"])
 @pytest.mark.parametrize("mark", [FIRST, None])
 @pytest.mark.parametrize("held", [(), CLAIMS])
 async def test_nothing_of_a_living_neighbour_is_touched(
-    policy: AdoptionPolicy, mark: Mark | None, held: tuple[str, ...]
+    policy: AdoptionPolicy, mark: OwnerMarker | None, held: tuple[str, ...]
 ) -> None:
     world = boxed(mark, size=7)
     before = dict(world.objects)
@@ -145,8 +152,8 @@ async def test_nothing_of_a_living_neighbour_is_touched(
     outcome, store = await tried(world, who, policy=policy)
     assert outcome.reason == "AdoptionConflict"
     assert outcome.message == "box a belongs to EvenToNight ns/first"
-    assert outcome.left == ()
-    await removal(cast("System", world), Terms(store, who), 5)
+    assert outcome.remaining == ()
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert world.objects == before
 
 
@@ -158,7 +165,7 @@ async def test_what_was_made_is_marked_so_and_goes_with_its_owner() -> None:
     assert world.objects["owner", "box/a"] == msgspec.structs.replace(LEFT, uid="2").document()
     assert await store.entries() == frozenset(CLAIMS)
     assert await store.adopted() == frozenset()
-    await removal(cast("System", world), Terms(store, who), 5)
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert world.objects == {}
 
 
@@ -173,7 +180,7 @@ async def test_what_was_adopted_is_marked_so_and_released() -> None:
     del world.declared["thing", "t"]
     assert (await tried(world, who, store))[0].ready
     assert ("thing", "t") in world.objects
-    await removal(cast("System", world), Terms(store, who), 5)
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert world.objects == boxed().objects
 
 
@@ -182,7 +189,7 @@ async def test_what_is_made_in_something_adopted_goes_alone() -> None:
     who = owner()
     del world.objects["thing", "t"]
     _, store = await tried(world, who)
-    await removal(cast("System", world), Terms(store, who), 5)
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert set(world.objects) == {("box", "a")}
 
 
@@ -192,7 +199,9 @@ async def test_what_another_has_taken_meanwhile_is_not_deleted() -> None:
     _, store = await tried(world, who)
     world.objects["owner", "box/a"] = FIRST.document()
     before = dict(world.objects)
-    outcome = await removal(cast("System", world), Terms(store, owner(Neighbours(neighbour()))), 5)
+    outcome = await removal(
+        cast("System", world), ReconcileContext(store, owner(Neighbours(neighbour()))), 5
+    )
     assert outcome.settled
     assert world.objects == before
 
@@ -223,7 +232,7 @@ async def test_what_was_found_in_something_made_outlives_a_reinstallation(
     declared_before: bool,
 ) -> None:
     world = World()
-    before = Ownership("ns/second", "old", neighbourhood=Neighbours())
+    before = Ownership("ns/second", "old", lister=Neighbours())
     _, store = await tried(world, before)
     world.objects["thing", "theirs"] = world.declared["thing", "theirs"] = {}
     if declared_before:
@@ -237,7 +246,7 @@ async def test_what_was_found_in_something_made_outlives_a_reinstallation(
 
 async def test_a_name_that_was_ours_once_is_not_when_others_make_it_anew() -> None:
     world = World()
-    before = Ownership("ns/second", "old", neighbourhood=Neighbours())
+    before = Ownership("ns/second", "old", lister=Neighbours())
     _, store = await tried(world, before)
     del world.declared["thing", "t"]
     await tried(world, before, store)
@@ -258,7 +267,7 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
 
         async def apply(self, action: Action) -> None:
             if action.name == "bad":
-                raise ObjectRefusedError("InvalidReference", "never")
+                raise ObjectRejectedError("InvalidReference", "never")
             if action.name == "needs-bad":
                 raise SystemFaultError("Progressing", "not found")
             await super().apply(action)
@@ -271,7 +280,7 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
     world.objects |= {("box", "a"): {"size": 7}, ("right", "r"): {}}
     outcome, _ = await tried(world, who, store)
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
-    assert [(one.verb, one.name) for one in outcome.left] == [
+    assert [(one.verb, one.name) for one in outcome.remaining] == [
         ("blocked", "bad"),
         ("blocked", "needs-bad"),
     ]
@@ -280,28 +289,32 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
 
 
 async def test_leftovers_of_what_we_had_adopted_stay_adopted() -> None:
-    world = boxed(Mark("ns/second", "old", "c", made=False))
+    world = boxed(OwnerMarker("ns/second", "old", "c", made=False))
     who = owner()
     _, store = await tried(world, who)
-    await removal(cast("System", world), Terms(store, who), 5)
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert set(world.objects) == {("box", "a"), ("thing", "t")}
 
 
 @pytest.mark.parametrize(
     ("mark", "neighbours", "words"),
     [
-        (Mark("ns/second", "old", "d"), Neighbours(), "another cluster"),
-        (Mark("ns/first", "old", "d"), Neighbours(), "another cluster"),
-        (Mark("far/one", "9", "c"), Neighbours(everywhere=False), "another namespace"),
-        (Mark("ns/second", "old", "c"), Neighbours(cluster=""), UNKNOWN),
-        (Mark("ns/second", "old", ""), Neighbours(), UNKNOWN),
-        (Mark("ns/second", "old", ""), Neighbours(everywhere=False, cluster=""), UNKNOWN),
-        (Mark("ns/second"), Neighbours(), UNKNOWN),
-        (Mark("ns/second", "old", "c"), None, "another cluster"),
+        (OwnerMarker("ns/second", "old", "d"), Neighbours(), "another cluster"),
+        (OwnerMarker("ns/first", "old", "d"), Neighbours(), "another cluster"),
+        (OwnerMarker("far/one", "9", "c"), Neighbours(all_namespaces=False), "another namespace"),
+        (OwnerMarker("ns/second", "old", "c"), Neighbours(cluster=""), UNKNOWN),
+        (OwnerMarker("ns/second", "old", ""), Neighbours(), UNKNOWN),
+        (
+            OwnerMarker("ns/second", "old", ""),
+            Neighbours(all_namespaces=False, cluster=""),
+            UNKNOWN,
+        ),
+        (OwnerMarker("ns/second"), Neighbours(), UNKNOWN),
+        (OwnerMarker("ns/second", "old", "c"), None, "another cluster"),
     ],
 )
 async def test_who_cannot_be_looked_up_is_taken_to_live_until_somebody_knows_better(
-    mark: Mark, neighbours: Neighbours | None, words: str
+    mark: OwnerMarker, neighbours: Neighbours | None, words: str
 ) -> None:
     mark = msgspec.structs.replace(mark, made=True, inside=LEFT.inside)
     world = boxed(mark, size=7)
@@ -310,9 +323,9 @@ async def test_who_cannot_be_looked_up_is_taken_to_live_until_somebody_knows_bet
     before = dict(world.objects)
     outcome, store = await tried(world, who, policy="Always")
     assert outcome.reason == "AdoptionConflict"
-    assert f"{mark.name} of {words}, which cannot be looked up from here" in outcome.message
+    assert f"{mark.name} in {words}, which this operator cannot look up" in outcome.message
     assert f"eventonight.io/owner-gone={key}" in outcome.message
-    await removal(cast("System", world), Terms(store, who), 5)
+    await removal(cast("System", world), ReconcileContext(store, who), 5)
     assert world.objects == before
     told = owner(neighbours, gone=["another", key])
     outcome, store = await tried(world, told, store, policy="Always")
@@ -330,16 +343,16 @@ async def test_who_is_seen_to_live_is_not_gone_whatever_is_said() -> None:
 
 
 async def test_owners_in_the_cluster_itself_are_always_seen() -> None:
-    world = boxed(Mark("ns/second", "old"))
-    world.marked = False
-    assert (await tried(world, owner(Neighbours(everywhere=False, cluster=""))))[0].ready
+    world = boxed(OwnerMarker("ns/second", "old"))
+    world.uses_markers = False
+    assert (await tried(world, owner(Neighbours(all_namespaces=False, cluster=""))))[0].ready
 
 
 async def test_a_refusal_names_every_unseen_owner_once() -> None:
     class Two(World):
-        def marks(self, observed: Objects) -> Mapping[str, Mark | None]:  # noqa: ARG002 - as given
+        def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:  # noqa: ARG002 - as given
             places = {"a": "1", "b": "3", "c": "1"}
-            return {f"x/box/{box}": Mark("ns/second", uid) for box, uid in places.items()}
+            return {f"x/box/{box}": OwnerMarker("ns/second", uid) for box, uid in places.items()}
 
     outcome, _ = await tried(Two(), owner())
     assert outcome.message.endswith("annotate this resource with eventonight.io/owner-gone=1,3")
@@ -347,8 +360,8 @@ async def test_a_refusal_names_every_unseen_owner_once() -> None:
 
 
 async def test_own_leftovers_need_the_own_namespace_only() -> None:
-    world = boxed(Mark("ns/second", "old", "c", made=True), size=7)
-    assert (await tried(world, owner(Neighbours(everywhere=False)), policy="Never"))[0].ready
+    world = boxed(OwnerMarker("ns/second", "old", "c", made=True), size=7)
+    assert (await tried(world, owner(Neighbours(all_namespaces=False)), policy="Never"))[0].ready
 
 
 async def test_a_cluster_that_was_known_is_not_forgotten_and_one_found_out_is_noted() -> None:
@@ -373,7 +386,7 @@ async def test_what_an_owner_gave_up_may_be_adopted(neighbours: Neighbours) -> N
 
 
 async def test_of_two_that_declare_the_same_the_older_makes_it() -> None:
-    first = Neighbour("ns/second", "2", "2021", {BOX: SERVER}, frozenset())
+    first = InstallationInfo("ns/second", "2", "2021", {BOX: SERVER}, frozenset())
     younger = Ownership("ns/third", "3", "2022", {BOX: SERVER}, Neighbours(first))
     world = World()
     outcome, _ = await tried(world, younger)
@@ -383,7 +396,7 @@ async def test_of_two_that_declare_the_same_the_older_makes_it() -> None:
     assert (await tried(world, other))[0].ready
 
 
-async def test_of_two_inventories_from_before_there_were_marks_the_older_counts() -> None:
+async def test_unmarked_object_in_two_inventories_belongs_to_older_resource() -> None:
     world = boxed()
     older = neighbour(held=CLAIMS)
     younger = neighbour(uid="3", created="2030", held=CLAIMS)
@@ -402,7 +415,7 @@ async def test_nothing_is_adopted_while_another_part_is_in_conflict(policy: Adop
     who = owner(Neighbours(msgspec.structs.replace(neighbour(), declared={"y/box/a": SERVER})))
     outcome, store = await tried(world, who, policy=policy, others=[other])
     assert outcome.reason == "AdoptionConflict"
-    assert "box a is not taken over before y is clear: box a belongs to" in outcome.message
+    assert "box a cannot be adopted until y is free of errors: box a belongs to" in outcome.message
     assert ("owner", "box/a") not in world.objects
     assert await store.entries() == frozenset()
     # What is made anew takes nothing from anybody.
@@ -415,14 +428,14 @@ async def test_looking_lists_no_step_that_would_be_refused_and_names_the_refusal
     other = World(name="y")
     who = owner(Neighbours(neighbour(held=CLAIMS)) if case == "owned" else None)
     if case == "elsewhere":
-        other.objects["owner", "box/a"] = Mark("far/one", "9", "d").document()
+        other.objects["owner", "box/a"] = OwnerMarker("far/one", "9", "d").document()
     policy: AdoptionPolicy = "Never" if case == "never" else "IfMatching"
-    terms = Terms(InMemoryInventory(), who, policy, [cast("System", other)])
+    terms = ReconcileContext(InMemoryInventory(), who, policy, [cast("System", other)])
     before = dict(world.objects)
     outcome = await attempt(cast("System", world), terms, apply=False)
     assert (outcome.reason, outcome.fault) == ("AdoptionConflict", True)
     assert outcome.message
-    assert outcome.left == ()
+    assert outcome.remaining == ()
     assert world.objects == before
 
 
@@ -464,8 +477,8 @@ class OneNamespace:
     def __init__(self, *documents: object) -> None:
         self._documents = list(documents)
 
-    async def items(self, _: str, *, everywhere: bool = False) -> list[object]:
-        if everywhere:
+    async def items(self, _: str, *, all_namespaces: bool = False) -> list[object]:
+        if all_namespaces:
             raise KubeError(FORBIDDEN, "no")
         return self._documents
 
@@ -475,23 +488,25 @@ class OneNamespace:
 
 async def test_without_the_right_to_look_elsewhere_the_namespace_is_seen() -> None:
     metadata = {"name": "a", "namespace": "ns", "uid": "1", "creationTimestamp": "2020"}
-    status = {"inventory": ["mongodb/user/rs0/users_db/users"]}
+    status = {"inventory": ["mongodb/database/rs0/users_db", "mongodb/user/rs0/users_db/users"]}
     broken = {"metadata": metadata, "spec": {}, "status": status}
-    neighbours = KubeNeighbours(cast("Kube", OneNamespace(broken)))
-    census = await neighbours.census()
-    assert not census.everywhere
-    assert census.neighbours[0].declared is None
-    assert "mongodb/database/rs0/users_db" in census.neighbours[0].held
+    neighbours = KubeInstallationLister(cast("Kube", OneNamespace(broken)))
+    census = await neighbours.list_installations()
+    assert not census.all_namespaces
+    assert census.installations[0].declared is None
+    assert "mongodb/database/rs0/users_db" in census.installations[0].held
     assert await neighbours.cluster() == ""
 
 
-def after_a_move(store: InMemoryInventory) -> Terms:
+def after_a_move(store: InMemoryInventory) -> ReconcileContext:
     arrived: list[str] = []
 
     async def note(system: str) -> None:
         arrived.append(system)
 
-    return Terms(store, owner(), has_moved=lambda system: system not in arrived, arrived=note)
+    return ReconcileContext(
+        store, owner(), has_moved=lambda system: system not in arrived, confirm_servers=note
+    )
 
 
 async def test_on_another_server_what_has_our_name_is_not_removed() -> None:
@@ -525,8 +540,8 @@ class Stopped(World):
     async def observe(self) -> Objects:
         return await super().observe() if self.is_started else {}
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
-        return super().marks(observed) if self.is_started else {}
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
+        return super().owner_markers(observed) if self.is_started else {}
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         start = Action(self.name, "update", "pods", "a")
@@ -557,6 +572,6 @@ async def test_nothing_is_removed_at_a_new_address_while_its_marks_cannot_be_rea
 ) -> None:
     _, store = await tried(World(), owner())
     theirs = boxed(FIRST)
-    monkeypatch.setattr(theirs, "marks", lambda _: {})
+    monkeypatch.setattr(theirs, "owner_markers", lambda _: {})
     assert (await removal(cast("System", theirs), after_a_move(store), 5)).fault
     assert theirs.objects == boxed(FIRST).objects

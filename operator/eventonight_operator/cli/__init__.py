@@ -1,1 +1,1 @@
-"""What people run: the kubectl plugin, and what it asks of the operator's pod."""
+"""The kubectl plugin and the commands it runs inside the operator pod."""

@@ -1,6 +1,7 @@
-"""Prints the overview of an installation, as the operator that runs in this pod has it.
+"""Print an installation's overview, fetched from the operator process in the same pod.
 
-It imports nothing of the operator: that alone takes longer than all of ``kubectl etn status``.
+This module avoids importing the operator, which would more than double the run time of ``kubectl
+etn status``.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""What the plugin asks of the operator's pod: how things are, what would be done; only looks."""
+"""Commands that the kubectl plugin runs in the operator pod: dry run and dead-letter replay."""
 
 import asyncio
 import json
@@ -12,9 +12,9 @@ import msgspec
 
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.overview import Overview, overview_of
-from eventonight_operator.controller.system_runs import terms_of
+from eventonight_operator.controller.system_runs import build_context
 from eventonight_operator.engine.fencing import FENCE
-from eventonight_operator.engine.secretstore import authority, credentials
+from eventonight_operator.engine.secretstore import credentials, read_ca_bundle
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.access import find
 from eventonight_operator.kube.client import Kube
@@ -23,97 +23,118 @@ from eventonight_operator.spec import decode
 from eventonight_operator.status.status_store import StatusStore
 
 KIND = "EvenToNight"
-# The plugin waits for the whole no longer than a minute.
-LOOK_SECONDS = 30.0
+# Must stay below the plugin's 60-second timeout for `kubectl exec`.
+DRY_RUN_TIMEOUT_SECONDS = 30.0
 Document = dict[str, Any]
 
 
 class ReadOnlyError(Exception):
-    """Something wanted to write where only looking is allowed."""
+    """A write was attempted during a read-only inspection."""
 
 
 class NoResourceError(Exception):
-    """There is no such resource."""
+    """The named EvenToNight resource does not exist."""
 
 
 class Snapshot(Overview, frozen=True, kw_only=True):
-    """How an installation is.
+    """An installation's overview together with the result of a dry run.
 
     Args:
-        plan: what a pass would do, a line each.
-        told: what is only told of: what waits for time or a person.
-        faults: systems that cannot be looked at, and why.
+        plan: Changes that reconciliation would apply, one per line.
+        notices: Blocked, waiting and informational actions.
+        faults: Error message for each system that could not be read.
     """
 
     plan: list[str]
-    told: list[str]
+    notices: list[str]
     faults: list[str]
 
 
 async def inspect(name: str) -> Snapshot:
-    """Return how an installation is.
+    """Reconcile an installation in dry-run mode and return its state and planned changes.
 
     Raises:
-        NoResourceError: there is no such resource.
+        NoResourceError: The resource does not exist.
     """
-    FENCE.set_fence(_refuse)
+    FENCE.set_fence(_reject_write)
     async with Kube(await find()) as kube:
-        now, store = await _installation(kube, name)
-        systems = now.systems.values()
-        outcomes = await asyncio.gather(*(_dry_run(one, now, store) for one in systems))
-        overview = await overview_of(now)
+        installation, store = await _installation(kube, name)
+        systems = installation.systems.values()
+        outcomes = await asyncio.gather(
+            *(_dry_run(system, installation, store) for system in systems)
+        )
+        overview = await overview_of(installation)
         return Snapshot(
-            plan=[str(one) for o in outcomes for one in o.left if one.doable],
-            told=[str(one) for o in outcomes for one in o.left if not one.doable],
-            faults=[f"{o.system}: {o.reason} {o.message}" for o in outcomes if o.fault],
+            plan=[
+                str(action)
+                for outcome in outcomes
+                for action in outcome.remaining
+                if action.is_executable
+            ],
+            notices=[
+                str(action)
+                for outcome in outcomes
+                for action in outcome.remaining
+                if not action.is_executable
+            ],
+            faults=[
+                f"{outcome.system}: {outcome.reason} {outcome.message}"
+                for outcome in outcomes
+                if outcome.fault
+            ],
             queues=overview.queues,
             members=overview.members,
         )
 
 
-async def broker_address(name: str) -> str:
-    """Return the broker's address with the administrator's credentials in it."""
-    FENCE.set_fence(_refuse)
+async def broker_url(name: str) -> str:
+    """Return the AMQP URL of the broker, including the administrator's credentials."""
+    FENCE.set_fence(_reject_write)
     async with Kube(await find()) as kube:
-        now, _ = await _installation(kube, name)
-        messaging = now.resource.spec.messaging
+        installation, _ = await _installation(kube, name)
+        messaging = installation.resource.spec.messaging
         username, password = await credentials(
-            now.secrets, messaging.connection.admin_secret_ref.name, "username", "password"
+            installation.secrets, messaging.connection.admin_secret_ref.name, "username", "password"
         )
-        pem = await authority(now.secrets, messaging.connection.ca_secret_ref)
-    scheme, _, place = messaging.connection.url.partition("://")
+        pem = await read_ca_bundle(installation.secrets, messaging.connection.ca_secret_ref)
+    scheme, _, host = messaging.connection.url.partition("://")
     login = f"{quote(username, safe='')}:{quote(password, safe='')}"
     options = ""
     if pem and scheme == "amqps":
-        # It outlives this program, which becomes the one that reads it.
+        # The CA file must outlive this function: the replay command reads it after exec.
         with tempfile.NamedTemporaryFile("w", suffix=".crt", delete=False) as file:
             file.write(pem)
         options = f"?cafile={file.name}"
-    return f"{scheme}://{login}@{place}/{quote(messaging.vhost, safe='')}{options}"
+    return f"{scheme}://{login}@{host}/{quote(messaging.vhost, safe='')}{options}"
 
 
 def replay(name: str, queue: str, limit: int) -> None:
-    """Become the services' own command that sends dead letters back; needs the product's image."""
-    address = asyncio.run(broker_address(name))
-    words = [sys.executable, "-m", "services", "dlq", "replay", queue, "--limit", str(limit)]
-    os.execve(words[0], words, {**os.environ, "AMQP_URL": address})  # noqa: S606 - arguments of our own
+    """Replace this process with ``python -m services dlq replay`` (needs the services image)."""
+    url = asyncio.run(broker_url(name))
+    command = [sys.executable, "-m", "services", "dlq", "replay", queue, "--limit", str(limit)]
+    os.execve(command[0], command, {**os.environ, "AMQP_URL": url})  # noqa: S606 - The executable is fixed.
 
 
-def show(found: Snapshot) -> None:
-    """Print how an installation is, for the plugin."""
-    sys.stdout.write(json.dumps(msgspec.to_builtins(found)) + "\n")
+def show(snapshot: Snapshot) -> None:
+    """Print an installation snapshot as JSON for the kubectl plugin."""
+    sys.stdout.write(json.dumps(msgspec.to_builtins(snapshot)) + "\n")
 
 
 async def _installation(kube: Kube, name: str) -> tuple[Installation, StatusStore]:
     document = await kube.get(KIND, name)
     if document is None:
-        raise NoResourceError(f"there is no EvenToNight {name} in namespace {kube.namespace}")
+        raise NoResourceError(f"EvenToNight {name} not found in namespace {kube.namespace}")
     return Installation(decode(document), kube), StatusStore(kube, name, document)
 
 
-async def _dry_run(system: System, now: Installation, store: StatusStore) -> Outcome:
-    return await attempt(system, terms_of(now, system, store), apply=False, seconds=LOOK_SECONDS)
+async def _dry_run(system: System, installation: Installation, store: StatusStore) -> Outcome:
+    return await attempt(
+        system,
+        build_context(installation, system, store),
+        apply=False,
+        seconds=DRY_RUN_TIMEOUT_SECONDS,
+    )
 
 
-def _refuse() -> None:
-    raise ReadOnlyError("looking writes nothing")
+def _reject_write() -> None:
+    raise ReadOnlyError("writes are not allowed during inspection")

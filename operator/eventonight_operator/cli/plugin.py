@@ -1,7 +1,8 @@
-"""``kubectl etn``: look at an installation, and give it the few orders that people give.
+"""Inspect and manage an EvenToNight installation.
 
-It only ever calls kubectl, so whatever logs kubectl in logs this in, too; and it needs nothing but
-Python itself, so that `scripts/plugin` can make one file of it.
+This is the ``kubectl etn`` plugin. It reaches the cluster only through kubectl, so it supports the
+same authentication methods. It uses only the standard library, so that `scripts/plugin` can package
+it as a single file.
 """
 
 import argparse
@@ -20,48 +21,44 @@ from eventonight_operator.engine.annotations import PAUSED, ROTATE
 
 MAX_DEAD_LETTERS = 1_000
 
-SECONDS = 20
+TIMEOUT_SECONDS = 20
 ROTATION_POLLS = 20
 POLL_SECONDS = 0.5
-# What is asked of the operator, it asks of every system.
+# Commands in the operator pod query every managed system, so they get a longer timeout.
 EXEC_SECONDS = 60
 EXEC = ("exec", "--pod-running-timeout=5s")
-OPERATOR = "app.kubernetes.io/name=eventonight-operator"
-IN_POD = ("python", "-m", "eventonight_operator")
-OVERVIEW = ("python", "-m", "eventonight_operator.cli.fetch_overview")
-SALE = ("python", "-m", "services", "tonight")
-OURS = "app.kubernetes.io/part-of=eventonight"
+OPERATOR_SELECTOR = "app.kubernetes.io/name=eventonight-operator"
+OPERATOR_COMMAND = ("python", "-m", "eventonight_operator")
+OVERVIEW_COMMAND = ("python", "-m", "eventonight_operator.cli.fetch_overview")
+SALE_HEALTH_COMMAND = ("python", "-m", "services", "tonight")
+PART_OF_SELECTOR = "app.kubernetes.io/part-of=eventonight"
 LOG_LINES = "2000"
 Document = dict[str, Any]
 
 
 class PluginError(Exception):
-    """A command cannot be done; the message says why."""
+    """A plugin command failed. The message is shown to the user."""
 
 
 class NoOperatorError(PluginError):
-    """No operator runs; the message says what there is instead."""
+    """The namespace has no operator Deployment with a ready pod."""
 
 
 class Cluster:
-    """Calls kubectl with the caller's own options.
-
-    Args:
-        options: that go with every call, e.g. ``--context``.
-    """
+    """Runs kubectl, passing the user's global options (such as ``--context``) to every call."""
 
     def __init__(self, options: list[str]) -> None:
         self._options = options
 
-    def call(self, *words: str, seconds: int = SECONDS) -> str:
-        """Return what kubectl prints.
+    def call(self, *command: str, seconds: int = TIMEOUT_SECONDS) -> str:
+        """Run kubectl and return its standard output.
 
         Raises:
-            PluginError: it fails, or takes too long.
+            PluginError: kubectl is missing, failed or timed out.
         """
         try:
-            done = subprocess.run(
-                ["kubectl", *self._options, *words],
+            process = subprocess.run(
+                ["kubectl", *self._options, *command],
                 check=False,
                 capture_output=True,
                 text=True,
@@ -70,156 +67,177 @@ class Cluster:
         except FileNotFoundError as error:
             raise PluginError("kubectl is not on the PATH") from error
         except subprocess.TimeoutExpired as error:
-            raise PluginError(f"kubectl {words[0]}: no end within {seconds} s") from error
-        if done.returncode != 0:
-            raise PluginError(done.stderr.strip() or f"kubectl {words[0]} failed")
-        return done.stdout
+            raise PluginError(f"kubectl {command[0]}: timed out after {seconds} s") from error
+        if process.returncode != 0:
+            raise PluginError(process.stderr.strip() or f"kubectl {command[0]} failed")
+        return process.stdout
 
-    def get(self, *words: str) -> Document:
-        """Return an object, or a list of them."""
-        found: Document = json.loads(self.call("get", *words, "-o", "json"))
-        return found
+    def get(self, *command: str) -> Document:
+        """Run ``kubectl get`` and return the parsed JSON."""
+        document: Document = json.loads(self.call("get", *command, "-o", "json"))
+        return document
 
     def resource(self, name: str) -> Document:
-        """Return a resource; without a name, the only one there is.
+        """Return the named EvenToNight, or the namespace's only one if the name is empty.
 
         Raises:
-            PluginError: there is none, or more than one to choose from.
+            PluginError: No resource or several resources match.
         """
         if name:
             return self.get("eventonights.eventonight.io", name)
-        found = self.get("eventonights.eventonight.io")["items"]
-        if len(found) != 1:
-            names = ", ".join(one["metadata"]["name"] for one in found)
-            none = "there is no EvenToNight in this namespace: name another with --namespace"
-            raise PluginError(f"name one of: {names}" if names else none)
-        only: Document = found[0]
+        resources = self.get("eventonights.eventonight.io")["items"]
+        if len(resources) != 1:
+            names = ", ".join(resource["metadata"]["name"] for resource in resources)
+            not_found = "no EvenToNight found in this namespace: select another with --namespace"
+            raise PluginError(
+                f"several resources found, specify one of: {names}" if names else not_found
+            )
+        only: Document = resources[0]
         return only
 
     def operator(self) -> str:
-        """Return the Deployment of an operator that runs.
+        """Return the name of an operator Deployment that has a ready pod.
 
         Raises:
-            NoOperatorError: none does.
+            NoOperatorError: No operator pod is ready.
         """
-        found = self.get("deployments", "-l", OPERATOR)["items"]
-        if not found:
-            raise NoOperatorError("no operator runs: this namespace has no Deployment of it")
-        for one in found:
-            if (one.get("status") or {}).get("readyReplicas", 0):
-                return str(one["metadata"]["name"])
+        deployments = self.get("deployments", "-l", OPERATOR_SELECTOR)["items"]
+        if not deployments:
+            raise NoOperatorError(
+                "the operator is not running: no Deployment found in this namespace"
+            )
+        for deployment in deployments:
+            if (deployment.get("status") or {}).get("readyReplicas", 0):
+                return str(deployment["metadata"]["name"])
         names = ", ".join(
-            f"{one['metadata']['name']} 0 of {one['spec'].get('replicas', 1)}" for one in found
+            f"{deployment['metadata']['name']} 0 of {deployment['spec'].get('replicas', 1)}"
+            for deployment in deployments
         )
-        raise NoOperatorError(f"no operator runs: ready pods of deployment {names}")
+        raise NoOperatorError(f"the operator is not running: ready pods of deployment {names}")
 
-    def in_operator(self, *words: str) -> str:
-        """Return what a command in the operator's pod prints."""
-        place = f"deployment/{self.operator()}"
-        return self.call(*EXEC, place, "--", *IN_POD, *words, seconds=EXEC_SECONDS)
+    def in_operator(self, *command: str) -> str:
+        """Run an operator subcommand in the operator pod and return its output."""
+        target = f"deployment/{self.operator()}"
+        return self.call(*EXEC, target, "--", *OPERATOR_COMMAND, *command, seconds=EXEC_SECONDS)
 
-    def look(self, name: str) -> Document:
-        """Return what the operator sees of an installation now."""
-        found: Document = json.loads(self.in_operator("look", name))
-        return found
+    def inspect(self, name: str) -> Document:
+        """Return an installation's state and planned changes from a dry run in the operator pod."""
+        document: Document = json.loads(self.in_operator("inspect", name))
+        return document
 
     def overview(self, name: str, operator: str) -> Document:
-        """Return the queues and members of a look, from the process that runs in a Deployment."""
-        words = (*EXEC, f"deployment/{operator}", "--", *OVERVIEW, name)
+        """Fetch queue depths and replica set member states from the running operator."""
+        command = (*EXEC, f"deployment/{operator}", "--", *OVERVIEW_COMMAND, name)
         try:
-            found: Document = json.loads(self.call(*words, seconds=EXEC_SECONDS))
-        except PluginError:  # an older operator, or one that hangs
-            return self.look(name)
-        return found
+            document: Document = json.loads(self.call(*command, seconds=EXEC_SECONDS))
+        except PluginError:  # The operator process may be hung, so start a separate one.
+            return self.inspect(name)
+        return document
 
 
 def tonight(cluster: Cluster) -> int:
-    """Show how tonight's sale goes; the exit status is 0 only while all is well.
+    """Print the health of ticket sales. Return exit status 0 only if the state is green.
 
-    The web app's pods ask Prometheus, so that this is what their page shows.
+    A frontend pod queries Prometheus, so the output matches the sales health page.
     """
-    result = cluster.call(*EXEC, "deployment/frontend", "--", *SALE, seconds=EXEC_SECONDS)
-    found = json.loads(result)
-    _print(render.of_tonight(found, **_screen()))
-    return 0 if found["state"] == "green" else 1
+    result = cluster.call(
+        *EXEC, "deployment/frontend", "--", *SALE_HEALTH_COMMAND, seconds=EXEC_SECONDS
+    )
+    document = json.loads(result)
+    _print(render.of_tonight(document, **_terminal_options()))
+    return 0 if document["state"] == "green" else 1
 
 
-def status(cluster: Cluster, given: argparse.Namespace) -> int:
-    """Show an installation; the exit status is 0 only while an operator keeps it Ready."""
-    if given.tonight:
+def status(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Print an installation's status. Return 0 only if it is Ready and an operator is running."""
+    if args.tonight:
         return tonight(cluster)
     with ThreadPoolExecutor() as threads:
         operator = threads.submit(cluster.operator)
-        resource = cluster.resource(given.name)
-    look: Document | None = None
+        resource = cluster.resource(args.name)
+    snapshot: Document | None = None
     running = True
     try:
-        look = cluster.overview(resource["metadata"]["name"], operator.result())
+        snapshot = cluster.overview(resource["metadata"]["name"], operator.result())
     except NoOperatorError as error:
         running = False
-        sys.stderr.write(f"{error}; this is what it wrote last\n")
+        sys.stderr.write(f"{error}; showing the last recorded status\n")
     except PluginError as error:
-        sys.stderr.write(f"the operator cannot be asked: {error}\n")
-    _print(render.of_installation(resource, look, **_screen()))
+        sys.stderr.write(f"cannot query the operator: {error}\n")
+    _print(render.of_installation(resource, snapshot, **_terminal_options()))
     return 0 if running and render.is_ready(resource) else 1
 
 
-def diff(cluster: Cluster, given: argparse.Namespace) -> int:
-    """Show what the operator would do now; the exit status is 1 if that is anything."""
-    look = cluster.look(cluster.resource(given.name)["metadata"]["name"])
-    lines = [*look["faults"], *look["plan"], *look["told"]]
-    _print("\n".join(lines) or "Nothing differs.")
-    return 1 if look["faults"] or look["plan"] else 0
+def diff(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Print the changes the operator would apply. Return 1 if there are changes or errors."""
+    snapshot = cluster.inspect(cluster.resource(args.name)["metadata"]["name"])
+    lines = [*snapshot["faults"], *snapshot["plan"], *snapshot["notices"]]
+    _print("\n".join(lines) or "No differences.")
+    return 1 if snapshot["faults"] or snapshot["plan"] else 0
 
 
-def report(cluster: Cluster, given: argparse.Namespace) -> int:
-    """Write a bundle for whoever helps; credentials are left out."""
-    resource = cluster.resource(given.name)
+def report(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Write a support bundle (manifests, events and logs) with credentials redacted."""
+    resource = cluster.resource(args.name)
     name = resource["metadata"]["name"]
     secrets = cluster.get("secrets")["items"]
     files = {"resource.json": json.dumps(resource, indent=1)}
-    asked = {
+    commands = {
         "objects.txt": ("get", "all,pdb,hpa,pvc,networkpolicies", "-o", "wide"),
-        "deployments.yaml": ("get", "deployments,statefulsets", "-l", OURS, "-o", "yaml"),
-        "pods.yaml": ("get", "pods", "-l", OURS, "-o", "yaml"),
+        "deployments.yaml": (
+            "get",
+            "deployments,statefulsets",
+            "-l",
+            PART_OF_SELECTOR,
+            "-o",
+            "yaml",
+        ),
+        "pods.yaml": ("get", "pods", "-l", PART_OF_SELECTOR, "-o", "yaml"),
         "events.txt": ("get", "events", "--sort-by=.metadata.creationTimestamp"),
-        "operator.log": ("logs", "-l", OPERATOR, "--prefix", "--tail", LOG_LINES),
+        "operator.log": ("logs", "-l", OPERATOR_SELECTOR, "--prefix", "--tail", LOG_LINES),
     }
     for service in resource["spec"]["services"]:
         label = f"app.kubernetes.io/name={service['name']},app.kubernetes.io/instance={name}"
-        asked[f"{service['name']}.log"] = ("logs", "-l", label, "--prefix", "--tail", LOG_LINES)
-    for file, words in asked.items():
-        files[file] = _or_why_not(cluster, *words)
-    files["look.json"] = _look_or_why_not(cluster, name)
-    path = Path(given.output or f"eventonight-report-{name}.tar.gz")
+        commands[f"{service['name']}.log"] = ("logs", "-l", label, "--prefix", "--tail", LOG_LINES)
+    for file, command in commands.items():
+        files[file] = _output_or_error(cluster, *command)
+    files["inspection.json"] = _inspection_or_error(cluster, name)
+    path = Path(args.output or f"eventonight-report-{name}.tar.gz")
     support_bundle.write(path, files, secrets)
-    _print(f"{path}: {len(files) + 1} files, credentials left out")
+    _print(f"{path}: {len(files) + 1} files, credentials redacted")
     return 0
 
 
-def annotate(cluster: Cluster, given: argparse.Namespace) -> int:
-    """Pause, resume or rotate by an annotation."""
-    metadata = cluster.resource(given.name)["metadata"]
+def annotate(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Annotate the resource to pause or resume reconciliation, or to rotate credentials."""
+    metadata = cluster.resource(args.name)["metadata"]
     name = metadata["name"]
     pending = metadata.get("annotations", {}).get(ROTATE)
-    if given.command == "rotate" and pending not in {None, given.group}:
-        raise PluginError(f"rotate: the order for {pending} still waits; try again when it is done")
-    value = {"pause": f"{PAUSED}=true", "resume": f"{PAUSED}-"}.get(given.command)
-    change = value or f"{ROTATE}={given.group}"
-    words = ("annotate", "eventonights.eventonight.io", name, "--overwrite", change)
-    _print(cluster.call(*words).strip())
+    if args.command == "rotate" and pending not in {None, args.group}:
+        raise PluginError(
+            f"rotate: the rotation of {pending} is still pending; try again when it is done"
+        )
+    value = {"pause": f"{PAUSED}=true", "resume": f"{PAUSED}-"}.get(args.command)
+    change = value or f"{ROTATE}={args.group}"
+    command = ("annotate", "eventonights.eventonight.io", name, "--overwrite", change)
+    _print(cluster.call(*command).strip())
     try:
         cluster.operator()
     except PluginError as error:
-        sys.stderr.write(f"{error}; nothing happens until one does\n")
+        sys.stderr.write(f"{error}; the request takes effect when the operator starts\n")
         return 0
-    if given.command == "rotate" and not _rotation_begins(cluster, name):
-        sys.stderr.write("the order waits, as for a pause or an earlier rotation to end\n")
+    if args.command == "rotate" and not _wait_for_rotation_start(cluster, name):
+        sys.stderr.write(
+            "rotation is pending: reconciliation may be paused or another rotation in progress\n"
+        )
     return 0
 
 
-def _rotation_begins(cluster: Cluster, name: str) -> bool:
-    """Wait until the operator takes the order: before that, Ready speaks of the old accounts."""
+def _wait_for_rotation_start(cluster: Cluster, name: str) -> bool:
+    """Wait for the operator to remove the rotate annotation. Return False on timeout.
+
+    Until the annotation is removed, the Ready condition still describes the old credentials.
+    """
     for _ in range(ROTATION_POLLS):
         if ROTATE not in cluster.resource(name)["metadata"].get("annotations", {}):
             return True
@@ -227,21 +245,21 @@ def _rotation_begins(cluster: Cluster, name: str) -> bool:
     return False
 
 
-def dead_letters(cluster: Cluster, given: argparse.Namespace) -> int:
-    """List dead letters per queue, or send some back to theirs."""
-    name = cluster.resource(given.name)["metadata"]["name"]
-    if given.action == "list":
-        for queue, (_, dead) in cluster.look(name)["queues"].items():
+def dead_letters(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Print the dead-letter count of each queue, or replay the dead letters of one queue."""
+    name = cluster.resource(args.name)["metadata"]["name"]
+    if args.action == "list":
+        for queue, (_, dead) in cluster.inspect(name)["queues"].items():
             _print(f"{queue}\t{'?' if dead is None else dead}")
         return 0
-    if not given.queue:
-        raise PluginError("dlq replay: name the queue")
-    limit = str(given.limit)
-    _print(cluster.in_operator("replay", name, given.queue, "--limit", limit).strip())
+    if not args.queue:
+        raise PluginError("dlq replay: a queue name is required")
+    limit = str(args.limit)
+    _print(cluster.in_operator("replay", name, args.queue, "--limit", limit).strip())
     return 0
 
 
-def _screen() -> dict[str, Any]:
+def _terminal_options() -> dict[str, Any]:
     colored = sys.stdout.isatty() and "NO_COLOR" not in os.environ
     return {"width": shutil.get_terminal_size().columns, "colored": colored}
 
@@ -250,24 +268,24 @@ def _print(text: str) -> None:
     sys.stdout.write(f"{text}\n")
 
 
-def _or_why_not(cluster: Cluster, *words: str) -> str:
+def _output_or_error(cluster: Cluster, *command: str) -> str:
     try:
-        return cluster.call(*words)
+        return cluster.call(*command)
     except PluginError as error:
-        return f"kubectl {' '.join(words)}: {error}\n"
+        return f"kubectl {' '.join(command)}: {error}\n"
 
 
-def _look_or_why_not(cluster: Cluster, name: str) -> str:
+def _inspection_or_error(cluster: Cluster, name: str) -> str:
     try:
-        return json.dumps(cluster.look(name), indent=1)
+        return json.dumps(cluster.inspect(name), indent=1)
     except PluginError as error:
         return f"{error}\n"
 
 
-def _add_place(parser: argparse.ArgumentParser, default: str) -> None:
+def _add_kubectl_options(parser: argparse.ArgumentParser, default: str) -> None:
     for option in ("--namespace", "--context", "--kubeconfig"):
         short = ["-n"] if option == "--namespace" else []
-        parser.add_argument(*short, option, default=default, help="as for kubectl")
+        parser.add_argument(*short, option, default=default, help="passed to kubectl")
 
 
 def _limit(text: str) -> int:
@@ -278,53 +296,53 @@ def _limit(text: str) -> int:
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="kubectl etn", description=__doc__.partition("\n")[0])
-    _add_place(parser, default="")
+    _add_kubectl_options(parser, default="")
     commands = parser.add_subparsers(dest="command", required=True)
-    for name, words, handler in (
-        ("status", "show an installation; exit status 0 only while it is Ready", status),
-        ("diff", "show what the operator would do now; writes nothing", diff),
-        ("report", "write a bundle for whoever helps, credentials left out", report),
-        ("pause", "let the operator do nothing", annotate),
-        ("resume", "let the operator go on", annotate),
-        ("rotate", "give accounts new passwords", annotate),
-        ("dlq", "look after dead letters", dead_letters),
+    for name, help_text, handler in (
+        ("status", "show the installation's status (exit status 0 only if Ready)", status),
+        ("diff", "show the changes the operator would apply (read-only)", diff),
+        ("report", "write a support bundle with credentials redacted", report),
+        ("pause", "pause reconciliation", annotate),
+        ("resume", "resume reconciliation", annotate),
+        ("rotate", "rotate the credentials of the services", annotate),
+        ("dlq", "list or replay dead-lettered messages", dead_letters),
     ):
-        one = commands.add_parser(name, help=words)
-        one.set_defaults(handler=handler)
-        # Behind the command, too, as people type it; not given there, it takes nothing back.
-        _add_place(one, default=argparse.SUPPRESS)
+        subparser = commands.add_parser(name, help=help_text)
+        subparser.set_defaults(handler=handler)
+        # Accept kubectl options after the subcommand too. SUPPRESS preserves earlier values.
+        _add_kubectl_options(subparser, default=argparse.SUPPRESS)
         if name == "rotate":
-            one.add_argument("group", choices=("messaging", "identity", "mongodb", "all"))
+            subparser.add_argument("group", choices=("messaging", "identity", "mongodb", "all"))
         if name == "dlq":
-            one.add_argument("action", choices=("list", "replay"))
-            one.add_argument("queue", nargs="?", default="")
-            one.add_argument("--limit", type=_limit, default=100, metavar="1..1000")
+            subparser.add_argument("action", choices=("list", "replay"))
+            subparser.add_argument("queue", nargs="?", default="")
+            subparser.add_argument("--limit", type=_limit, default=100, metavar="1..1000")
         if name == "status":
-            sale = "show whether tonight's sale is healthy instead"
-            one.add_argument("--tonight", action="store_true", help=sale)
+            tonight_help = "show the health of ticket sales instead"
+            subparser.add_argument("--tonight", action="store_true", help=tonight_help)
         if name == "report":
-            one.add_argument("--output", "-o", default="", help="the bundle's path")
-        hint = "the resource, if there are several"
+            subparser.add_argument("--output", "-o", default="", help="path of the support bundle")
+        name_help = "name of the EvenToNight resource (required if there are several)"
         if name in {"dlq", "rotate"}:
-            one.add_argument("--name", default="", help=hint)
+            subparser.add_argument("--name", default="", help=name_help)
         else:
-            one.add_argument("name", nargs="?", default="", help=hint)
+            subparser.add_argument("name", nargs="?", default="", help=name_help)
     return parser
 
 
 def main(arguments: list[str] | None = None) -> int:
     """Run the command line and return its exit status."""
-    given = _parser().parse_args(arguments)
+    args = _parser().parse_args(arguments)
     options = [
-        f"--{name}={getattr(given, name)}"
+        f"--{name}={getattr(args, name)}"
         for name in ("namespace", "context", "kubeconfig")
-        if getattr(given, name)
+        if getattr(args, name)
     ]
     try:
-        code: int = given.handler(Cluster(options), given)
+        code: int = args.handler(Cluster(options), args)
         sys.stdout.flush()
     except BrokenPipeError:
-        # Who read has enough, as `head` has; what is left must not be flushed at the end either.
+        # The reader (such as `head`) closed the pipe. Redirect so that the final flush succeeds.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     except PluginError as error:

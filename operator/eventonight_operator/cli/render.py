@@ -1,17 +1,14 @@
-"""An installation, or its sale, as text that a person likes to read, no wider than the screen.
-
-Like all of the plugin, it needs nothing but Python itself.
-"""
+"""Terminal output of ``kubectl etn status``. Uses only the standard library."""
 
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-# Conditions that are good news when they do not hold.
-BAD_NEWS = frozenset({"Degraded", "Paused", "DriftDetected", "DeletionBlocked"})
+# Condition types for which status False is the healthy state.
+NEGATIVE_CONDITIONS = frozenset({"Degraded", "Paused", "DriftDetected", "DeletionBlocked"})
 UNKNOWN = "?"
 MIN_WIDTH = 40
-SHOWN = 5
+MAX_LISTED = 5
 COLORS = {"red": "31", "green": "32", "yellow": "33", "dim": "2"}
 STATES = {"red": "red", "amber": "yellow", "green": "green", "unknown": "yellow"}
 BARS = "▁▂▃▄▅▆▇█"
@@ -21,96 +18,92 @@ Line = tuple[int, str, str]
 
 
 def is_ready(resource: Document) -> bool:
-    """Tell whether the resource is Ready, and says so of its present generation."""
+    """Return whether the resource's Ready condition is True for its current generation."""
     return any(
-        one["type"] == "Ready"
-        and one["status"] == "True"
-        and one.get("observedGeneration") == resource["metadata"]["generation"]
-        for one in _conditions(resource)
+        condition["type"] == "Ready"
+        and condition["status"] == "True"
+        and condition.get("observedGeneration") == resource["metadata"]["generation"]
+        for condition in _conditions(resource)
     )
 
 
 def of_installation(
-    resource: Document, look: Document | None, *, width: int = 80, colored: bool = False
+    resource: Document, overview: Document | None, *, width: int = 80, colored: bool = False
 ) -> str:
-    """Return the picture.
+    """Format an installation's status for the terminal.
 
     Args:
-        resource: as Kubernetes gives it.
-        look: what the operator sees now, ``None`` if it cannot be asked.
-        width: columns of the screen; long texts go on in the next line.
-        colored: whether the screen knows colors.
+        resource: The EvenToNight resource as returned by Kubernetes.
+        overview: Queue depths and member states, or ``None`` if the operator is unreachable.
+        width: Terminal width in columns. Longer lines are wrapped.
+        colored: Whether to use ANSI colors.
     """
-    return _text(_lines(resource, look), width, colored=colored)
+    return _text(_lines(resource, overview), width, colored=colored)
 
 
-def of_tonight(found: Document, *, width: int = 80, colored: bool = False) -> str:
-    """Return how tonight's sale goes, as `python -m services tonight` tells it.
-
-    Args:
-        found: what it tells.
-        width: as above.
-        colored: as above.
-    """
-    return _text(_tonight(found), width, colored=colored)
+def of_tonight(report: Document, *, width: int = 80, colored: bool = False) -> str:
+    """Format the sales health report of `python -m services tonight` for the terminal."""
+    return _text(_tonight(report), width, colored=colored)
 
 
 def bars(values: Sequence[float | None]) -> str:
-    """Return values over time as a row of bars, the highest of several as one; · is unknown."""
+    """Return a sparkline. Each bar is the maximum of its bucket, and · means no data."""
     size = -(-len(values) // MAX_BARS) or 1
-    parts = [values[start : start + size] for start in range(0, len(values), size)]
-    known = [max((one for one in part if one is not None), default=-1) for part in parts]
+    buckets = [values[start : start + size] for start in range(0, len(values), size)]
+    known = [
+        max((value for value in bucket if value is not None), default=-1) for bucket in buckets
+    ]
     step = (max(known, default=0) or 1) / (len(BARS) - 1)
-    return "".join("·" if one < 0 else BARS[round(one / step)] for one in known)
+    return "".join("·" if value < 0 else BARS[round(value / step)] for value in known)
 
 
 def summary(values: Sequence[float | None]) -> str:
-    """Return the last value and the highest."""
-    known = [one for one in values if one is not None]
+    """Format the latest and the highest value of a time series."""
+    known = [value for value in values if value is not None]
     now = UNKNOWN if not values or values[-1] is None else f"{values[-1]:.0f}"
-    return f"now {now}, most {max(known):.0f}" if known else "nothing known"
+    return f"now {now}, max {max(known):.0f}" if known else "no data"
 
 
 def _text(lines: Iterable[Line], width: int, *, colored: bool) -> str:
     return "\n".join(
         text
-        for indent, style, words in lines
-        for text in _wrapped(words, indent, max(width, MIN_WIDTH), style if colored else "")
+        for indent, style, line in lines
+        for text in _wrapped(line, indent, max(width, MIN_WIDTH), style if colored else "")
     )
 
 
-def _tonight(found: Document) -> Iterator[Line]:
-    state = found["state"]
-    yield 0, STATES[state], f"● {state}: {found['message']}"
-    for name, values in found["graphs"].items():
+def _tonight(report: Document) -> Iterator[Line]:
+    state = report["state"]
+    yield 0, STATES[state], f"● {state}: {report['message']}"
+    for name, values in report["graphs"].items():
         yield 1, "", f"{name:<8}  {bars(values)}  {summary(values)}"
-    for alert in found["alerts"]:
-        kind = alert["severity"] if alert["isFiring"] else "soon"
-        kind = "over" if alert.get("hasRecovered") else kind
+    for alert in report["alerts"]:
+        kind = alert["severity"] if alert["isFiring"] else "pending"
+        kind = "recovered" if alert.get("hasRecovered") else kind
         style = "red" if kind == "critical" else "yellow"
         yield 0, style, f"{kind}: {alert['summary']} ({alert['name']}, {alert['since'][:16]}Z)"
         if alert["page"]:
             yield 1, "dim", alert["page"]
-    for name, url in found["consoles"].items():
+    for name, url in report["consoles"].items():
         yield 0, "dim", f"{name}: {url}"
 
 
-def _lines(resource: Document, look: Document | None) -> Iterator[Line]:
+def _lines(resource: Document, overview: Document | None) -> Iterator[Line]:
     metadata = resource["metadata"]
     status = resource.get("status") or {}
     ready = is_ready(resource)
-    place = f"namespace {metadata['namespace']}, generation {metadata['generation']}"
-    title = f"{'●' if ready else '○'} {metadata['name']}  {place}"
+    details = f"namespace {metadata['namespace']}, generation {metadata['generation']}"
+    title = f"{'●' if ready else '○'} {metadata['name']}  {details}"
     yield 0, "green" if ready else "red", title
     summary = status.get("summary") or {}
     yield 1, "", f"services {summary.get('services') or UNKNOWN}"
-    for one in status.get("services") or []:
-        yield _service(one)
+    for service in status.get("services") or []:
+        yield _service(service)
     yield 1, "", f"queues {summary.get('queues') or UNKNOWN}"
-    yield from _queues(look)
+    yield from _queues(overview)
     yield 1, "", f"realm {summary.get('realm') or UNKNOWN}"
     yield 1, "", f"replica set members {summary.get('mongo') or UNKNOWN}"
-    yield from _members(look)
+    yield from _members(overview)
     yield from _drift(status)
     yield 0, "", ""
     yield 0, "dim", _row("condition", "status", "reason", "since")
@@ -121,21 +114,25 @@ def _conditions(resource: Document) -> list[Document]:
     return (resource.get("status") or {}).get("conditions") or []
 
 
-def _service(one: Document) -> Line:
-    if not one["wanted"]:
-        return 2, "yellow", f"{one['name']} 0/0, scaled to 0"
-    whole = one["ready"] >= one["wanted"]
-    return 2, "green" if whole else "yellow", f"{one['name']} {one['ready']}/{one['wanted']}"
+def _service(service: Document) -> Line:
+    if not service["wanted"]:
+        return 2, "yellow", f"{service['name']} 0/0, scaled to 0"
+    is_complete = service["ready"] >= service["wanted"]
+    return (
+        2,
+        "green" if is_complete else "yellow",
+        f"{service['name']} {service['ready']}/{service['wanted']}",
+    )
 
 
-def _queues(look: Document | None) -> Iterator[Line]:
-    for name, (waiting, dead) in (look or {}).get("queues", {}).items():
-        words = f"{name}: {_count(waiting)} waiting, {_count(dead)} dead letters"
-        yield 2, "yellow" if dead else "", words
+def _queues(overview: Document | None) -> Iterator[Line]:
+    for name, (waiting, dead) in (overview or {}).get("queues", {}).items():
+        line = f"{name}: {_count(waiting)} waiting, {_count(dead)} dead letters"
+        yield 2, "yellow" if dead else "", line
 
 
-def _members(look: Document | None) -> Iterator[Line]:
-    for name, states in (look or {}).get("members", {}).items():
+def _members(overview: Document | None) -> Iterator[Line]:
+    for name, states in (overview or {}).get("members", {}).items():
         yield 2, "", name
         for host, state in states.items():
             healthy = state in {"PRIMARY", "SECONDARY"}
@@ -145,36 +142,42 @@ def _members(look: Document | None) -> Iterator[Line]:
 def _drift(status: Document) -> Iterator[Line]:
     drift = status.get("drift") or {}
     when = f", last {drift['lastCorrected']}" if drift.get("lastCorrected") else ""
-    yield 1, "", f"repairs {drift.get('corrections', 0)}{when}"
-    for one in (drift.get("objects") or [])[:SHOWN]:
-        yield 2, "dim", one
+    yield 1, "", f"drift corrections {drift.get('corrections', 0)}{when}"
+    for name in (drift.get("objects") or [])[:MAX_LISTED]:
+        yield 2, "dim", name
 
 
 def _rows(conditions: Iterable[Document]) -> Iterator[Line]:
-    for one in conditions:
-        holds = one["status"] == "True"
-        bad = one["type"] in BAD_NEWS
-        style = "yellow" if one["status"] == "Unknown" else "green" if holds != bad else "red"
-        since = one["lastTransitionTime"]
-        yield 0, style, _row(one["type"], one["status"], one["reason"], since)
-        if one["message"]:
-            yield 1, "", one["message"]
+    for condition in conditions:
+        is_true = condition["status"] == "True"
+        is_negative = condition["type"] in NEGATIVE_CONDITIONS
+        style = (
+            "yellow"
+            if condition["status"] == "Unknown"
+            else "green"
+            if is_true != is_negative
+            else "red"
+        )
+        since = condition["lastTransitionTime"]
+        yield 0, style, _row(condition["type"], condition["status"], condition["reason"], since)
+        if condition["message"]:
+            yield 1, "", condition["message"]
 
 
 def _row(kind: str, status: str, reason: str, since: str) -> str:
     return f"{kind:<17}  {status:<7}  {reason:<20}  {since}"
 
 
-def _wrapped(words: str, indent: int, width: int, style: str) -> Iterator[str]:
+def _wrapped(line: str, indent: int, width: int, style: str) -> Iterator[str]:
     space = "  " * indent
-    for text in _parts(words, width - len(space)):
+    for text in _wrap(line, width - len(space)):
         yield f"{space}\x1b[{COLORS[style]}m{text}\x1b[0m" if style else f"{space}{text}"
 
 
-def _parts(words: str, width: int) -> list[str]:
-    if len(words) <= width:
-        return [words]
-    return textwrap.wrap(words, width, break_on_hyphens=False) or [""]
+def _wrap(line: str, width: int) -> list[str]:
+    if len(line) <= width:
+        return [line]
+    return textwrap.wrap(line, width, break_on_hyphens=False) or [""]
 
 
 def _count(number: int | None) -> str:

@@ -1,4 +1,4 @@
-"""A bundle for whoever helps: what is there and what was said, without a single credential."""
+"""Writes the support bundle: manifests, events and logs with all credentials redacted."""
 
 import base64
 import io
@@ -11,13 +11,13 @@ from pathlib import Path
 from typing import Any
 
 HIDDEN = "(hidden)"
-# Names stand everywhere and are no secrets; hiding less than a few letters would hide words.
-NAMES = frozenset({"username", "clientId"})
+# Usernames and very short values are not redacted, because they also occur in ordinary text.
+PUBLIC_KEYS = frozenset({"username", "clientId"})
 MIN_CHARACTERS = 4
-# A password may also stand in an address of an injected container, and in no Secret.
+# An injected sidecar may have a password in a URL that does not come from any Secret.
 USER_INFO = re.compile(r"(?<=://)[^\s/?#\"']+(?=@)")
-# Or as the value of a variable: in kubectl's YAML, where it may have several lines, or in JSON.
-_SECRET_NAME = r"(?i:\w*(?:key|password|secret|token))"  # noqa: S105 - of variables
+# Match the values of environment variables such as API_KEY in YAML (multi-line too) and JSON.
+_SECRET_NAME = r"(?i:\w*(?:key|password|secret|token))"  # noqa: S105 - Not a secret.
 SECRET_VARIABLES = (
     re.compile(rf"(- name: {_SECRET_NAME}\n( *)value: ).+(?:\n+\2 .*)*"),
     re.compile(rf'("name": ?"{_SECRET_NAME}",\s*"value": ?")(?:[^"\\]|\\.)*'),
@@ -27,16 +27,18 @@ Document = dict[str, Any]
 
 
 def write(path: Path, files: Mapping[str, str], secrets: list[Document]) -> None:
-    """Write a tar.gz of text files, in which no value of these Secrets is left.
+    """Write a tar.gz archive of text files with all Secret values redacted.
 
     Args:
-        path: of the bundle.
-        files: content by name.
-        secrets: Secrets as Kubernetes gives them; listed by their keys.
+        path: Path of the archive.
+        files: File contents by file name.
+        secrets: Kubernetes Secrets to redact. The archive lists only their names and keys.
     """
     hidden = values(secrets)
-    listed = {one["metadata"]["name"]: sorted(one.get("data") or {}) for one in secrets}
-    content = {**files, "secrets.json": json.dumps(listed, indent=1)}
+    keys_by_secret = {
+        secret["metadata"]["name"]: sorted(secret.get("data") or {}) for secret in secrets
+    }
+    content = {**files, "secrets.json": json.dumps(keys_by_secret, indent=1)}
     with tarfile.open(path, "w:gz") as bundle:
         for name, text in sorted(content.items()):
             data = redacted(text, hidden).encode()
@@ -48,20 +50,22 @@ def write(path: Path, files: Mapping[str, str], secrets: list[Document]) -> None
 
 
 def values(secrets: list[Document]) -> list[str]:
-    """Return what must not be seen: each value, as it is and in base64, the longest first."""
-    found = set()
-    for one in secrets:
-        for key, encoded in (one.get("data") or {}).items():
-            if key not in NAMES:
+    """Return the Secret values to redact, both decoded and in base64, longest first."""
+    sensitive = set()
+    for secret in secrets:
+        for key, encoded in (secret.get("data") or {}).items():
+            if key not in PUBLIC_KEYS:
                 plain = base64.b64decode(encoded).decode(errors="replace")
-                found |= {plain, plain.strip(), encoded}
-    return sorted((one for one in found if len(one) >= MIN_CHARACTERS), key=len, reverse=True)
+                sensitive |= {plain, plain.strip(), encoded}
+    return sorted(
+        (value for value in sensitive if len(value) >= MIN_CHARACTERS), key=len, reverse=True
+    )
 
 
 def redacted(text: str, hidden: list[str]) -> str:
-    """Return a text without hidden values, user info of addresses, and variables like API_KEY."""
-    for one in hidden:
-        text = text.replace(one, HIDDEN)
+    """Redact the given values, credentials in URLs, and variables named like API_KEY."""
+    for value in hidden:
+        text = text.replace(value, HIDDEN)
     for variable in SECRET_VARIABLES:
         text = variable.sub(rf"\1{HIDDEN}", text)
     return USER_INFO.sub(HIDDEN, text)

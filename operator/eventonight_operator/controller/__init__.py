@@ -1,1 +1,1 @@
-"""Keeps one resource as it says: when, in which order, and until it is gone."""
+"""The reconcile loop of one EvenToNight resource: scheduling, status reporting and deletion."""

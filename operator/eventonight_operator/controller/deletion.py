@@ -1,4 +1,4 @@
-"""Deleting an installation: in order, bounded, and never what still holds messages."""
+"""Deletes an installation in dependency order. Non-empty queues block the deletion."""
 
 import asyncio
 from collections.abc import Mapping, Sequence
@@ -7,7 +7,7 @@ import msgspec
 
 from eventonight_operator import reconcile
 from eventonight_operator.controller.installation import Installation
-from eventonight_operator.controller.system_runs import terms_of
+from eventonight_operator.controller.system_runs import build_context
 from eventonight_operator.engine.inventory import Inventory, of_system
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
@@ -15,20 +15,21 @@ from eventonight_operator.reconcile import Outcome
 from eventonight_operator.runtime.timestamps import age
 from eventonight_operator.status.status_store import StatusStore
 
-# Backends that do not answer for so long are given up; with one last try that is under 150 s.
-GIVE_UP_SECONDS = 100.0
-TRY_SECONDS = 30.0
+# Objects on a backend that stays unreachable this long are orphaned, so that deletion finishes
+# within 150 s including the last attempt.
+ORPHAN_AFTER_SECONDS = 100.0
+ATTEMPT_TIMEOUT_SECONDS = 30.0
 
 
 class Progress(msgspec.Struct, frozen=True):
-    """How far a deletion is.
+    """Progress of an installation's deletion.
 
     Args:
-        blocked: what holds it up until somebody decides, empty for nothing.
-        waiting: what it waits for by itself.
-        orphans: entries of what could not be removed and is left behind.
-        parts: per system that was looked at, what became of it, for people.
-        retained: what was made here and stays all the same, and why; only this step knows it.
+        blocked: Reason why an administrator must intervene, or empty.
+        waiting: Description of the removals still in progress, or empty.
+        orphans: Inventory entries of objects that could not be removed.
+        parts: Human-readable deletion state of each system processed so far.
+        retained: Operator-created objects that are deliberately retained, with the reason.
     """
 
     blocked: str = ""
@@ -39,91 +40,95 @@ class Progress(msgspec.Struct, frozen=True):
 
     @property
     def done(self) -> bool:
-        """Whether the resource may go."""
+        """Whether cleanup has finished and the finalizer can be removed."""
         return not self.blocked and not self.waiting
 
 
 async def advance(
-    installation: Installation, inventory: StatusStore, elapsed: float, *, hurry: bool = False
+    installation: Installation, inventory: StatusStore, elapsed: float, *, no_wait: bool = False
 ) -> Progress:
-    """Take the next steps of a deletion; doing so again goes on from wherever it is.
+    """Run the next steps of an installation's deletion. Safe to call repeatedly.
 
-    Services go first, so that nothing flows any more; then what was made outside, as far as the
-    deletion policies say so, and with each account its Secret: of what stays, Secrets stay.
+    Workloads are removed first to stop traffic. External objects follow according to the deletion
+    policies. A Secret is deleted only together with its account.
 
     Args:
-        installation: the resource and its systems.
-        inventory: what is ours.
-        elapsed: seconds since the deletion was asked for.
-        hurry: whether the namespace itself ends, so that nothing is waited for.
+        installation: The resource and its systems.
+        inventory: Record of the objects that the resource owns.
+        elapsed: Seconds since the deletion was requested.
+        no_wait: Whether to skip all waiting because the namespace is terminating.
     """
-    patient = elapsed < GIVE_UP_SECONDS and not hurry
+    can_wait = elapsed < ORPHAN_AFTER_SECONDS and not no_wait
     services = await _remove(installation, installation.workloads, inventory)
-    if not services.settled and patient:
+    if not services.settled and can_wait:
         return Progress(waiting=services.message, parts=_parts(installation, [services]))
     names = installation.to_delete()
     outcomes = await asyncio.gather(
         *(_remove(installation, installation.outside[name], inventory) for name in names)
     )
-    # After hours of waiting for somebody's decision, one look that fails gives nothing up.
-    patient = patient or (_was_blocked_lately(inventory) and not hurry)
-    progress = await _classify(list(outcomes), inventory, patient=patient, hurry=hurry)
+    # Restart the timeout after a blocked deletion, or one failed request would orphan objects.
+    can_wait = can_wait or (_was_blocked_lately(inventory) and not no_wait)
+    progress = await _classify(list(outcomes), inventory, can_wait=can_wait, no_wait=no_wait)
     parts = _parts(installation, [services, *outcomes])
-    retained = tuple(action.subject for one in outcomes if one.settled for action in one.left)
+    retained = tuple(
+        action.subject for outcome in outcomes if outcome.settled for action in outcome.remaining
+    )
     return msgspec.structs.replace(progress, parts=parts, retained=retained)
 
 
 def _was_blocked_lately(store: StatusStore) -> bool:
     return any(
-        one.status == "True" or age(one.last_transition_time) < GIVE_UP_SECONDS
-        for one in store.status.conditions
-        if one.type == "DeletionBlocked"
+        condition.status == "True" or age(condition.last_transition_time) < ORPHAN_AFTER_SECONDS
+        for condition in store.status.conditions
+        if condition.type == "DeletionBlocked"
     )
 
 
 async def _remove(installation: Installation, system: System, store: StatusStore) -> Outcome:
-    return await reconcile.removal(system, terms_of(installation, system, store), TRY_SECONDS)
+    return await reconcile.removal(
+        system, build_context(installation, system, store), ATTEMPT_TIMEOUT_SECONDS
+    )
 
 
 def _parts(installation: Installation, outcomes: Sequence[Outcome]) -> dict[str, str]:
-    """Return what became of each system so far: ``removed``, ``kept``, or what it waits for."""
+    """Return each system's deletion state: removed, retained, blocked or waiting."""
     names = installation.to_delete()
-    found = {name: "kept" for name in installation.outside if name not in names}
-    # Each Secret goes with its account, so of Secrets there is something to tell only if all stay.
-    found |= {} if names else {installation.credentials.name: "kept"}
-    for one in outcomes:
-        held = any(action.verb == "blocked" for action in one.left)
-        words = f"{'blocked' if held else 'waits'}: {one.message or 'to be removed'}"
-        found[one.system] = "removed" if one.settled else words
-    return found
+    states = {name: "retained" for name in installation.outside if name not in names}
+    # Secrets are deleted with their accounts, so they are listed only when all are retained.
+    states |= {} if names else {installation.credentials.name: "retained"}
+    for outcome in outcomes:
+        is_blocked = any(action.verb == "blocked" for action in outcome.remaining)
+        message = f"{'blocked' if is_blocked else 'waiting'}: {outcome.message or 'to be removed'}"
+        states[outcome.system] = "removed" if outcome.settled else message
+    return states
 
 
 async def _classify(
-    outcomes: list[Outcome], inventory: Inventory, *, patient: bool, hurry: bool
+    outcomes: list[Outcome], inventory: Inventory, *, can_wait: bool, no_wait: bool
 ) -> Progress:
     entries = await inventory.entries()
     blocked = []
     waiting = []
     orphans = []
-    for one in outcomes:
-        held = any(action.verb == "blocked" for action in one.left)
-        if one.settled:
+    for outcome in outcomes:
+        is_blocked = any(action.verb == "blocked" for action in outcome.remaining)
+        if outcome.settled:
             continue
-        if held and not hurry:
-            blocked.append(one.message)
-        elif patient or (not one.fault and not held and not hurry):
-            waiting.append(one.message or one.system)
+        if is_blocked and not no_wait:
+            blocked.append(outcome.message)
+        elif can_wait or (not outcome.fault and not is_blocked and not no_wait):
+            waiting.append(outcome.message or outcome.system)
         else:
-            orphans += sorted(of_system(entries, one.system)) or [one.system]
+            orphans += sorted(of_system(entries, outcome.system)) or [outcome.system]
     return Progress("; ".join(blocked), "; ".join(waiting), tuple(orphans))
 
 
-def final_events(progress: Progress, kept: Sequence[str]) -> list[tuple[Kind, str, str]]:
-    """Return the events at the end: what was given up, and what stays on purpose."""
-    found: list[tuple[Kind, str, str]] = []
+def final_events(progress: Progress, retained: Sequence[str]) -> list[tuple[Kind, str, str]]:
+    """Return the Kubernetes events that list orphaned and retained objects after a deletion."""
+    events: list[tuple[Kind, str, str]] = []
     if progress.orphans:
-        words = f"could not be removed and are left behind: {', '.join(progress.orphans)}"
-        found.append(("Warning", "Orphaned", words))
-    if kept:
-        found.append(("Normal", "Retained", f"kept: {', '.join(kept)}"))
-    return found
+        message = f"could not be removed and are left behind: {', '.join(progress.orphans)}"
+        events.append(("Warning", "Orphaned", message))
+    if retained:
+        events.append(("Normal", "Retained", f"retained: {', '.join(retained)}"))
+    return events

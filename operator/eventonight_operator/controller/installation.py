@@ -1,4 +1,4 @@
-"""The systems of one resource in Kubernetes, as its present generation wants them."""
+"""Builds the managed systems (MongoDB, RabbitMQ, Keycloak, Secrets, workloads) of a resource."""
 
 import hashlib
 import json
@@ -9,7 +9,7 @@ from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import accounts, references
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.client import Kube
-from eventonight_operator.kube.neighbours import KubeNeighbours
+from eventonight_operator.kube.installation_lister import KubeInstallationLister
 from eventonight_operator.kube.scaling import KubeScaler
 from eventonight_operator.kube.secrets import KubeSecrets
 from eventonight_operator.spec import EvenToNight
@@ -26,23 +26,18 @@ FINALIZER = "eventonight.io/operator"
 
 
 class Installation:
-    """One generation of a resource, and the systems that it speaks of.
-
-    Args:
-        resource: the resource.
-        kube: the API.
-    """
+    """One generation of an EvenToNight resource and the systems that it configures."""
 
     def __init__(self, resource: EvenToNight, kube: Kube) -> None:
         self.resource = resource
-        # Set once a later generation was read, which may want back what this one removes.
+        # Set when a newer generation is seen, which may need objects that this one would delete.
         self.is_superseded = False
         self.secrets = KubeSecrets(kube, selector(resource.metadata.name))
         spec = resource.spec
         self.references = frozenset(references(spec))
         self._declared = declared.of_resource(resource)
         self.servers = declared.servers(self._declared)
-        self._neighbours = KubeNeighbours(kube)
+        self._lister = KubeInstallationLister(kube)
         pods = PodCredentials(resource, kube, self.secrets)
         self.credentials = Credentials(spec, self.secrets, pods)
         self.workloads = Workloads(resource, kube, self.secrets)
@@ -68,19 +63,19 @@ class Installation:
         }
 
     def others(self, system: System) -> list[System]:
-        """Return the systems beside one."""
-        return [one for one in self.systems.values() if one is not system]
+        """Return all managed systems except the given one."""
+        return [other for other in self.systems.values() if other is not system]
 
     @property
     def ownership(self) -> Ownership:
-        """Who this resource is, and whose word is taken for an owner's end: as it says now."""
+        """The resource's ownership resolver, using its current owner-gone annotation."""
         metadata = self.resource.metadata
         return Ownership(
             f"{metadata.namespace}/{metadata.name}",
             metadata.uid,
             metadata.creation_timestamp,
             self._declared,
-            self._neighbours,
+            self._lister,
             metadata.annotations.get(OWNER_GONE, "").replace(",", " ").split(),
         )
 
@@ -91,29 +86,33 @@ class Installation:
 
     @property
     def interval(self) -> float:
-        """Seconds between looks."""
+        """Seconds between periodic reconcile passes."""
         return float(self.resource.spec.reconciliation.interval.removesuffix("s"))
 
     @property
     def paused(self) -> bool:
-        """Whether nothing is to be done."""
+        """Whether reconciliation is paused by annotation."""
         value = self.resource.metadata.annotations.get(PAUSED)
         return value is not None and value.lower() != "false"
 
     def to_delete(self) -> list[str]:
-        """Return the outside systems whose objects go with the resource."""
+        """Return the names of the external systems whose deletion policy is Delete."""
         spec = self.resource.spec
-        own = {
+        policies = {
             "mongodb": spec.mongodb.deletion_policy,
             "rabbitmq": spec.messaging.deletion_policy,
             "keycloak": spec.identity.deletion_policy,
         }
-        return [name for name, one in own.items() if (one or spec.deletion_policy) == "Delete"]
+        return [
+            name
+            for name, policy in policies.items()
+            if (policy or spec.deletion_policy) == "Delete"
+        ]
 
-    async def credentials_mark(self) -> str:
-        """Return what changes whenever the credentials of any account do."""
-        found = {
-            one.secret: dict(await self.secrets.get(one.secret) or {})
-            for one in accounts(self.resource.spec)
+    async def credentials_hash(self) -> str:
+        """Return a SHA-256 hash of all service credentials, used to detect changes."""
+        data_by_secret = {
+            account.secret: dict(await self.secrets.get(account.secret) or {})
+            for account in accounts(self.resource.spec)
         }
-        return hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()
+        return hashlib.sha256(json.dumps(data_by_secret, sort_keys=True).encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""Keeps one resource as it says: looks, lets each system work alone, tells how they fare."""
+"""The reconcile loop of one resource: read it, reconcile each system, and update the status."""
 
 import asyncio
 import time
@@ -20,9 +20,9 @@ from eventonight_operator.spec import ResourceError, decode
 from eventonight_operator.status.status_store import StatusStore
 
 KIND = "EvenToNight"
-# Events come in bursts; one look answers all of a burst.
-BURST_SECONDS = 0.2
-RELEASES = 5
+# Watch events arrive in bursts, so wait briefly and handle them in one reconcile pass.
+DEBOUNCE_SECONDS = 0.2
+FINALIZER_ATTEMPTS = 5
 MAX_DELAY_SECONDS = 30.0
 
 log = logs.get(__name__)
@@ -30,13 +30,13 @@ Document = dict[str, Any]
 
 
 class Reconciler:
-    """Keeps one resource until it is gone.
+    """Reconciles one EvenToNight resource until it is deleted.
 
     Args:
-        kube: the API.
-        name: the resource.
-        version: the operator's own.
-        clock: seconds that only go forward.
+        kube: Kubernetes API client.
+        name: Name of the resource.
+        version: Operator version to report in the status.
+        clock: Monotonic clock in seconds.
     """
 
     def __init__(
@@ -50,11 +50,11 @@ class Reconciler:
         self._runs = SystemRuns(clock, self._record_event)
         self._reports = StatusReporter(version, self._record_event)
         self._woken = asyncio.Event()
-        self._now: Installation | None = None
+        self._installation: Installation | None = None
         self._store: StatusStore | None = None
 
     def wake(self, systems: Collection[str] | None = None) -> None:
-        """Look at systems now; ``None``: at all, even those left alone because they failed."""
+        """Trigger reconciliation of the given systems. ``None`` selects all and resets backoff."""
         if systems is None:
             self._runs.schedule.reset()
         else:
@@ -62,172 +62,185 @@ class Reconciler:
         self._woken.set()
 
     def refers_to(self, secret: str) -> bool:
-        """Tell whether the resource, as it was read last, names a Secret."""
-        return self._now is not None and secret in self._now.references
+        """Return whether the most recently read spec references the Secret."""
+        return self._installation is not None and secret in self._installation.references
 
     async def run(self) -> None:
-        """Keep the resource as it says until it is gone."""
+        """Run reconcile passes until the resource no longer exists."""
         try:
             with logs.bind(resource=self.name):
-                rest = await self._pass()
-                while rest is not None:
-                    await self._wait(rest)
-                    rest = await self._pass()
+                delay = await self._pass()
+                while delay is not None:
+                    await self._wait(delay)
+                    delay = await self._pass()
         finally:
             await self._runs.stop()
 
     async def release(self) -> None:
-        """Release the resource at once, whatever is left behind: the namespace ends."""
+        """Try cleanup once and remove the finalizer, because the namespace is terminating."""
         await self._runs.stop()
         document = await self._kube.get(KIND, self.name)
-        if document is not None and _is_held(document):
-            now, store = await self._read(document)
-            progress = await deletion.advance(now, store, 0.0, hurry=True)
+        if document is not None and _has_finalizer(document):
+            installation, store = await self._read(document)
+            progress = await deletion.advance(installation, store, 0.0, no_wait=True)
             await self._release(store, progress)
 
     async def _pass(self) -> float | None:
-        """Look once; return after how many seconds to look again, ``None`` if there is no more."""
+        """Run one reconcile pass.
+
+        Return the seconds until the next, or ``None`` if the resource is gone.
+        """
         try:
             document = await self._kube.get(KIND, self.name)
             if document is None:
-                await self._gone()
+                await self._report_retained()
                 return None
-            rest = await self._look_at(document)
+            delay = await self._reconcile(document)
         except KubeError as error:
             if error.status != CONFLICT:
-                log.warning("the API server refuses", error=error.message)
+                log.warning("Kubernetes API request failed", error=error.message)
             return SOON_SECONDS
         self.last_pass_at = self._clock()
-        metrics.LOOKED.labels(self.name).set_to_current_time()
-        return rest
+        metrics.LAST_PASS.labels(self.name).set_to_current_time()
+        return delay
 
-    async def _look_at(self, document: Document) -> float:
+    async def _reconcile(self, document: Document) -> float:
         try:
-            now, store = await self._read(document)
+            installation, store = await self._read(document)
         except ResourceError as error:
-            await self._unreadable(document, str(error))
+            await self._handle_invalid(document, str(error))
             return MAX_DELAY_SECONDS
-        if now.resource.metadata.deletion_timestamp is not None:
+        if installation.resource.metadata.deletion_timestamp is not None:
             await self._runs.stop()
-            await self._delete(now, store, document)
+            await self._delete(installation, store, document)
             return SOON_SECONDS
-        if now.paused:
+        if installation.paused:
             await self._runs.invalidate()
-            await self._reports.paused(now, store)
+            await self._reports.paused(installation, store)
             return MAX_DELAY_SECONDS
-        await self._sync_finalizer(now, document)
-        await self._rotate(now, store)
-        await self._runs.run_due(now, store)
-        await self._reports.working(now, store, self._runs)
-        return self._runs.next_in(now)
+        await self._sync_finalizer(installation, document)
+        await self._rotate(installation, store)
+        await self._runs.run_due(installation, store)
+        await self._reports.working(installation, store, self._runs)
+        return self._runs.next_in(installation)
 
     async def _read(self, document: Document) -> tuple[Installation, StatusStore]:
-        """Return the resource's systems, built anew when it says something else than before."""
+        """Decode the resource and rebuild its systems if its UID or generation changed."""
         resource = decode(document)
-        now = self._now
+        installation = self._installation
         store = self._store
-        if now is None or store is None or now.resource.metadata.uid != resource.metadata.uid:
+        if (
+            installation is None
+            or store is None
+            or installation.resource.metadata.uid != resource.metadata.uid
+        ):
             await self._runs.forget()
             store = StatusStore(self._kube, self.name, document)
-            now = None
-        if now is not None:
-            now.is_superseded = now.generation != resource.metadata.generation
-        if now is None or now.is_superseded:
-            now = Installation(resource, self._kube)
+            installation = None
+        if installation is not None:
+            installation.is_superseded = installation.generation != resource.metadata.generation
+        if installation is None or installation.is_superseded:
+            installation = Installation(resource, self._kube)
             self._runs.schedule.reset()
-        now.resource = resource
-        now.secrets.refresh()
+        installation.resource = resource
+        installation.secrets.refresh()
         store.refreshed(document)
-        self._now = now
+        self._installation = installation
         self._store = store
-        return now, store
+        return installation, store
 
-    async def _unreadable(self, document: Document, words: str) -> None:
-        """Report a resource that breaks a rule; even then, its deletion comes to an end."""
+    async def _handle_invalid(self, document: Document, message: str) -> None:
+        """Report an invalid resource, or remove its finalizer if its deletion has timed out."""
         metadata = document["metadata"]
         store = self._store or StatusStore(self._kube, self.name, document)
         if "deletionTimestamp" not in metadata:
-            await self._reports.unreadable(self.name, metadata["generation"], store, words)
-        elif age(metadata["deletionTimestamp"]) > deletion.GIVE_UP_SECONDS:
+            await self._reports.invalid(self.name, metadata["generation"], store, message)
+        elif age(metadata["deletionTimestamp"]) > deletion.ORPHAN_AFTER_SECONDS:
             orphans = tuple(store.status.inventory)
             await self._release(store, deletion.Progress(orphans=orphans))
 
-    async def _sync_finalizer(self, now: Installation, document: Document) -> None:
-        """Hold the resource back from going only if there is something to be done before."""
-        if bool(now.to_delete()) != _is_held(document):
-            await self._set_held(document, held=not _is_held(document))
+    async def _sync_finalizer(self, installation: Installation, document: Document) -> None:
+        """Ensure that the finalizer is set only while some deletion policy is Delete."""
+        if bool(installation.to_delete()) != _has_finalizer(document):
+            await self._set_finalizer(document, present=not _has_finalizer(document))
 
-    async def _set_held(self, document: Document, *, held: bool) -> None:
-        others = [one for one in document["metadata"].get("finalizers") or [] if one != FINALIZER]
+    async def _set_finalizer(self, document: Document, *, present: bool) -> None:
+        others = [
+            name for name in document["metadata"].get("finalizers") or [] if name != FINALIZER
+        ]
         metadata = {
-            "finalizers": [*others, FINALIZER] if held else others,
+            "finalizers": [*others, FINALIZER] if present else others,
             "resourceVersion": document["metadata"]["resourceVersion"],
         }
         await self._kube.merge(KIND, self.name, {"metadata": metadata})
 
-    async def _rotate(self, now: Installation, store: StatusStore) -> None:
-        group = now.resource.metadata.annotations.get(ROTATE)
-        # The next rotation would take the account that pods of before the last one have. The order
-        # stands until that has ended.
-        if group is None or now.credentials.is_rotating(await store.entries()):
+    async def _rotate(self, installation: Installation, store: StatusStore) -> None:
+        group = installation.resource.metadata.annotations.get(ROTATE)
+        # Postpone a new rotation until the previous one has finished. It would overwrite the
+        # account that old pods are still using.
+        if group is None or installation.credentials.is_rotating(await store.entries()):
             return
-        await self._runs.collect_soon(now, store)
+        await self._runs.collect_soon(installation, store)
         try:
-            rotation = await now.credentials.rotate(
+            rotation = await installation.credentials.rotate(
                 group, await store.adopted(), await store.entries()
             )
         except ValueError as error:
             await self._record_event("Warning", "InvalidReference", f"{ROTATE}: {error}")
         else:
             if rotation.new:
-                # Before the annotation goes: who waits for Ready then waits for the new accounts.
+                # Reset Ready before removing the annotation, so `kubectl wait` covers the rotation.
                 await self._runs.invalidate()
-                await self._reports.rotated(now, store)
+                await self._reports.rotated(installation, store)
                 await self._record_event(
-                    "Normal", "CredentialsRotated", f"new: {', '.join(rotation.new)}"
+                    "Normal", "CredentialsRotated", f"rotated: {', '.join(rotation.new)}"
                 )
-            if rotation.left:
-                words = f"{ROTATE}: left as they are: {'; '.join(rotation.left)}"
-                await self._record_event("Warning", "ObjectRefused", words)
+            if rotation.skipped:
+                message = f"{ROTATE}: not rotated: {'; '.join(rotation.skipped)}"
+                await self._record_event("Warning", "ObjectRefused", message)
         await self._kube.merge(KIND, self.name, {"metadata": {"annotations": {ROTATE: None}}})
 
-    async def _delete(self, now: Installation, store: StatusStore, document: Document) -> None:
-        if not _is_held(document):
+    async def _delete(
+        self, installation: Installation, store: StatusStore, document: Document
+    ) -> None:
+        if not _has_finalizer(document):
             return
-        elapsed = age(str(now.resource.metadata.deletion_timestamp))
-        hurry = await namespace_ends(self._kube)
-        progress = await deletion.advance(now, store, elapsed, hurry=hurry)
+        elapsed = age(str(installation.resource.metadata.deletion_timestamp))
+        no_wait = await is_namespace_terminating(self._kube)
+        progress = await deletion.advance(installation, store, elapsed, no_wait=no_wait)
         for note in progress.retained:
             log.warning(note, reason="Retained")
             await self._record_event("Warning", "Retained", note)
         if progress.done:
             await self._release(store, progress)
         else:
-            log.info("the deletion goes on", blocked=progress.blocked, waiting=progress.waiting)
-            await self._reports.deleting(now, store, progress)
+            log.info("deletion in progress", blocked=progress.blocked, waiting=progress.waiting)
+            await self._reports.deleting(installation, store, progress)
 
     async def _release(self, store: StatusStore, progress: deletion.Progress) -> None:
-        staying = [one for one in store.status.inventory if one not in progress.orphans]
-        for kind, reason, note in deletion.final_events(progress, staying):
+        retained = [
+            entry_id for entry_id in store.status.inventory if entry_id not in progress.orphans
+        ]
+        for kind, reason, note in deletion.final_events(progress, retained):
             log.warning(note, reason=reason)
             await self._record_event(kind, reason, note)
-        for number in range(RELEASES):
+        for number in range(FINALIZER_ATTEMPTS):
             document = await self._kube.get(KIND, self.name)
-            if document is None or not _is_held(document):
+            if document is None or not _has_finalizer(document):
                 break
             try:
-                await self._set_held(document, held=False)
+                await self._set_finalizer(document, present=False)
             except KubeError as error:
-                # Somebody wrote to it in between: whoever deletes it, say.
-                if error.status != CONFLICT or number + 1 == RELEASES:
+                # Retry on a conflict: another client updated the resource after it was read.
+                if error.status != CONFLICT or number + 1 == FINALIZER_ATTEMPTS:
                     raise
             else:
                 break
-        log.info("released")
+        log.info("finalizer removed")
 
-    async def _gone(self) -> None:
-        """Tell what stays when a resource that was not held back is gone."""
-        if self._now is None or self._store is None or self._now.to_delete():
+    async def _report_retained(self) -> None:
+        """Emit the Retained event for a deleted resource that had no finalizer."""
+        if self._installation is None or self._store is None or self._installation.to_delete():
             return
         for kind, reason, note in deletion.final_events(
             deletion.Progress(), self._store.status.inventory
@@ -235,11 +248,11 @@ class Reconciler:
             await self._record_event(kind, reason, note)
 
     async def _record_event(self, kind: Kind, reason: str, note: str) -> None:
-        if self._now is not None:
-            await self._events.record(self._now.resource, kind, reason, note)
+        if self._installation is not None:
+            await self._events.record(self._installation.resource, kind, reason, note)
 
     async def _wait(self, seconds: float) -> None:
-        """Rest until woken, until an attempt ends or something is due."""
+        """Sleep until a wake-up, the end of a running reconcile attempt, or the timeout."""
         waking = asyncio.create_task(self._woken.wait())
         tasks = {waking, *self._runs.running}
         timeout = min(seconds, MAX_DELAY_SECONDS)
@@ -248,18 +261,18 @@ class Reconciler:
         finally:
             waking.cancel()
         if self._woken.is_set():
-            await asyncio.sleep(BURST_SECONDS)
+            await asyncio.sleep(DEBOUNCE_SECONDS)
         self._woken.clear()
 
 
-async def namespace_ends(kube: Kube) -> bool:
-    """Tell whether the namespace itself is being deleted; what cannot be told is no."""
+async def is_namespace_terminating(kube: Kube) -> bool:
+    """Return whether the operator's namespace is terminating. Return False on API errors."""
     try:
-        found = await kube.get("Namespace", kube.namespace)
+        namespace = await kube.get("Namespace", kube.namespace)
     except KubeError:
         return False
-    return found is not None and "deletionTimestamp" in found["metadata"]
+    return namespace is not None and "deletionTimestamp" in namespace["metadata"]
 
 
-def _is_held(document: Document) -> bool:
+def _has_finalizer(document: Document) -> bool:
     return FINALIZER in (document["metadata"].get("finalizers") or [])

@@ -1,4 +1,4 @@
-"""When each system is looked at next: at its interval, sooner when woken, later when it fails."""
+"""Schedules the reconciliation of each system: periodically, on demand, and with backoff."""
 
 import math
 from collections.abc import Callable, Iterable
@@ -9,12 +9,12 @@ from eventonight_operator.reconcile import Outcome
 from eventonight_operator.runtime import backoff
 
 SOON_SECONDS = 3.0
-# States that pass within seconds, so that a whole interval would be long.
+# These health states usually clear within seconds, so they are rechecked early.
 TRANSIENT_REASONS = frozenset({"ScalingInProgress", "NoPrimary", "MemberNotSynced"})
 
 
 class NextRun(msgspec.Struct):
-    """When a system is due, how often it failed in a row, and if it was woken since it began."""
+    """A system's next due time, consecutive failure count, and pending wake-up flag."""
 
     due: float = -math.inf
     failures: int = 0
@@ -22,59 +22,57 @@ class NextRun(msgspec.Struct):
 
 
 class Schedule:
-    """The turns of a resource's systems.
-
-    Args:
-        clock: seconds that only go forward.
-    """
+    """Tracks when each system of a resource is due for reconciliation, on a monotonic clock."""
 
     def __init__(self, clock: Callable[[], float]) -> None:
         self._clock = clock
-        self._turns: dict[str, NextRun] = {}
+        self._next_runs: dict[str, NextRun] = {}
 
     def due(self, name: str) -> bool:
-        """Tell whether a system is to be looked at now."""
-        return self._clock() >= self._turn(name).due
+        """Return whether a system is due for reconciliation."""
+        return self._clock() >= self._next_run(name).due
 
     def begin(self, name: str) -> None:
-        """Note that a look begins: what wakes the system from now on asks for another."""
-        self._turn(name).woken = False
+        """Record that a system's reconcile run has started, so a later wake-up triggers another."""
+        self._next_run(name).woken = False
 
     def wake(self, names: Iterable[str]) -> None:
-        """Look at systems at once, those apart that are left alone because they failed."""
+        """Make the given systems due immediately, except those in failure backoff."""
         for name in names:
-            turn = self._turn(name)
-            turn.woken = True
-            if not turn.failures:
-                turn.due = -math.inf
+            next_run = self._next_run(name)
+            next_run.woken = True
+            if not next_run.failures:
+                next_run.due = -math.inf
 
     def reset(self) -> None:
-        """Look at every system at once: what they failed on may have been mended."""
-        for turn in self._turns.values():
-            turn.due = -math.inf
-            turn.failures = 0
-            turn.woken = True
+        """Make all systems due immediately and clear their failure backoff."""
+        for next_run in self._next_runs.values():
+            next_run.due = -math.inf
+            next_run.failures = 0
+            next_run.woken = True
 
     def record(self, outcome: Outcome, interval: float) -> None:
-        """Set a system's next turn after an attempt."""
-        turn = self._turn(outcome.system)
-        unfinished = any(one.doable for one in outcome.left)
-        turn.failures = turn.failures + 1 if outcome.fault or unfinished else 0
-        if turn.woken and not turn.failures:
-            turn.due = -math.inf
+        """Schedule a system's next reconcile run based on the outcome of the last one."""
+        next_run = self._next_run(outcome.system)
+        unfinished = any(action.is_executable for action in outcome.remaining)
+        next_run.failures = next_run.failures + 1 if outcome.fault or unfinished else 0
+        if next_run.woken and not next_run.failures:
+            next_run.due = -math.inf
         else:
-            turn.due = self._clock() + (backoff.pause(turn.failures) or _usual(outcome, interval))
+            next_run.due = self._clock() + (
+                backoff.delay_after(next_run.failures) or _regular_delay(outcome, interval)
+            )
 
-    def _turn(self, name: str) -> NextRun:
-        return self._turns.setdefault(name, NextRun())
+    def _next_run(self, name: str) -> NextRun:
+        return self._next_runs.setdefault(name, NextRun())
 
     def next_in(self, names: Iterable[str]) -> float:
         """Return the seconds until the first of these systems is due."""
-        turns = [self._turn(name).due for name in names]
-        return max(0.0, min(turns, default=math.inf) - self._clock())
+        due_times = [self._next_run(name).due for name in names]
+        return max(0.0, min(due_times, default=math.inf) - self._clock())
 
 
-def _usual(outcome: Outcome, interval: float) -> float:
-    waiting = any(one.verb == "waiting" for one in outcome.left)
+def _regular_delay(outcome: Outcome, interval: float) -> float:
+    waiting = any(action.verb == "waiting" for action in outcome.remaining)
     health = outcome.health.reason if outcome.health else "AllReady"
     return min(SOON_SECONDS, interval) if waiting or health in TRANSIENT_REASONS else interval

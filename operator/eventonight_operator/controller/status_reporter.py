@@ -1,4 +1,4 @@
-"""What the world is told of a resource: its status when it changed, events of transitions."""
+"""Publishes a resource's state as status, metrics and Kubernetes events."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 
@@ -22,53 +22,58 @@ RecordEvent = Callable[[Kind, str, str], Awaitable[object]]
 
 
 class StatusReporter:
-    """Writes statuses.
-
-    Args:
-        version: the operator's own.
-        record_event: tells an event.
-    """
+    """Writes the resource status and emits a Kubernetes event when a condition changes."""
 
     def __init__(self, version: str, record_event: RecordEvent) -> None:
         self._version = version
         self._record_event = record_event
 
-    async def working(self, now: Installation, store: StatusStore, runs: SystemRuns) -> None:
-        """Report an installation that is worked on."""
-        drift = [one for lines in runs.reported.values() for one in lines]
+    async def working(
+        self, installation: Installation, store: StatusStore, runs: SystemRuns
+    ) -> None:
+        """Write the resource status from the latest reconcile results."""
+        drift = [line for lines in runs.reported.values() for line in lines]
         old = store.status.conditions
         drafts = conditions.conditions_for(
-            now.generation, runs.last_results, old, drift=drift, data_loss=store.status.data_loss
+            installation.generation,
+            runs.last_results,
+            old,
+            drift=drift,
+            data_loss=store.status.data_loss,
         )
-        await self._write(now, store, drafts, runs)
+        await self._write(installation, store, drafts, runs)
 
-    async def paused(self, now: Installation, store: StatusStore) -> None:
-        """Report an installation that nothing is done for; what was known of it stays."""
-        drafts = conditions.conditions_for(now.generation, {}, store.status.conditions, paused=True)
-        await self._write(now, store, drafts)
+    async def paused(self, installation: Installation, store: StatusStore) -> None:
+        """Report that reconciliation is paused, preserving the last per-system conditions."""
+        drafts = conditions.conditions_for(
+            installation.generation, {}, store.status.conditions, paused=True
+        )
+        await self._write(installation, store, drafts)
 
-    async def rotated(self, now: Installation, store: StatusStore) -> None:
-        """Report an installation whose new credentials no system has yet."""
+    async def rotated(self, installation: Installation, store: StatusStore) -> None:
+        """Report that credentials were rotated and have not been applied to the systems yet."""
         old = store.status.conditions
-        drafts = conditions.conditions_for(now.generation, {}, old, rotated=True)
-        await self._write(now, store, drafts)
+        drafts = conditions.conditions_for(installation.generation, {}, old, rotated=True)
+        await self._write(installation, store, drafts)
 
-    async def deleting(self, now: Installation, store: StatusStore, progress: Progress) -> None:
+    async def deleting(
+        self, installation: Installation, store: StatusStore, progress: Progress
+    ) -> None:
         """Report an installation that is being deleted."""
-        drafts = conditions.of_deletion(now.generation, progress.parts, progress.blocked)
-        await self._write(now, store, drafts, parts=progress.parts)
+        drafts = conditions.for_deletion(installation.generation, progress.parts, progress.blocked)
+        await self._write(installation, store, drafts, parts=progress.parts)
 
-    async def unreadable(self, name: str, generation: int, store: StatusStore, words: str) -> None:
-        """Report a resource that breaks a rule."""
+    async def invalid(self, name: str, generation: int, store: StatusStore, message: str) -> None:
+        """Set Ready to False for a resource that fails validation."""
         old = store.status
-        drafts = conditions.unreadable(generation, old.conditions, words)
+        drafts = conditions.for_invalid_resource(generation, old.conditions, message)
         merged = conditions.merged(old.conditions, drafts, timestamp())
         metrics.record_conditions(name, merged)
         await store.save(msgspec.structs.replace(old, conditions=merged))
 
     async def _write(
         self,
-        now: Installation,
+        installation: Installation,
         store: StatusStore,
         drafts: Sequence[ConditionDraft],
         runs: SystemRuns | None = None,
@@ -77,17 +82,17 @@ class StatusReporter:
         old = store.status
         merged = conditions.merged(old.conditions, drafts, timestamp())
         results = runs.last_results if runs else {}
-        name = now.resource.metadata.name
+        name = installation.resource.metadata.name
         last = results.get("workloads")
-        has_counted = last and last.generation == now.generation and last.outcome.health
-        wanted = Status(
-            observed_generation=now.generation,
+        has_counted = last and last.generation == installation.generation and last.outcome.health
+        status = Status(
+            observed_generation=installation.generation,
             operator_version=self._version,
-            replicas=now.workloads.pods() if has_counted else old.replicas,
+            replicas=installation.workloads.pods() if has_counted else old.replicas,
             selector=",".join(f"{key}={value}" for key, value in selector(name).items()),
             conditions=merged,
             summary=status_fields.summary(
-                results, old.summary, now.resource.spec.identity.realm.name
+                results, old.summary, installation.resource.spec.identity.realm.name
             )
             if parts is None
             else status_fields.summary_of_deletion(parts),
@@ -97,10 +102,10 @@ class StatusReporter:
             data_loss=old.data_loss,
         )
         metrics.record_conditions(name, merged)
-        for system, one in results.items():
-            if one.outcome.health is not None:
-                metrics.record_health(name, system, one.outcome.health)
-        if await store.save(wanted):
+        for system, result in results.items():
+            if result.outcome.health is not None:
+                metrics.record_health(name, system, result.outcome.health)
+        if await store.save(status):
             for kind, reason, note in conditions.transitions(old.conditions, merged):
                 log.info(note, reason=reason)
                 await self._record_event(kind, reason, note)

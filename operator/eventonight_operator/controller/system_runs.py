@@ -1,4 +1,4 @@
-"""The runs of a resource's systems: side by side, each at its own pace."""
+"""Reconciles the systems of a resource concurrently, each on its own schedule."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -14,31 +14,31 @@ from eventonight_operator.engine.fencing import LeadershipLostError
 from eventonight_operator.engine.plan import Action
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.runtime import logs
 from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.runtime.timestamps import timestamp
-from eventonight_operator.status import losses, status_fields
+from eventonight_operator.status import lost_data, status_fields
 from eventonight_operator.status.conditions import LastResult
 from eventonight_operator.status.status_store import StatusStore
 
-# How long a look waits for systems before it tells how the quick ones fared.
+# How long a reconcile pass waits for slow systems before it writes the status.
 STATUS_DELAY_SECONDS = 2.0
-SHOWN = 5
+MAX_LISTED = 5
 
 log = logs.get(__name__)
 RecordEvent = Callable[[Kind, str, str], Awaitable[object]]
 
 
 class Run(msgspec.Struct, frozen=True):
-    """An attempt under way.
+    """A running reconcile attempt for one system.
 
     Args:
-        generation: of the resource that it is for.
-        settled: whether the system was as desired before, so that differences are drift.
-        reporting: whether drift is only reported.
-        own: what was the resource's own before, once the system had been as desired.
-        task: the attempt; its result also tells whether credentials are new.
+        generation: Resource generation being reconciled.
+        settled: Whether this generation had already converged, so differences count as drift.
+        reporting: Whether drift is only reported instead of corrected.
+        task: Task that returns the outcome and whether credentials have changed.
+        own: Inventory at the start of the run. Empty if the system has never converged.
     """
 
     generation: int
@@ -49,12 +49,7 @@ class Run(msgspec.Struct, frozen=True):
 
 
 class SystemRuns:
-    """Makes runs when they are due and keeps how they ended.
-
-    Args:
-        clock: seconds that only go forward.
-        record_event: tells an event.
-    """
+    """Starts reconcile attempts when they are due and records their outcomes."""
 
     def __init__(self, clock: Callable[[], float], record_event: RecordEvent) -> None:
         self.schedule = Schedule(clock)
@@ -62,73 +57,75 @@ class SystemRuns:
         self.reported: dict[str, list[str]] = {}
         self._clock = clock
         self._record_event = record_event
-        self._work: dict[str, Run] = {}
-        self._marks: dict[str, str] = {}
+        self._runs: dict[str, Run] = {}
+        self._credential_hashes: dict[str, str] = {}
 
     @property
     def running(self) -> set["asyncio.Task[tuple[Outcome, bool]]"]:
-        """The runs under way."""
-        return {one.task for one in self._work.values()}
+        """The tasks of the reconcile attempts in progress."""
+        return {run.task for run in self._runs.values()}
 
-    def next_in(self, now: Installation) -> float:
-        """Return the seconds until something is due."""
-        return self.schedule.next_in([name for name in now.systems if name not in self._work])
+    def next_in(self, installation: Installation) -> float:
+        """Return the seconds until the next idle system is due for reconciliation."""
+        return self.schedule.next_in(
+            [name for name in installation.systems if name not in self._runs]
+        )
 
     async def forget(self) -> None:
-        """Stop, and forget how systems fared: the resource is another one."""
+        """Cancel all attempts and discard all state, because the resource was re-created."""
         await self.invalidate()
         self.reported.clear()
-        self._marks.clear()
+        self._credential_hashes.clear()
 
-    async def run_due(self, now: Installation, store: StatusStore) -> None:
-        """Start what is due, Secrets first as the others need them; note what has ended."""
-        first = now.credentials
+    async def run_due(self, installation: Installation, store: StatusStore) -> None:
+        """Reconcile the systems that are due. Secrets go first because the others need them."""
+        first = installation.credentials
         if self._is_due(first.name):
-            self._start(first, now, store)
-            await asyncio.wait({self._work[first.name].task})
-            await self._collect(now, store)
-        for name, system in now.systems.items():
+            self._start(first, installation, store)
+            await asyncio.wait({self._runs[first.name].task})
+            await self._collect(installation, store)
+        for name, system in installation.systems.items():
             if self._is_due(name):
-                self._start(system, now, store)
-        await self.collect_soon(now, store)
+                self._start(system, installation, store)
+        await self.collect_soon(installation, store)
 
-    async def collect_soon(self, now: Installation, store: StatusStore) -> None:
-        """Note what has ended, or does within `STATUS_DELAY_SECONDS`."""
-        if self._work:
+    async def collect_soon(self, installation: Installation, store: StatusStore) -> None:
+        """Wait up to `STATUS_DELAY_SECONDS` for running attempts and record finished ones."""
+        if self._runs:
             await asyncio.wait(self.running, timeout=STATUS_DELAY_SECONDS)
-        await self._collect(now, store)
+        await self._collect(installation, store)
 
     async def stop(self) -> None:
-        """Break off what is under way; whatever was begun is looked at anew later."""
+        """Cancel all running reconcile attempts and wait for them to stop."""
         tasks = self.running
-        self._work.clear()
+        self._runs.clear()
         await cancel_and_wait(*tasks)
 
     async def invalidate(self) -> None:
-        """Stop, and have every system looked at afterwards: old results prove nothing."""
+        """Cancel running attempts, discard their last results, and make all systems due."""
         await self.stop()
         self.last_results.clear()
         self.schedule.reset()
 
     def _is_due(self, name: str) -> bool:
-        return name not in self._work and self.schedule.due(name)
+        return name not in self._runs and self.schedule.due(name)
 
-    def _start(self, system: System, now: Installation, store: StatusStore) -> None:
+    def _start(self, system: System, installation: Installation, store: StatusStore) -> None:
         self.schedule.begin(system.name)
         converged = getattr(store.status.converged, system.name)
-        settled = converged == now.generation
+        settled = converged == installation.generation
         own = frozenset(store.status.inventory if converged else ())
-        reporting = settled and now.resource.spec.reconciliation.drift_policy == "Report"
-        task = asyncio.create_task(self._attempt(system, now, store, reporting=reporting))
-        self._work[system.name] = Run(now.generation, settled, reporting, task, own)
+        reporting = settled and installation.resource.spec.reconciliation.drift_policy == "Report"
+        task = asyncio.create_task(self._attempt(system, installation, store, reporting=reporting))
+        self._runs[system.name] = Run(installation.generation, settled, reporting, task, own)
 
     async def _attempt(
-        self, system: System, now: Installation, store: StatusStore, *, reporting: bool
+        self, system: System, installation: Installation, store: StatusStore, *, reporting: bool
     ) -> tuple[Outcome, bool]:
         started = self._clock()
         with logs.bind(system=system.name):
             try:
-                return await self._run_once(system, now, store, reporting=reporting)
+                return await self._run_once(system, installation, store, reporting=reporting)
             except LeadershipLostError:
                 raise
             except SystemFaultError as error:
@@ -140,128 +137,140 @@ class SystemRuns:
                 metrics.DURATION.labels(system.name).observe(self._clock() - started)
 
     async def _run_once(
-        self, system: System, now: Installation, store: StatusStore, *, reporting: bool
+        self, system: System, installation: Installation, store: StatusStore, *, reporting: bool
     ) -> tuple[Outcome, bool]:
-        mark = await _mark(system, now)
-        fresh = self._marks.get(system.name, mark) != mark
+        checksum = await _credentials_hash(system, installation)
+        secret_changed = self._credential_hashes.get(system.name, checksum) != checksum
 
         def skip(step: Action) -> bool:
-            is_reported = reporting and status_fields.is_repair(step, secret_changed=fresh)
-            # Not cancelled instead: what it has found so far, like lost data, is still told.
-            return is_reported or now.is_superseded
+            is_reported = reporting and status_fields.is_repair(step, secret_changed=secret_changed)
+            # An outdated run skips its actions but is not cancelled, so it can report data loss.
+            return is_reported or installation.is_superseded
 
-        outcome = await attempt(system, terms_of(now, system, store), skip=skip)
+        outcome = await attempt(system, build_context(installation, system, store), skip=skip)
         if not outcome.fault:
-            self._marks[system.name] = mark
-        # Credentials that changed meanwhile may have been passed on already.
-        return outcome, fresh or mark != await _mark(system, now)
+            self._credential_hashes[system.name] = checksum
+        # Check again: credentials that changed during the attempt may already have been applied.
+        return outcome, secret_changed or checksum != await _credentials_hash(system, installation)
 
-    async def _collect(self, now: Installation, store: StatusStore) -> None:
-        for name, work in list(self._work.items()):
-            if work.task.done():
-                del self._work[name]
-                outcome, fresh = work.task.result()
-                await self._record(work, outcome, now, store, fresh=fresh)
+    async def _collect(self, installation: Installation, store: StatusStore) -> None:
+        for name, run in list(self._runs.items()):
+            if run.task.done():
+                del self._runs[name]
+                outcome, secret_changed = run.task.result()
+                await self._record(run, outcome, installation, store, secret_changed=secret_changed)
 
     async def _record(
-        self, work: Run, outcome: Outcome, now: Installation, store: StatusStore, *, fresh: bool
+        self,
+        run: Run,
+        outcome: Outcome,
+        installation: Installation,
+        store: StatusStore,
+        *,
+        secret_changed: bool,
     ) -> None:
         name = outcome.system
-        undone = [one for one in outcome.left if one.doable]
+        pending = [action for action in outcome.remaining if action.is_executable]
         _log(outcome, self.last_results.get(name))
-        _measure(outcome)
-        self.last_results[name] = LastResult(work.generation, outcome)
-        self.reported[name] = [str(one) for one in undone] if work.reporting else []
-        if work.generation == now.generation:
-            ended = msgspec.structs.replace(outcome, left=()) if work.reporting else outcome
-            self.schedule.record(ended, now.interval)
+        _record_metrics(outcome)
+        self.last_results[name] = LastResult(run.generation, outcome)
+        self.reported[name] = [str(action) for action in pending] if run.reporting else []
+        if run.generation == installation.generation:
+            ended = msgspec.structs.replace(outcome, remaining=()) if run.reporting else outcome
+            self.schedule.record(ended, installation.interval)
         if outcome.adopted:
             await self._record_event("Normal", "Adopted", ", ".join(outcome.adopted))
-        if work.settled:
-            # What differs as before was not corrected; the condition tells of it.
-            done = [one for one in outcome.done if one not in outcome.left]
+        if run.settled:
+            # An action that is still pending after being applied is not counted as a correction.
+            done = [action for action in outcome.done if action not in outcome.remaining]
             repairs = [
-                one
-                for one in done
-                if status_fields.is_repair(one, secret_changed=fresh)
-                or losses.makes_anew(one, work.own)
+                action
+                for action in done
+                if status_fields.is_repair(action, secret_changed=secret_changed)
+                or lost_data.is_recreation(action, run.own)
             ]
-            await self._repaired(store, repairs)
+            await self._record_corrections(store, repairs)
         else:
-            # Whatever else was changed meanwhile, nobody asked for data to be gone.
-            await self._repaired(store, losses.among(outcome.done, work.own))
-        if work.reporting:
-            _found(store, undone)
+            # Data loss counts as drift even while a spec change is being applied.
+            await self._record_corrections(store, lost_data.recreations(outcome.done, run.own))
+        if run.reporting:
+            _record_drift(store, pending)
         if outcome.settled:
-            converged = status_fields.converged(store.status.converged, name, work.generation)
+            converged = status_fields.converged(store.status.converged, name, run.generation)
             store.status = msgspec.structs.replace(store.status, converged=converged)
 
-    async def _repaired(self, store: StatusStore, repairs: list[Action]) -> None:
+    async def _record_corrections(self, store: StatusStore, repairs: list[Action]) -> None:
         if not repairs:
             return
-        now = timestamp()
-        drift = status_fields.drifted(store.status.drift, repairs, now, corrected=True)
+        corrected_at = timestamp()
+        drift = status_fields.drifted(store.status.drift, repairs, corrected_at, corrected=True)
         before = store.status.data_loss
-        loss = losses.noted(repairs, now, before)
+        loss = lost_data.updated_message(repairs, corrected_at, before)
         store.status = msgspec.structs.replace(store.status, drift=drift, data_loss=loss)
         if loss != before:
             await self._record_event("Warning", "DataLost", loss)
-        for one in repairs:
-            metrics.CORRECTIONS.labels(one.kind).inc()
-        await self._record_event("Warning", "DriftCorrected", "; ".join(map(str, repairs[:SHOWN])))
+        for action in repairs:
+            metrics.CORRECTIONS.labels(action.kind).inc()
+        await self._record_event(
+            "Warning", "DriftCorrected", "; ".join(map(str, repairs[:MAX_LISTED]))
+        )
 
 
-async def _mark(system: System, now: Installation) -> str:
-    return "" if system is now.credentials else await now.credentials_mark()
+async def _credentials_hash(system: System, installation: Installation) -> str:
+    return "" if system is installation.credentials else await installation.credentials_hash()
 
 
 def _fault(system: System, error: SystemFaultError) -> Outcome:
     return Outcome(system.name, reason=error.reason, message=error.message, fault=True)
 
 
-def _found(store: StatusStore, actions: list[Action]) -> None:
-    """Note drift that is only reported, once."""
-    if {f"{one.kind}/{one.name}" for one in actions} <= set(store.status.drift.objects):
+def _record_drift(store: StatusStore, actions: list[Action]) -> None:
+    """Record uncorrected drift in the status, unless the objects are already listed."""
+    if {f"{action.kind}/{action.name}" for action in actions} <= set(store.status.drift.objects):
         return
     drift = status_fields.drifted(store.status.drift, actions, timestamp(), corrected=False)
     store.status = msgspec.structs.replace(store.status, drift=drift)
 
 
-def _measure(outcome: Outcome) -> None:
+def _record_metrics(outcome: Outcome) -> None:
     result = "failed" if outcome.fault else "changed" if outcome.done else "unchanged"
     metrics.PASSES.labels(outcome.system, result).inc()
     metrics.DEPENDENCY_UP.labels(outcome.system).set(not outcome.fault)
 
 
-def terms_of(now: Installation, system: System, store: StatusStore) -> Terms:
-    """Return the terms on which a system of an installation is reconciled, or removed."""
-    return Terms(
+def build_context(
+    installation: Installation, system: System, store: StatusStore
+) -> ReconcileContext:
+    """Build the context needed to reconcile or remove one system of an installation."""
+    return ReconcileContext(
         store,
-        now.ownership,
-        now.resource.spec.reconciliation.adoption_policy,
-        now.others(system),
+        installation.ownership,
+        installation.resource.spec.reconciliation.adoption_policy,
+        installation.others(system),
         on_step=log_step,
-        forget=now.credentials.forget,
-        has_moved=partial(store.is_elsewhere, now.servers),
-        arrived=partial(store.point_at, now.servers),
+        forget=installation.credentials.forget,
+        has_moved=partial(store.servers_changed, installation.servers),
+        confirm_servers=partial(store.record_servers, installation.servers),
     )
 
 
 def log_step(action: Action) -> None:
-    """Log a step at once: whoever reads the log sees how far an attempt is."""
+    """Log an applied, rejected or skipped action."""
     if action.verb == "blocked":
-        log.warning("refused", system=action.system, action=str(action))
+        log.warning("action rejected", system=action.system, action=str(action))
     elif action.verb == "notice":
-        log.warning("left", system=action.system, action=str(action))
+        log.warning("action skipped", system=action.system, action=str(action))
     else:
-        log.info("applied", system=action.system, action=str(action))
+        log.info("action applied", system=action.system, action=str(action))
 
 
 def _log(outcome: Outcome, before: LastResult | None) -> None:
-    was = (before.outcome.reason, before.outcome.message) if before else ("AllReady", "")
+    previous = (before.outcome.reason, before.outcome.message) if before else ("AllReady", "")
     if outcome.fault:
-        log.warning("failed", system=outcome.system, reason=outcome.reason, error=outcome.message)
-    elif (outcome.reason, outcome.message) != was:
+        log.warning(
+            "reconcile failed", system=outcome.system, reason=outcome.reason, error=outcome.message
+        )
+    elif (outcome.reason, outcome.message) != previous:
         log.info(
             "system state changed",
             system=outcome.system,

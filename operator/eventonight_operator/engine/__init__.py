@@ -1,1 +1,1 @@
-"""What all systems are reconciled with: plans, inventory, ownership, Secrets."""
+"""Building blocks shared by all managed systems: plans, inventory, ownership and Secrets."""

@@ -1,37 +1,37 @@
-"""What to do with objects that were there before us: take them over, or leave them alone."""
+"""Applies ``adoptionPolicy`` to declared objects that exist but are not managed yet."""
 
 from collections.abc import Callable, Collection, Sequence
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.inventory import key_of
 from eventonight_operator.engine.plan import Action, Objects
-from eventonight_operator.engine.secretstore import SECOND, logins
+from eventonight_operator.engine.secretstore import ALTERNATE_SUFFIX, logins
 from eventonight_operator.spec import AdoptionPolicy
 
 OwningEntry = Callable[[Action], str | None]
 
-# Labels and owner, which only what is ours has, are no difference in what was there before.
-OUR_MARKS = "metadata."
-SHOWN = 5
+# Ignore metadata when comparing: an unmanaged object always lacks the operator's labels.
+METADATA_PREFIX = "metadata."
+MAX_LISTED = 5
 
 
-def unowned(claims: Collection[str], observed: Objects, owned: Collection[str]) -> frozenset[str]:
-    """Return the claims of objects that are there and not in the inventory.
+def unowned(entries: Collection[str], observed: Objects, owned: Collection[str]) -> frozenset[str]:
+    """Return the declared entries whose objects exist but are missing from the inventory.
 
-    Of a user's two accounts each is ours where the other is, whatever a crash kept from being
-    written: see `logins`.
+    A user's two alternating accounts (see `logins`) both count as owned if either is in the
+    inventory, because a crash during rotation can leave one unrecorded.
     """
     return frozenset(
-        one
-        for one in claims
-        if not any(account in owned for account in logins(one.removesuffix(SECOND)))
-        and key_of(one) in observed
+        entry_id
+        for entry_id in entries
+        if not any(account in owned for account in logins(entry_id.removesuffix(ALTERNATE_SUFFIX)))
+        and key_of(entry_id) in observed
     )
 
 
-def was_found(claim: str) -> bool:
-    """Tell whether something can have been there before: second accounts are made here alone."""
-    return not claim.endswith(SECOND)
+def is_adoptable(entry_id: str) -> bool:
+    """Return False for a rotation account (``name~2``), which only the operator creates."""
+    return not entry_id.endswith(ALTERNATE_SUFFIX)
 
 
 def check(
@@ -40,21 +40,21 @@ def check(
     unmanaged: Collection[str],
     owning_entry: OwningEntry,
 ) -> None:
-    """Accept that what is there and not ours becomes ours.
+    """Check that the adoption policy allows adopting all unmanaged objects.
 
     Args:
-        policy: the resource's word on it.
-        steps: what would be done.
-        unmanaged: entries of desired objects that are there and not ours.
-        owning_entry: returns what a step's object belongs to, ``None`` for what is never disputed.
+        policy: The resource's ``adoptionPolicy``.
+        steps: The planned actions.
+        unmanaged: Inventory entries of declared objects that exist but are not owned.
+        owning_entry: Maps an action to its inventory entry, or ``None`` if it cannot conflict.
 
     Raises:
-        SystemFaultError: something that is not ours differs, or may not be touched at all; the
-            message names the object and the field.
+        SystemFaultError: An object cannot be adopted. The message names it and any differing
+            fields.
     """
-    found = conflicts(policy, steps, unmanaged, owning_entry)
-    if found:
-        raise SystemFaultError("AdoptionConflict", next(iter(found.values())))
+    errors = conflicts(policy, steps, unmanaged, owning_entry)
+    if errors:
+        raise SystemFaultError("AdoptionConflict", next(iter(errors.values())))
 
 
 def conflicts(
@@ -63,33 +63,33 @@ def conflicts(
     unmanaged: Collection[str],
     owning_entry: OwningEntry,
 ) -> dict[str, str]:
-    """Return why each entry may not become ours, of those that may not; arguments as of `check`."""
+    """Return an error message for each inventory entry that the policy forbids adopting."""
     if policy == "Never":
         return {
-            one: f"{' '.join(key_of(one))} exists already and adoptionPolicy is Never"
-            for one in sorted(unmanaged)
+            entry_id: f"{' '.join(key_of(entry_id))} already exists and adoptionPolicy is Never"
+            for entry_id in sorted(unmanaged)
         }
-    found: dict[str, str] = {}
+    errors: dict[str, str] = {}
     for step in steps if policy == "IfMatching" else ():
-        words = _conflict(step)
-        claim = owning_entry(step)
-        if words and claim is not None and claim in unmanaged:
-            found.setdefault(
-                claim,
-                f"{step.kind} {step.name} was there before and {words}; "
-                "adoptionPolicy Always would take it over",
+        message = _conflict(step)
+        entry_id = owning_entry(step)
+        if message and entry_id is not None and entry_id in unmanaged:
+            errors.setdefault(
+                entry_id,
+                f"{step.kind} {step.name} already exists and {message}; set adoptionPolicy to "
+                "Always to adopt it",
             )
-    return found
+    return errors
 
 
 def _conflict(step: Action) -> str:
-    """Return what a step would change in something that was there before."""
-    # What somebody has set comes first: it would be lost.
+    """Describe how an action would modify a pre-existing object, or return an empty string."""
+    # List fields that already have a value first, because adoption would overwrite them.
     differs = sorted(
-        (one for one in step.changes if not one.startswith(OUR_MARKS)),
-        key=lambda one: (": None -> " in one, one),
+        (change for change in step.changes if not change.startswith(METADATA_PREFIX)),
+        key=lambda change: (": None -> " in change, change),
     )
     if step.verb == "update" and differs:
-        more = [f"{len(differs) - SHOWN} more fields"] if len(differs) > SHOWN else []
-        return f"differs: {'; '.join([*differs[:SHOWN], *more])}"
+        more = [f"{len(differs) - MAX_LISTED} more fields"] if len(differs) > MAX_LISTED else []
+        return f"differs: {'; '.join([*differs[:MAX_LISTED], *more])}"
     return "is not declared" if step.verb == "delete" else ""

@@ -1,6 +1,6 @@
-"""Annotations of the resource by which people give orders."""
+"""Annotations that administrators set on an EvenToNight resource to control the operator."""
 
 PAUSED = "eventonight.io/paused"
 ROTATE = "eventonight.io/rotate"
-# Owners, parted by commas and mostly uids, that are gone though that cannot be seen from here.
+# Comma-separated UIDs (or names) of former owners that an administrator confirms are deleted.
 OWNER_GONE = "eventonight.io/owner-gone"

@@ -1,4 +1,4 @@
-"""What a resource declares outside itself, and on which servers: what two resources may dispute."""
+"""Lists the objects a resource declares and their servers, to detect ownership conflicts."""
 
 from collections.abc import Mapping
 from ipaddress import ip_address
@@ -11,72 +11,66 @@ from eventonight_operator.spec import EvenToNight
 
 CHILDREN = ("Service", "HorizontalPodAutoscaler", "PodDisruptionBudget", "Deployment")
 IN_CLUSTER = (".svc.cluster.local", ".svc")
-OUTSIDE = ("keycloak", "mongodb", "rabbitmq")
-USER_STEPS = 3
+EXTERNAL_SYSTEMS = ("keycloak", "mongodb", "rabbitmq")
 
 
 def of_resource(resource: EvenToNight) -> dict[str, Servers]:
-    """Return the entries of everything that only one resource can own, each with its servers."""
+    """Map the inventory entry of each exclusively owned object to the servers that host it."""
     spec = resource.spec
     namespace = resource.metadata.namespace
     broker = server(spec.messaging.connection.management_url, namespace)
     cluster = frozenset({f"namespace {namespace}"})
-    found = {
+    servers_by_entry = {
         entry("keycloak", "realm", spec.identity.realm.name): server(
             spec.identity.keycloak.url, namespace
         ),
         entry("rabbitmq", "vhost", spec.messaging.vhost): broker,
     }
-    found |= {entry("rabbitmq", "user", one.name): broker for one in spec.messaging.users}
-    for one in spec.mongodb.replica_sets:
+    servers_by_entry |= {
+        entry("rabbitmq", "user", user.name): broker for user in spec.messaging.users
+    }
+    for replica_set in spec.mongodb.replica_sets:
         hosts = frozenset[str]().union(
-            *(server(f"//{host}", namespace) for host in one.addresses(namespace))
+            *(server(f"//{host}", namespace) for host in replica_set.addresses(namespace))
         )
-        for database in one.databases:
-            found[entry("mongodb", "database", f"{one.name}/{database.name}")] = hosts
-    found |= {entry("secrets", "secret", one.secret): cluster for one in accounts(spec)}
+        for database in replica_set.databases:
+            servers_by_entry[
+                entry("mongodb", "database", f"{replica_set.name}/{database.name}")
+            ] = hosts
+    servers_by_entry |= {
+        entry("secrets", "secret", account.secret): cluster for account in accounts(spec)
+    }
     for service in spec.services:
-        found |= {entry("workloads", kind, service.name): cluster for kind in CHILDREN}
-    return found
+        servers_by_entry |= {entry("workloads", kind, service.name): cluster for kind in CHILDREN}
+    return servers_by_entry
 
 
 def servers(declared: Mapping[str, Servers]) -> frozenset[str]:
-    """Return the outside servers of what `of_resource` found, as ``system/server/host:port``."""
+    """Return the external servers of the declared objects as ``system/server/host:port``."""
     return frozenset(
         entry(system, "server", address)
-        for system in OUTSIDE
-        for one in of_system(declared, system)
-        for address in declared[one]
+        for system in EXTERNAL_SYSTEMS
+        for entry_id in of_system(declared, system)
+        for address in declared[entry_id]
     )
 
 
-def held(inventory: list[str]) -> frozenset[str]:
-    """Return what a status says is held; a user of a database once stood for the database, too."""
-    users = [one.split("/") for one in inventory if one.startswith("mongodb/user/")]
-    whole = {
-        entry("mongodb", "database", "/".join(steps[2:4]))
-        for steps in users
-        if len(steps) > USER_STEPS
-    }
-    return frozenset(inventory) | whole
-
-
 def server(url: str, namespace: str) -> Servers:
-    """Return host and port of an address, the same however a cluster's Service is called."""
+    """Return a URL's ``host:port``, normalizing Service DNS names to ``name.namespace``."""
     try:
-        place = urlsplit(url)
-        host = place.hostname or ""
-        port = f":{place.port}" if place.port else ""
-    except ValueError:  # its own system tells of it; operators of other namespaces read it, too
+        parsed = urlsplit(url)
+        host = parsed.hostname or ""
+        port = f":{parsed.port}" if parsed.port else ""
+    except ValueError:  # A malformed URL must not break the operators of other namespaces.
         return frozenset({url})
     for suffix in IN_CLUSTER:
         host = host.removesuffix(suffix)
-    if "." not in host and host != "localhost" and not _is_address(host):
+    if "." not in host and host != "localhost" and not _is_ip_address(host):
         host = f"{host}.{namespace}"
     return frozenset({f"{host}{port}"})
 
 
-def _is_address(host: str) -> bool:
+def _is_ip_address(host: str) -> bool:
     try:
         ip_address(host)
     except ValueError:

@@ -1,4 +1,4 @@
-"""What each service is told: addresses from the resource, credentials by name of their Secrets."""
+"""Builds each service's environment variables from the resource spec and Secret references."""
 
 import re
 from collections.abc import Callable, Iterable, Mapping
@@ -9,68 +9,68 @@ import msgspec
 from eventonight_operator.spec import Cache, MapSource, Monitoring, ServiceSpec, Spec, Wallet
 from eventonight_operator.spec.value_types import SecretRef
 
-# Where pods find the authorities that vouch for servers.
-AUTHORITIES = "/var/run/eventonight/authorities"
+# Directory in which CA certificates are mounted in service pods.
+CA_DIRECTORY = "/var/run/eventonight/authorities"
 _REFERENCE = re.compile(r"\$\(([A-Z_]+)\)")
 
 
-class Authority(msgspec.Struct, frozen=True):
-    """The certificate authorities of one part, as a pod has them.
+class CaBundle(msgspec.Struct, frozen=True):
+    """A CA bundle mounted in a pod.
 
     Args:
-        part: whose server they vouch for.
-        secret: name of their Secret.
+        dependency: The server that the bundle verifies, such as ``mongodb``.
+        secret: Name of the Secret that holds the bundle.
     """
 
-    part: str
+    dependency: str
     secret: str
 
     @classmethod
-    def of(cls, part: str, reference: SecretRef | None) -> "Authority | None":
-        """Return a part's authorities, ``None`` where it names none."""
-        return None if reference is None else cls(part, reference.name)
+    def of(cls, dependency: str, reference: SecretRef | None) -> "CaBundle | None":
+        """Return a dependency's CA bundle, or ``None`` if no Secret is referenced."""
+        return None if reference is None else cls(dependency, reference.name)
 
     @property
     def file_name(self) -> str:
-        """What their file is called."""
-        return f"{self.part}.crt"
+        """File name of the CA bundle."""
+        return f"{self.dependency}.crt"
 
     @property
     def path(self) -> str:
-        """Where their file is."""
-        return f"{AUTHORITIES}/{self.file_name}"
+        """Absolute path of the CA bundle in the pod."""
+        return f"{CA_DIRECTORY}/{self.file_name}"
 
 
 class Variable(msgspec.Struct, frozen=True):
-    """One environment variable: a value, or a key of a Secret.
+    """An environment variable with either a literal value or a reference to a Secret key.
 
     Args:
-        name: the variable.
-        value: may use earlier ones as ``$(NAME)``.
-        secret: name of the Secret, instead of a value.
-        key: key in it.
-        authority: whose file the value names.
+        name: Variable name.
+        value: Literal value. May reference earlier variables as ``$(NAME)``.
+        secret: Name of the Secret that provides the value.
+        key: Key within that Secret.
+        ca_bundle: CA bundle whose path appears in the value and must be mounted.
     """
 
     name: str
     value: str = ""
     secret: str = ""
     key: str = ""
-    authority: Authority | None = None
+    ca_bundle: CaBundle | None = None
 
 
 def variables_for(
     spec: Spec, name: str, *, address: Callable[[ServiceSpec], str], namespace: str = "default"
 ) -> list[Variable]:
-    """Return the environment of a service.
+    """Return the environment variables of a service.
 
     Args:
-        spec: the resource.
-        name: the service.
-        address: where the other services find one.
-        namespace: where the databases' pods are, and how Prometheus tells installations apart.
+        spec: The resource spec.
+        name: Name of the service.
+        address: Returns the internal URL of a service.
+        namespace: Namespace of the installation, used in MongoDB hosts and Prometheus queries.
     """
-    service = next(one for one in spec.services if one.name == name)
+    service = next(service for service in spec.services if service.name == name)
     return [
         Variable("PORT", str(service.port)),
         *_public_host(spec),
@@ -91,32 +91,32 @@ def variables_for(
     ]
 
 
-def authorities_of(variables: Iterable[Variable]) -> list[Authority]:
-    """Return the authorities whose files an environment names."""
-    return [one.authority for one in variables if one.authority is not None]
+def ca_bundles_of(variables: Iterable[Variable]) -> list[CaBundle]:
+    """Return the CA bundles that the environment variables refer to."""
+    return [variable.ca_bundle for variable in variables if variable.ca_bundle is not None]
 
 
 def resolve(
     variables: Iterable[Variable], read: Callable[[str], Mapping[str, str]]
 ) -> dict[str, str]:
-    """Return the variables' values for a process; what goes into an address is quoted for one.
+    """Resolve Secret and ``$(NAME)`` references to values. Substitutions are URL-encoded.
 
     Args:
-        variables: in the order they use each other.
-        read: returns a Secret's keys and values.
+        variables: Variables ordered so that each references only earlier ones.
+        read: Returns the data of a Secret by name.
     """
     values: dict[str, str] = {}
-    for one in variables:
-        values[one.name] = (
-            read(one.secret)[one.key]
-            if one.secret
-            else _REFERENCE.sub(lambda found: quote(values[found[1]], safe=""), one.value)
+    for variable in variables:
+        values[variable.name] = (
+            read(variable.secret)[variable.key]
+            if variable.secret
+            else _REFERENCE.sub(lambda match: quote(values[match[1]], safe=""), variable.value)
         )
     return values
 
 
 def _public_host(spec: Spec) -> list[Variable]:
-    """Return where people reach the product, and whose tokens they bring."""
+    """Return the environment variables for the public host and for token validation."""
     identity = spec.identity
     gateway = spec.gateway
     realm = identity.realm.name
@@ -132,51 +132,54 @@ def _public_host(spec: Spec) -> list[Variable]:
 
 
 def _other_services(spec: Spec, name: str, address: Callable[[ServiceSpec], str]) -> list[Variable]:
-    """Return the address of every service, and which of the others keep something of people."""
-    urls = {one.name: address(one) for one in spec.services}
-    # Who hears of people keeps something of them.
-    keepers = {one.service or one.name for one in spec.messaging.users} - {name}
-    peers = ",".join(f"{other}={url}" for other, url in urls.items() if other in keepers)
+    """Return each service's URL variable and PEERS, the other services that store user data."""
+    urls = {service.name: address(service) for service in spec.services}
+    # Services with a broker account receive user events and therefore store user data.
+    peer_names = {user.service or user.name for user in spec.messaging.users} - {name}
+    peers = ",".join(f"{other}={url}" for other, url in urls.items() if other in peer_names)
     return [
         Variable("PEERS", peers),
-        *(Variable(f"{one.upper().replace('-', '_')}_URL", url) for one, url in urls.items()),
+        *(
+            Variable(f"{service.upper().replace('-', '_')}_URL", url)
+            for service, url in urls.items()
+        ),
     ]
 
 
-def _ca_file(name: str, part: str, reference: SecretRef | None) -> list[Variable]:
-    authority = Authority.of(part, reference)
-    return [] if authority is None else [Variable(name, authority.path, authority=authority)]
+def _ca_file(name: str, dependency: str, reference: SecretRef | None) -> list[Variable]:
+    ca_bundle = CaBundle.of(dependency, reference)
+    return [] if ca_bundle is None else [Variable(name, ca_bundle.path, ca_bundle=ca_bundle)]
 
 
 def _cache(cache: Cache) -> list[Variable]:
-    authorities = _ca_file("REDIS_CA_FILE", "redis", cache.ca_secret_ref)
+    ca_variables = _ca_file("REDIS_CA_FILE", "redis", cache.ca_secret_ref)
     if cache.secret_ref is None:
-        return [Variable("REDIS_URL", cache.url), *authorities]
-    scheme, _, place = cache.url.partition("://")
+        return [Variable("REDIS_URL", cache.url), *ca_variables]
+    scheme, _, location = cache.url.partition("://")
     return [
         Variable("REDIS_USERNAME", secret=cache.secret_ref.name, key="username"),
         Variable("REDIS_PASSWORD", secret=cache.secret_ref.name, key="password"),
-        Variable("REDIS_URL", f"{scheme}://$(REDIS_USERNAME):$(REDIS_PASSWORD)@{place}"),
-        *authorities,
+        Variable("REDIS_URL", f"{scheme}://$(REDIS_USERNAME):$(REDIS_PASSWORD)@{location}"),
+        *ca_variables,
     ]
 
 
 def _broker(spec: Spec, name: str) -> list[Variable]:
     messaging = spec.messaging
-    user = next((one for one in messaging.users if (one.service or one.name) == name), None)
+    user = next((user for user in messaging.users if (user.service or user.name) == name), None)
     if user is None:
         return []
-    scheme, _, place = messaging.connection.url.partition("://")
-    authority = Authority.of("rabbitmq", messaging.connection.ca_secret_ref)
-    options = f"?cafile={authority.path}" if authority and scheme == "amqps" else ""
-    address = f"{place}/{quote(messaging.vhost, safe='')}{options}"
+    scheme, _, location = messaging.connection.url.partition("://")
+    ca_bundle = CaBundle.of("rabbitmq", messaging.connection.ca_secret_ref)
+    options = f"?cafile={ca_bundle.path}" if ca_bundle and scheme == "amqps" else ""
+    address = f"{location}/{quote(messaging.vhost, safe='')}{options}"
     return [
         Variable("AMQP_USERNAME", secret=user.secret_ref.name, key="username"),
         Variable("AMQP_PASSWORD", secret=user.secret_ref.name, key="password"),
         Variable(
             "AMQP_URL",
             f"{scheme}://$(AMQP_USERNAME):$(AMQP_PASSWORD)@{address}",
-            authority=authority if options else None,
+            ca_bundle=ca_bundle if options else None,
         ),
     ]
 
@@ -186,17 +189,17 @@ def _database(spec: Spec, name: str, namespace: str) -> list[Variable]:
         for database in replica_set.databases:
             if database.user == name:
                 options = f"authSource={database.name}&replicaSet={replica_set.name}"
-                authority = Authority.of("mongodb", replica_set.ca_secret_ref)
+                ca_bundle = CaBundle.of("mongodb", replica_set.ca_secret_ref)
                 options += "&tls=true" if replica_set.tls else ""
-                options += f"&tlsCAFile={authority.path}" if authority else ""
-                place = f"{','.join(replica_set.seeds(namespace))}/{database.name}?{options}"
+                options += f"&tlsCAFile={ca_bundle.path}" if ca_bundle else ""
+                location = f"{','.join(replica_set.seeds(namespace))}/{database.name}?{options}"
                 return [
                     Variable("MONGO_USERNAME", secret=database.secret_ref.name, key="username"),
                     Variable("MONGO_PASSWORD", secret=database.secret_ref.name, key="password"),
                     Variable(
                         "MONGO_URL",
-                        f"mongodb://$(MONGO_USERNAME):$(MONGO_PASSWORD)@{place}",
-                        authority=authority,
+                        f"mongodb://$(MONGO_USERNAME):$(MONGO_PASSWORD)@{location}",
+                        ca_bundle=ca_bundle,
                     ),
                 ]
     return []
@@ -257,12 +260,12 @@ def _abuse_protection(spec: Spec) -> list[Variable]:
 
 def _payments(spec: Spec) -> list[Variable]:
     payments = spec.payments
-    found = [Variable("PAYMENTS_PROVIDER", payments.provider)]
+    variables = [Variable("PAYMENTS_PROVIDER", payments.provider)]
     if payments.provider == "none" or payments.secret_ref is None:
-        return found
+        return variables
     secret = payments.secret_ref.name
     return [
-        *found,
+        *variables,
         *([Variable("PAYMENTS_URL", payments.url)] if payments.url else []),
         Variable("PAYMENTS_SECRET_KEY", secret=secret, key="secretKey"),
         Variable("PAYMENTS_WEBHOOK_SECRET", secret=secret, key="webhookSecret"),
@@ -296,5 +299,7 @@ def _monitoring(monitoring: Monitoring, namespace: str) -> list[Variable]:
         *probe,
         Variable("PROMETHEUS_URL", monitoring.prometheus_url),
         Variable("PROMETHEUS_NAMESPACE", namespace),
-        Variable("CONSOLES", " ".join(f"{one.name}={one.url}" for one in monitoring.consoles)),
+        Variable(
+            "CONSOLES", " ".join(f"{console.name}={console.url}" for console in monitoring.consoles)
+        ),
     ]

@@ -1,4 +1,4 @@
-"""How an outside system refuses, as one of the closed reasons that conditions give."""
+"""Errors from managed systems, each carrying a reason for the status conditions."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -8,11 +8,11 @@ from eventonight_operator.spec.status import Reason
 
 
 class SystemFaultError(Exception):
-    """An outside system cannot be worked with now.
+    """A managed system is unreachable or rejected a request.
 
     Args:
-        reason: one of the closed reasons.
-        message: for people.
+        reason: Reason to report in the status condition.
+        message: Human-readable description.
     """
 
     def __init__(self, reason: Reason, message: str) -> None:
@@ -22,27 +22,27 @@ class SystemFaultError(Exception):
 
 
 @contextmanager
-def about(action: Action) -> Iterator[None]:
-    """Put a step's subject before the message of a fault that only another resource mends.
+def rejecting_object(action: Action) -> Iterator[None]:
+    """Turn an InvalidReference error into a rejection of only this action's object.
 
     Raises:
-        ObjectRefusedError: with that message, so that the step holds up no other.
+        ObjectRejectedError: The original message, prefixed with the object's kind and name.
     """
     try:
         yield
     except SystemFaultError as error:
         if error.reason != "InvalidReference":
             raise
-        raise ObjectRefusedError(error.reason, f"{action.subject}: {error.message}") from error
+        raise ObjectRejectedError(error.reason, f"{action.subject}: {error.message}") from error
 
 
-class ObjectRefusedError(SystemFaultError):
-    """One object is refused; the others of its system can still be brought into place."""
+class ObjectRejectedError(SystemFaultError):
+    """One object was rejected. The system's other objects can still be reconciled."""
 
 
-class OtherAccountError(ObjectRefusedError):
-    """A Secret names another account than a step was planned for; pods use that one."""
+class OtherAccountError(ObjectRejectedError):
+    """A Secret contains a different account name than the planned action expected."""
 
-    def __init__(self, reason: Reason, message: str, *, found: str) -> None:
+    def __init__(self, reason: Reason, message: str, *, actual_name: str) -> None:
         super().__init__(reason, message)
-        self.found = found
+        self.actual_name = actual_name

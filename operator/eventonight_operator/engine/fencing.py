@@ -1,4 +1,4 @@
-"""Every write outside passes here: counted, fenced off when another replica may lead."""
+"""Write fencing: counts external writes and blocks them once leadership is lost."""
 
 from collections.abc import Callable
 
@@ -6,26 +6,26 @@ from eventonight_operator.engine import metrics
 
 
 class LeadershipLostError(Exception):
-    """Another replica may lead by now, so nothing is written any more."""
+    """This operator replica no longer holds the leader Lease and must not write."""
 
 
 class WriteFence:
-    """Lets writes through, one by one."""
+    """Guard that is checked before every write to Kubernetes or an external system."""
 
     def __init__(self) -> None:
-        self._fence: Callable[[], None] = _open
+        self._fence: Callable[[], None] = _allow_all
 
     def set_fence(self, fence: Callable[[], None]) -> None:
-        """Ask this before every write from now on; it raises to refuse."""
+        """Set the callback that runs before every write and raises an exception to block it."""
         self._fence = fence
 
     def check(self, system: str) -> None:
-        """Let one write through, or raise what the fence raises."""
+        """Count a write to the system, or raise the fence's exception if writes are blocked."""
         self._fence()
         metrics.WRITES.labels(system).inc()
 
 
-def _open() -> None:
+def _allow_all() -> None:
     return
 
 

@@ -1,4 +1,4 @@
-"""How an outside system fares, whether or not anything differs from the resource."""
+"""Runtime health of a managed system, independent of whether it matches the spec."""
 
 import msgspec
 
@@ -6,16 +6,16 @@ from eventonight_operator.spec.status import Reason
 
 
 class SystemHealth(msgspec.Struct, frozen=True):
-    """How an outside system fares.
+    """Runtime health of a managed system.
 
     Args:
-        ready: how many of its parts work.
-        wanted: how many there should be.
-        reason: ``AllReady``, or what is wrong.
-        message: for people.
-        working: whether it does its work all the same.
-        parts: name, working and desired number of each part that is counted on its own.
-        critical: replica sets or queues that stop with the next member that goes, or have stopped.
+        ready: Number of healthy components (members, queues or services).
+        wanted: Desired number of components.
+        reason: ``AllReady``, or the condition reason for the problem.
+        message: Human-readable description of the problem.
+        working: Whether the system still serves requests despite the problem.
+        parts: Name, ready count and desired count of each separately reported component.
+        critical: Number of replica sets or queues that have lost quorum or are one failure away.
     """
 
     ready: int = 0

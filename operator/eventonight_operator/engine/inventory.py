@@ -1,4 +1,4 @@
-"""What is ours outside the cluster, as ``system/kind/name``: what may be changed and pruned."""
+"""The inventory of objects that a resource owns, as ``system/kind/name`` entries."""
 
 from collections.abc import Collection, Iterable
 from typing import Protocol
@@ -7,64 +7,64 @@ from eventonight_operator.engine.plan import Key
 
 
 class Inventory(Protocol):
-    """Remembers what is ours; written before the object is made, so a crash forgets nothing."""
+    """Record of owned objects. Entries are written before the objects, for crash safety."""
 
     async def entries(self) -> frozenset[str]:
-        """Return what is ours, made or adopted."""
+        """Return the inventory entries of all created and adopted objects."""
         ...
 
     async def adopted(self) -> frozenset[str]:
-        """Return what of it was there before and was adopted: it is never deleted."""
+        """Return the inventory entries of adopted objects, which are never deleted."""
         ...
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Remember exactly these of a system, and which were adopted; what others own stays."""
+        """Replace one system's owned and adopted inventory entries."""
         ...
 
 
 class InMemoryInventory:
-    """An inventory that is kept for one run only."""
+    """An inventory of owned objects that is not persisted."""
 
     def __init__(self) -> None:
         self._entries: frozenset[str] = frozenset()
         self._adopted: frozenset[str] = frozenset()
 
     async def entries(self) -> frozenset[str]:
-        """Return what is ours, made or adopted."""
+        """Return the inventory entries of all created and adopted objects."""
         return self._entries
 
     async def adopted(self) -> frozenset[str]:
-        """Return what of it was adopted."""
+        """Return the inventory entries of adopted objects."""
         return self._adopted
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Remember exactly these of a system, and which were adopted; what others own stays."""
+        """Replace one system's owned and adopted inventory entries."""
         self._entries = replaced(self._entries, system, own)
         self._adopted = replaced(self._adopted, system, adopted)
 
 
 def entry(system: str, kind: str, name: str) -> str:
-    """Return the entry of an object."""
+    """Return an object's inventory entry, ``system/kind/name``."""
     return f"{system}/{kind}/{name}"
 
 
-def key_of(line: str) -> Key:
-    """Return kind and name of an entry."""
-    _, kind, name = line.split("/", 2)
+def key_of(entry_id: str) -> Key:
+    """Return the kind and name of an inventory entry."""
+    _, kind, name = entry_id.split("/", 2)
     return kind, name
 
 
 def names(entries: Iterable[str], system: str, kind: str) -> set[str]:
-    """Return the names of a kind's entries."""
+    """Return the object names of the inventory entries with the given system and kind."""
     prefix = f"{system}/{kind}/"
-    return {one.removeprefix(prefix) for one in entries if one.startswith(prefix)}
+    return {entry_id.removeprefix(prefix) for entry_id in entries if entry_id.startswith(prefix)}
 
 
 def replaced(entries: frozenset[str], system: str, own: frozenset[str]) -> frozenset[str]:
-    """Return the entries with exactly these of a system."""
+    """Return a copy of the inventory with one system's entries replaced."""
     return (entries - of_system(entries, system)) | own
 
 
 def of_system(entries: Collection[str], system: str) -> frozenset[str]:
-    """Return one system's entries."""
-    return frozenset(one for one in entries if one.startswith(f"{system}/"))
+    """Return the inventory entries that belong to one system."""
+    return frozenset(entry_id for entry_id in entries if entry_id.startswith(f"{system}/"))

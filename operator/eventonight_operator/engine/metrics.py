@@ -1,4 +1,4 @@
-"""What the operator tells Prometheus; docs/metrics.md is made from it."""
+"""The operator's Prometheus metrics. docs/metrics.md is generated from these definitions."""
 
 from collections.abc import Iterable
 
@@ -8,10 +8,10 @@ from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.spec.status import Condition
 
 PREFIX = "eventonight_operator"
-VERDICTS = ("True", "False", "Unknown")
-# What a label's values are, so that anybody can tell how many series there may be.
+CONDITION_STATUSES = ("True", "False", "Unknown")
+# Possible values of each metric label, documented so that cardinality can be estimated.
 LABELS = {
-    "kind": "kinds of objects that are repaired: at most 40",
+    "kind": "kinds of corrected objects: at most 40",
     "name": "EvenToNight resources of the namespace: usually 1",
     "result": "changed, unchanged, failed",
     "status": "True, False, Unknown",
@@ -19,60 +19,73 @@ LABELS = {
     "type": "types of conditions: 11",
 }
 
-# Each counter and histogram would have another series that tells when it was made.
+# Do not export an extra `_created` series for each counter and histogram.
 disable_created_metrics()  # type: ignore[no-untyped-call]
 
 PASSES = Counter(
-    f"{PREFIX}_reconcile_total", "Attempts at a system by how they ended.", ["system", "result"]
+    f"{PREFIX}_reconcile_total", "Reconcile attempts by system and result.", ["system", "result"]
 )
 DURATION = Histogram(
     f"{PREFIX}_reconcile_duration_seconds",
-    "How long an attempt took.",
+    "Duration of a reconcile attempt for one system.",
     ["system"],
     buckets=(0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120),
 )
 CORRECTIONS = Counter(
-    f"{PREFIX}_drift_corrections_total", "Repairs of what others changed.", ["kind"]
+    f"{PREFIX}_drift_corrections_total", "Drift corrections by object kind.", ["kind"]
 )
-WRITES = Counter(f"{PREFIX}_external_writes_total", "Writes outside this process.", ["system"])
-DEPENDENCY_UP = Gauge(f"{PREFIX}_dependency_up", "1 while a system can be worked with.", ["system"])
+WRITES = Counter(
+    f"{PREFIX}_external_writes_total", "Writes to Kubernetes and external systems.", ["system"]
+)
+DEPENDENCY_UP = Gauge(
+    f"{PREFIX}_dependency_up", "1 if the system's last reconcile attempt had no error.", ["system"]
+)
 CONDITION = Gauge(
     f"{PREFIX}_condition",
-    "1 for the status that a condition of a resource has.",
+    "1 for the current status of each resource condition, otherwise 0.",
     ["name", "type", "status"],
 )
-LEADER = Gauge(f"{PREFIX}_leader", "1 while this replica leads.")
-LOOKED = Gauge(
-    f"{PREFIX}_last_pass_timestamp_seconds", "When a resource was looked at last.", ["name"]
+LEADER = Gauge(f"{PREFIX}_leader", "1 if this operator replica is the leader.")
+LAST_PASS = Gauge(
+    f"{PREFIX}_last_pass_timestamp_seconds",
+    "Unix time of the resource's last reconcile pass.",
+    ["name"],
 )
 WORKING = Gauge(
     f"{PREFIX}_parts_working",
-    "Members (mongodb), queues (rabbitmq) or services (workloads) that work.",
+    "Number of healthy members (mongodb), queues (rabbitmq) or services (workloads).",
     ["name", "system"],
 )
-WANTED = Gauge(f"{PREFIX}_parts_wanted", "How many of them there should be.", ["name", "system"])
+WANTED = Gauge(
+    f"{PREFIX}_parts_wanted",
+    "Desired number of members (mongodb), queues (rabbitmq) or services (workloads).",
+    ["name", "system"],
+)
 CRITICAL = Gauge(
     f"{PREFIX}_quorum_critical",
-    "Replica sets or queues that stop with the next member that goes, or have stopped.",
+    "Replica sets or queues that have lost quorum or would lose it with one more failure.",
     ["name", "system"],
 )
 
 
 def record_conditions(name: str, conditions: Iterable[Condition]) -> None:
-    """Set the conditions of a resource, at every look: a new leader often finds none changed."""
+    """Export a resource's conditions as metrics.
+
+    Called on every pass, so that a new leader also exports unchanged conditions.
+    """
     for condition in conditions:
-        for verdict in VERDICTS:
-            CONDITION.labels(name, condition.type, verdict).set(condition.status == verdict)
+        for status in CONDITION_STATUSES:
+            CONDITION.labels(name, condition.type, status).set(condition.status == status)
 
 
 def record_health(name: str, system: str, health: SystemHealth) -> None:
-    """Set how a system of a resource fares."""
+    """Export the health of one system as Prometheus gauges."""
     WORKING.labels(name, system).set(health.ready)
     WANTED.labels(name, system).set(health.wanted)
     CRITICAL.labels(name, system).set(health.critical)
 
 
 def forget(name: str) -> None:
-    """Take away what is told of a resource that is gone, or that another replica keeps now."""
-    for gauge in (CONDITION, LOOKED, WORKING, WANTED, CRITICAL):
+    """Remove a resource's metric series after its deletion or the loss of leadership."""
+    for gauge in (CONDITION, LAST_PASS, WORKING, WANTED, CRITICAL):
         gauge.remove_by_labels({"name": name})

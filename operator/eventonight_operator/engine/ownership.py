@@ -1,7 +1,9 @@
-"""Who owns what stands outside the cluster: owner marks on it, and the resources that declare it.
+"""Determines which EvenToNight resource owns each external object.
 
-Made and adopted are two facts. Both are kept in the status and in the mark, and only what this very
-resource made is ever deleted; what another living resource owns is not even adopted.
+A *unit* is a top-level object (realm, vhost, broker user or database) that carries an owner marker.
+Both the marker and the resource status record whether an object was created or adopted. A resource
+deletes only objects that it created, and never adopts objects of another existing resource. See ADR
+24.
 """
 
 from collections.abc import Collection, Mapping
@@ -15,21 +17,20 @@ from eventonight_operator.engine.plan import Action, Objects
 
 ATTRIBUTE = "eventonight.io/owner"
 KIND = "owner"
-SHOWN = 5
+MAX_LISTED = 5
 
 Servers = frozenset[str]
 
 
-class Mark(msgspec.Struct, frozen=True):
-    """What an object outside says of its owner.
+class OwnerMarker(msgspec.Struct, frozen=True):
+    """Ownership record stored on an external object.
 
     Args:
-        name: namespace and name of the resource.
-        uid: of the resource; another one of the same name has another.
-        cluster: identity of the cluster that the resource is in, empty where it is not known: then
-            nobody can tell whether the resource still exists.
-        made: whether the owner made the object, and did not find it.
-        inside: the inventory's entries of what the owner made in it; all else there was found.
+        name: ``namespace/name`` of the owning resource.
+        uid: UID of the owning resource.
+        cluster: ID of the owner's cluster. If empty, the owner's deletion cannot be verified.
+        made: Whether the owner created the object rather than adopting it.
+        inside: Inventory entries of the nested objects that the owner created.
     """
 
     name: str
@@ -40,148 +41,146 @@ class Mark(msgspec.Struct, frozen=True):
 
     @property
     def owner(self) -> str:
-        """What tells one owner from another; on one machine, none has a uid."""
+        """The owner's UID, or its name on the local stack, where resources have no UID."""
         return self.uid or self.name
 
     def document(self) -> dict[str, Any]:
-        """Return the mark as it is stored."""
-        found: dict[str, Any] = msgspec.to_builtins(self)
-        return found
+        """Serialize the owner marker to a dictionary."""
+        fields: dict[str, Any] = msgspec.to_builtins(self)
+        return fields
 
 
-class Neighbour(msgspec.Struct, frozen=True):
-    """An EvenToNight that exists.
+class InstallationInfo(msgspec.Struct, frozen=True):
+    """The ownership-related data of an existing EvenToNight resource.
 
     Args:
-        name: namespace and name.
-        uid: its own.
-        created: when, as a text that sorts by time.
-        declared: what it declares, and on which servers; ``None`` if it cannot be read.
-        held: inventory's entries of what it has made or adopted.
+        name: ``namespace/name`` of the resource.
+        uid: UID of the resource.
+        created: Creation timestamp in RFC 3339 format.
+        declared: Servers of each declared object, or ``None`` if the resource is invalid.
+        owned: Inventory entries of the objects that it created or adopted.
     """
 
     name: str
     uid: str
     created: str
     declared: Mapping[str, Servers] | None
-    held: frozenset[str]
+    owned: frozenset[str]
 
 
-class Census(msgspec.Struct, frozen=True):
-    """The resources that exist.
+class InstallationList(msgspec.Struct, frozen=True):
+    """The EvenToNight resources visible to the operator.
 
     Args:
-        neighbours: all that could be seen.
-        everywhere: whether all namespaces were looked at, or only our own.
+        installations: The visible resources.
+        all_namespaces: False if only the operator's own namespace could be listed.
     """
 
-    neighbours: tuple[Neighbour, ...] = ()
-    everywhere: bool = True
+    installations: tuple[InstallationInfo, ...] = ()
+    all_namespaces: bool = True
 
 
-class Neighbourhood(Protocol):
-    """Tells of the resources that exist beside ours."""
+class InstallationLister(Protocol):
+    """Lists existing EvenToNight resources to detect ownership conflicts."""
 
-    async def census(self) -> Census:
-        """Return every resource that exists, ours among them."""
+    async def list_installations(self) -> InstallationList:
+        """Return all visible EvenToNight resources, including the one being reconciled."""
         ...
 
     async def cluster(self) -> str:
-        """Return what tells this cluster from others, empty if that cannot be known."""
+        """Return the unique ID of the cluster, or an empty string if it is unknown."""
         ...
 
 
 ONE_MACHINE = "one machine"
 
 
-class Nobody:
-    """There is one resource only: on one machine."""
+class LocalLister:
+    """Installation lister for the local stack, where no other resources exist."""
 
-    async def census(self) -> Census:
-        """Return nobody."""
-        return Census()
+    async def list_installations(self) -> InstallationList:
+        """Return an empty list of installations."""
+        return InstallationList()
 
     async def cluster(self) -> str:
-        """Return what no cluster is called: all that is there was made by this machine."""
+        """Return the fixed cluster ID used by the local stack."""
         return ONE_MACHINE
 
 
-class Marked(Protocol):
-    """The part of a system that ownership is about."""
+class OwnedSystem(Protocol):
+    """The subset of the `System` protocol needed to determine object ownership."""
 
     name: str
-    marked: bool
+    uses_markers: bool
 
     def declared_entries(self) -> frozenset[str]:
-        """Return the inventory's entries of what the resource declares."""
+        """Return the inventory entries of the objects declared in the spec."""
         ...
 
     def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
-        """Return the entries of declared objects that are there and not in the inventory."""
+        """Return the entries of declared objects that exist but are not in the inventory."""
         ...
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
-        """Return the mark of each declared unit that can be marked now; pure."""
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
+        """Return the owner marker of each declared top-level object that is accessible."""
         ...
 
-    def unit(self, claim: str) -> str:
-        """Return the entry of the marked object that a claim is inside of, or that it is."""
+    def marker_entry(self, entry_id: str) -> str:
+        """Return the inventory entry of the object whose owner marker covers the given entry."""
         ...
 
 
-class Rights(msgspec.Struct, frozen=True):
-    """What may be done with what is there.
+class OwnershipResult(msgspec.Struct, frozen=True):
+    """Result of checking the ownership of a system's objects.
 
     Args:
-        contested: sentences that say which object belongs to whom.
-        unseen: owners among them of which nobody here can tell whether they exist.
-        made: entries of what we made: what may be deleted.
-        found: entries of our own earlier installation, which are no one else's.
-        disowned: units that others own or have owned since.
+        conflicts: One message for each object that belongs to another resource.
+        unverified: Conflicting owners whose existence cannot be checked.
+        made: Inventory entries that this resource created and may therefore delete.
+        reclaimed: Entries left by an earlier installation with the same name.
+        disowned: Top-level objects that belong, or last belonged, to another resource.
     """
 
-    contested: tuple[str, ...] = ()
-    unseen: tuple[str, ...] = ()
+    conflicts: tuple[str, ...] = ()
+    unverified: tuple[str, ...] = ()
     made: frozenset[str] = frozenset()
-    found: frozenset[str] = frozenset()
+    reclaimed: frozenset[str] = frozenset()
     disowned: frozenset[str] = frozenset()
 
     @property
-    def refusal(self) -> str:
-        """Whose what is contested is, and the way out where that cannot be known; else empty."""
-        words = "; ".join(self.contested[:SHOWN])
-        if not self.unseen:
-            return words
-        mark = f"{OWNER_GONE}={','.join(self.unseen[:SHOWN])}"
-        return (
-            f"{words}; if whoever cannot be looked up is gone, annotate this resource with {mark}"
-        )
+    def conflict_message(self) -> str:
+        """The ownership conflicts as one message, with a hint if an owner is unverifiable."""
+        message = "; ".join(self.conflicts[:MAX_LISTED])
+        if not self.unverified:
+            return message
+        annotation = f"{OWNER_GONE}={','.join(self.unverified[:MAX_LISTED])}"
+        return f"{message}; if the owner no longer exists, annotate this resource with {annotation}"
 
 
-class Verdict(msgspec.Struct, frozen=True):
-    """Whose something is.
+class OwnerDecision(msgspec.Struct, frozen=True):
+    """Ownership decision for one object.
 
     Args:
-        word: ours, nobody's any more, or somebody else's.
-        whose: for people, if it is somebody else's.
-        unseen: the owner, if nobody here can tell whether it exists.
+        state: ``mine`` (this resource), ``free`` (abandoned) or ``held`` (another resource).
+        owner: Description of the other owner, for error messages.
+        unverified: ID of the other owner if its existence cannot be checked.
     """
 
-    word: Literal["mine", "free", "held"] = "mine"
-    whose: str = ""
-    unseen: str = ""
+    state: Literal["mine", "free", "held"] = "mine"
+    owner: str = ""
+    unverified: str = ""
 
 
 class Ownership:
-    """Judges what a resource owns.
+    """Decides which objects a resource owns and plans their owner markers.
 
     Args:
-        name: namespace and name of the resource.
-        uid: of the resource.
-        created: when it was created.
-        declared: what it declares, and on which servers.
-        neighbourhood: tells of other resources.
-        gone: owners that are gone, as somebody says who can know.
+        name: ``namespace/name`` of the resource.
+        uid: UID of the resource.
+        created: Creation timestamp of the resource.
+        declared: Servers of each declared object, by inventory entry.
+        lister: Lists the other EvenToNight resources.
+        gone: Owners that an administrator has confirmed as deleted.
     """
 
     def __init__(
@@ -190,206 +189,258 @@ class Ownership:
         uid: str = "",
         created: str = "",
         declared: Mapping[str, Servers] | None = None,
-        neighbourhood: Neighbourhood | None = None,
+        lister: InstallationLister | None = None,
         gone: Collection[str] = (),
     ) -> None:
         self._name = name
         self._uid = uid
         self._age = created, uid
         self._declared = declared or {}
-        self._neighbourhood = neighbourhood or Nobody()
+        self._lister = lister or LocalLister()
         self._gone = gone
 
-    async def rights(
-        self, system: Marked, observed: Objects, held: Collection[str], adopted: Collection[str]
-    ) -> Rights:
-        """Return what may be done with a system's objects.
+    async def resolve(
+        self,
+        system: OwnedSystem,
+        observed: Objects,
+        owned: Collection[str],
+        adopted: Collection[str],
+    ) -> OwnershipResult:
+        """Determine which of a system's objects this resource owns and may delete.
 
         Args:
-            system: whose objects.
-            observed: what is there.
-            held: inventory's entries of what was made or adopted.
-            adopted: those of them that were adopted.
+            system: The managed system.
+            observed: The system's existing objects.
+            owned: Inventory entries of created and adopted objects.
+            adopted: The adopted subset of ``owned``.
         """
-        marks = system.marks(observed)
-        verdicts = await self._verdicts(marks, held, here=not system.marked)
-        disowned = {unit for unit, verdict in verdicts.items() if verdict.word != "mine"}
-        found = _own_before(system, observed, marks, held, disowned)
-        return Rights(
-            contested=tuple(
-                f"{' '.join(key_of(unit))} belongs to {verdicts[unit].whose}"
-                for unit in sorted(verdicts)
-                if verdicts[unit].word == "held"
+        markers = system.owner_markers(observed)
+        decisions = await self._decide(markers, owned, in_cluster=not system.uses_markers)
+        disowned = {unit for unit, decision in decisions.items() if decision.state != "mine"}
+        reclaimed = _reclaimable(system, observed, markers, owned, disowned)
+        return OwnershipResult(
+            conflicts=tuple(
+                f"{' '.join(key_of(unit))} belongs to {decisions[unit].owner}"
+                for unit in sorted(decisions)
+                if decisions[unit].state == "held"
             ),
-            unseen=tuple(sorted({one.unseen for one in verdicts.values()} - {""})),
-            made=frozenset(held) - frozenset(adopted)
-            | {one for one in found if _was_made(one, system.unit(one), marks)},
-            found=found,
+            unverified=tuple(
+                sorted({decision.unverified for decision in decisions.values()} - {""})
+            ),
+            made=frozenset(owned) - frozenset(adopted)
+            | {
+                entry_id
+                for entry_id in reclaimed
+                if _was_made(entry_id, system.marker_entry(entry_id), markers)
+            },
+            reclaimed=reclaimed,
             disowned=frozenset(disowned),
         )
 
-    async def marking(
-        self, system: Marked, observed: Objects, held: Collection[str], adopted: Collection[str]
+    async def marker_actions(
+        self,
+        system: OwnedSystem,
+        observed: Objects,
+        owned: Collection[str],
+        adopted: Collection[str],
     ) -> list[Action]:
-        """Return the steps that mark what is ours, and whether it was made or adopted."""
+        """Return the actions that create missing owner markers and update outdated ones."""
         steps = []
-        made = sorted(system.declared_entries().union(held).difference(adopted))
-        for unit, mark in system.marks(observed).items() if system.marked else ():
-            inside = tuple(one for one in made if system.unit(one) == unit != one)
-            desired = await self._mark(mark, inside, made=unit not in adopted)
-            change = _change(mark, desired, observed)
+        made = sorted(system.declared_entries().union(owned).difference(adopted))
+        for unit, marker in system.owner_markers(observed).items() if system.uses_markers else ():
+            inside = tuple(
+                entry_id for entry_id in made if system.marker_entry(entry_id) == unit != entry_id
+            )
+            desired = await self._build_marker(marker, inside, made=unit not in adopted)
+            change = _change(marker, desired, observed)
             if change:
-                verb: Literal["create", "update"] = "update" if mark else "create"
+                verb: Literal["create", "update"] = "update" if marker else "create"
                 name = "/".join(key_of(unit))
                 fields = desired.document()
                 steps.append(Action(system.name, verb, KIND, name, (change,), fields))
         return steps
 
     def confirmed(
-        self, system: Marked, observed: Objects, held: frozenset[str], adopted: frozenset[str]
+        self, system: OwnedSystem, observed: Objects, owned: frozenset[str], adopted: frozenset[str]
     ) -> tuple[frozenset[str], frozenset[str]]:
-        """Return what of another address's inventory holds at this one, and what of it is adopted.
+        """Return the owned and adopted entries that remain valid after a server URL change.
 
-        On another server, a realm or database of the same name is somebody else's: only our marks
-        tell that it is the same one. Entries whose marks cannot be read yet stay as they are.
+        A realm or database with the same name on another server is a different object. Only the
+        owner marker proves that it is the same. Entries whose markers cannot be read yet are left
+        unchanged.
         """
-        marks = system.marks(observed)
-        ours = {unit for unit, mark in marks.items() if mark and self._is_mine(mark)}
-        unread = frozenset(one for one in held if system.unit(one) not in marks)
-        marked = frozenset(one for one in held if system.unit(one) in ours)
-        if sees_all_marks(system, observed) and (not ours or unread | marked != held):
-            # No longer declared, so no mark is read: it may be on the server that is not ours.
+        markers = system.owner_markers(observed)
+        ours = {unit for unit, marker in markers.items() if marker and self._is_mine(marker)}
+        unread = frozenset(
+            entry_id for entry_id in owned if system.marker_entry(entry_id) not in markers
+        )
+        marked = frozenset(entry_id for entry_id in owned if system.marker_entry(entry_id) in ours)
+        if all_markers_readable(system, observed) and (not ours or unread | marked != owned):
+            # Drop undeclared entries: their markers are not read, and the server may be new.
             unread = frozenset()
-        found = {one for one in marked if not _was_made(one, system.unit(one), marks)}
-        return unread | marked, (adopted & unread) | found
+        preexisting = {
+            entry_id
+            for entry_id in marked
+            if not _was_made(entry_id, system.marker_entry(entry_id), markers)
+        }
+        return unread | marked, (adopted & unread) | preexisting
 
-    def release(self, system: Marked, observed: Objects) -> list[Action]:
-        """Return the steps that take our marks off what stays."""
+    def release(self, system: OwnedSystem, observed: Objects) -> list[Action]:
+        """Return the actions that remove this resource's owner markers from retained objects."""
         return [
             Action(system.name, "delete", KIND, "/".join(key_of(unit)))
-            for unit, mark in (system.marks(observed) if system.marked else {}).items()
-            if mark is not None and self._is_mine(mark)
+            for unit, marker in (
+                system.owner_markers(observed) if system.uses_markers else {}
+            ).items()
+            if marker is not None and self._is_mine(marker)
         ]
 
-    async def _mark(self, known: Mark | None, inside: tuple[str, ...], *, made: bool) -> Mark:
-        """Return our mark; a cluster that was known once is not forgotten."""
-        cluster = await self._neighbourhood.cluster()
+    async def _build_marker(
+        self, known: OwnerMarker | None, inside: tuple[str, ...], *, made: bool
+    ) -> OwnerMarker:
+        """Build this resource's owner marker, reusing the stored cluster ID if lookup fails."""
+        cluster = await self._lister.cluster()
         if not cluster and known is not None and self._is_mine(known):
             cluster = known.cluster
-        return Mark(self._name, self._uid, cluster, made, inside)
+        return OwnerMarker(self._name, self._uid, cluster, made, inside)
 
-    def _is_mine(self, mark: Mark) -> bool:
-        return (mark.name, mark.uid) == (self._name, self._uid)
+    def _is_mine(self, marker: OwnerMarker) -> bool:
+        return (marker.name, marker.uid) == (self._name, self._uid)
 
-    async def _verdicts(
-        self, marks: Mapping[str, Mark | None], held: Collection[str], *, here: bool
-    ) -> dict[str, Verdict]:
-        """Judge each unit; ``here``: they stand in the cluster itself, as do their owners."""
-        doubtful = {k: mark for k, mark in marks.items() if mark is None or not self._is_mine(mark)}
-        found: dict[str, Verdict] = dict.fromkeys(marks, Verdict())
-        if not doubtful:
-            return found
-        census = await self._neighbourhood.census()
-        cluster = await self._neighbourhood.cluster()
-        for unit, mark in doubtful.items():
-            found[unit] = (
-                self._by_mark(unit, mark, census, cluster, here=here)
-                if mark
-                else self._by_declaration(unit, census, held=unit in held)
+    async def _decide(
+        self, markers: Mapping[str, OwnerMarker | None], owned: Collection[str], *, in_cluster: bool
+    ) -> dict[str, OwnerDecision]:
+        """Decide the owner of each object. ``in_cluster`` is True for Kubernetes objects."""
+        undecided = {
+            k: marker
+            for k, marker in markers.items()
+            if marker is None or not self._is_mine(marker)
+        }
+        decisions: dict[str, OwnerDecision] = dict.fromkeys(markers, OwnerDecision())
+        if not undecided:
+            return decisions
+        listing = await self._lister.list_installations()
+        cluster = await self._lister.cluster()
+        for unit, marker in undecided.items():
+            decisions[unit] = (
+                self._by_marker(unit, marker, listing, cluster, in_cluster=in_cluster)
+                if marker
+                else self._by_declaration(unit, listing, owned=unit in owned)
             )
-        return found
+        return decisions
 
-    def _by_mark(
-        self, unit: str, mark: Mark, census: Census, cluster: str, *, here: bool
-    ) -> Verdict:
-        """Judge an object that says it belongs to somebody else."""
-        whose = f"EvenToNight {mark.name}"
-        living = next((one for one in census.neighbours if one.uid == mark.uid), None)
-        if living is not None:
-            kept = living.declared is None or unit in living.declared or unit in living.held
-            return Verdict("held", whose) if kept else Verdict("free")
-        # An owner in the cluster itself is one of the same namespace, which can always be seen.
-        gone = here or mark.owner in self._gone or self._would_be_seen(mark, census, cluster)
+    def _by_marker(
+        self,
+        unit: str,
+        marker: OwnerMarker,
+        listing: InstallationList,
+        cluster: str,
+        *,
+        in_cluster: bool,
+    ) -> OwnerDecision:
+        """Decide the ownership of an object whose owner marker names another resource."""
+        owner = f"EvenToNight {marker.name}"
+        existing = next((other for other in listing.installations if other.uid == marker.uid), None)
+        if existing is not None:
+            is_claimed = (
+                existing.declared is None or unit in existing.declared or unit in existing.owned
+            )
+            return OwnerDecision("held", owner) if is_claimed else OwnerDecision("free")
+        # A Kubernetes object's owner is in the same namespace, so an unlisted owner is deleted.
+        gone = (
+            in_cluster
+            or marker.owner in self._gone
+            or self._would_be_seen(marker, listing, cluster)
+        )
         if not gone:
-            place = _elsewhere(mark.cluster, cluster)
-            words = f"{whose} of {place}, which cannot be looked up from here"
-            return Verdict("held", words, mark.owner)
-        return Verdict("mine" if mark.name == self._name else "free")
+            location = _describe_location(marker.cluster, cluster)
+            message = f"{owner} in {location}, which this operator cannot look up"
+            return OwnerDecision("held", message, marker.owner)
+        return OwnerDecision("mine" if marker.name == self._name else "free")
 
-    def _would_be_seen(self, mark: Mark, census: Census, cluster: str) -> bool:
-        """Tell whether the census would show an owner if it existed: else its death is unproved."""
-        if not cluster or mark.cluster != cluster:
+    def _would_be_seen(self, marker: OwnerMarker, listing: InstallationList, cluster: str) -> bool:
+        """Return whether the marker's owner would appear in the listing if it still existed."""
+        if not cluster or marker.cluster != cluster:
             return False
-        return census.everywhere or _namespace(mark.name) == _namespace(self._name)
+        return listing.all_namespaces or _namespace(marker.name) == _namespace(self._name)
 
-    def _by_declaration(self, unit: str, census: Census, *, held: bool) -> Verdict:
-        """Judge an object without a mark, or that is not there: who holds it, else who is first."""
-        for one in census.neighbours:
-            same = (one.declared or {}).get(unit, frozenset()) & self._declared.get(
+    def _by_declaration(
+        self, unit: str, listing: InstallationList, *, owned: bool
+    ) -> OwnerDecision:
+        """Decide the owner of an unmarked object: by inventory first, then by resource age."""
+        for other in listing.installations:
+            shared_servers = (other.declared or {}).get(unit, frozenset()) & self._declared.get(
                 unit, frozenset()
             )
-            if one.uid == self._uid or not same:
+            if other.uid == self._uid or not shared_servers:
                 continue
-            older = (one.created, one.uid) < self._age
-            if (unit in one.held and (older or not held)) or (older and not held):
-                return Verdict("held", f"EvenToNight {one.name}")
-        return Verdict()
+            older = (other.created, other.uid) < self._age
+            if (unit in other.owned and (older or not owned)) or (older and not owned):
+                return OwnerDecision("held", f"EvenToNight {other.name}")
+        return OwnerDecision()
 
 
-def sees_all_marks(system: Marked, observed: Objects) -> bool:
-    """Tell whether each declared unit was looked at; a replica set that is down hides its own."""
-    return set(map(system.unit, system.declared_entries())) <= set(system.marks(observed))
+def all_markers_readable(system: OwnedSystem, observed: Objects) -> bool:
+    """Return whether all owner markers could be read, which fails if a replica set is down."""
+    return set(map(system.marker_entry, system.declared_entries())) <= set(
+        system.owner_markers(observed)
+    )
 
 
-def _own_before(
-    system: Marked,
+def _reclaimable(
+    system: OwnedSystem,
     observed: Objects,
-    marks: Mapping[str, Mark | None],
-    held: Collection[str],
+    markers: Mapping[str, OwnerMarker | None],
+    owned: Collection[str],
     disowned: Collection[str],
 ) -> frozenset[str]:
-    """Return the claims that an earlier installation of ours left, of which the status is gone."""
+    """Return the declared entries left behind by an earlier installation with the same name."""
     units = {
         unit
-        for unit, mark in marks.items()
-        if mark is not None and unit not in held and unit not in disowned
+        for unit, marker in markers.items()
+        if marker is not None and unit not in owned and unit not in disowned
     }
-    claims = system.declared_entries()
-    there = system.unmanaged(observed, ()).union(one for one in claims if key_of(one) in observed)
-    inside = {one for one in there if system.unit(one) in units}
-    return frozenset(inside | (units & claims))
+    entries = system.declared_entries()
+    existing = system.unmanaged(observed, ()).union(
+        entry_id for entry_id in entries if key_of(entry_id) in observed
+    )
+    inside = {entry_id for entry_id in existing if system.marker_entry(entry_id) in units}
+    return frozenset(inside | (units & entries))
 
 
-def _elsewhere(theirs: str, ours: str) -> str:
+def _describe_location(theirs: str, ours: str) -> str:
     if not theirs or not ours:
-        return "a cluster that is not known"
+        return "an unknown cluster"
     return "another namespace" if theirs == ours else "another cluster"
 
 
-def _was_made(claim: str, unit: str, marks: Mapping[str, Mark | None]) -> bool:
-    mark = marks[unit]
-    return mark is not None and (mark.made if claim == unit else claim in mark.inside)
+def _was_made(entry_id: str, unit: str, markers: Mapping[str, OwnerMarker | None]) -> bool:
+    marker = markers[unit]
+    return marker is not None and (marker.made if entry_id == unit else entry_id in marker.inside)
 
 
-def _change(mark: Mark | None, desired: Mark, observed: Objects) -> str:
-    """Return what is wrong with a mark, empty if nothing; to name what is gone does no harm."""
-    if mark is None or msgspec.structs.replace(mark, inside=desired.inside) != desired:
-        return f"{KIND}: {mark.name if mark else None} -> {desired.name}"
-    listed = set(mark.inside)
+def _change(marker: OwnerMarker | None, desired: OwnerMarker, observed: Objects) -> str:
+    """Describe the update that an owner marker needs, or return an empty string.
+
+    Listing a nested object that no longer exists is harmless and needs no update.
+    """
+    if marker is None or msgspec.structs.replace(marker, inside=desired.inside) != desired:
+        return f"{KIND}: {marker.name if marker else None} -> {desired.name}"
+    listed = set(marker.inside)
     made = set(desired.inside)
-    is_wrong = made - listed or any(key_of(one) in observed for one in listed - made)
-    return "what was made in it" if is_wrong else ""
+    is_wrong = made - listed or any(key_of(entry_id) in observed for entry_id in listed - made)
+    return "list of created objects" if is_wrong else ""
 
 
 def _namespace(name: str) -> str:
     return name.partition("/")[0]
 
 
-def read(stored: object) -> Mark | None:
-    """Return a mark as it is stored, as text or as a document; ``None`` if it is none."""
+def read(stored: object) -> OwnerMarker | None:
+    """Parse an owner marker from JSON text or a dictionary. Return ``None`` if it is invalid."""
     try:
         if isinstance(stored, str):
-            return msgspec.json.decode(stored, type=Mark)
-        return msgspec.convert(stored, Mark)
+            return msgspec.json.decode(stored, type=OwnerMarker)
+        return msgspec.convert(stored, OwnerMarker)
     except (msgspec.ValidationError, msgspec.DecodeError):
         return None

@@ -1,4 +1,4 @@
-"""Desired and observed objects compared: the pure heart of every system."""
+"""Compares desired and observed objects and produces the actions that reconcile them."""
 
 from collections.abc import Mapping
 from typing import Any, Literal
@@ -12,32 +12,32 @@ Key = tuple[str, str]
 Objects = Mapping[Key, Fields]
 Verb = Literal["create", "update", "delete", "blocked", "waiting", "notice"]
 
-STEPS = frozenset({"create", "update", "delete"})
+WRITE_VERBS = frozenset({"create", "update", "delete"})
 
 MASK = "(hidden)"
 SECRET_FIELDS = frozenset({"password", "secret", "values"})
 
 
-# How the removal of an account begins that a rotation has replaced.
-RETIRED = "no pod has it any more"
-# And the making of the one that replaces it.
-ROTATED = "replaces the account of before"
+# Change description for deleting the old account at the end of a credential rotation.
+RETIRED = "no longer used by any pod"
+# Change description for creating the new account at the start of a credential rotation.
+ROTATED = "replaces the previous account"
 
 
 class Action(msgspec.Struct, frozen=True):
     """One step from the observed to the desired state.
 
     Args:
-        system: the outside system.
-        verb: what is done. Three are only told of: ``blocked`` needs a person, ``waiting`` needs
-            time, ``notice`` holds nothing up.
-        kind: kind of object, e.g. ``queue``.
-        name: the object's name.
-        changes: ``field: old -> new`` per differing field, secrets hidden.
-        fields: the desired fields, whole.
-        reason: why it is blocked or waiting.
-        revokes: whether it takes back a right, which must not wait for any other step.
-        prerequisite: whether nothing may be writable before it, not even an owner's mark.
+        system: Name of the managed system.
+        verb: The operation. Three verbs are only reported: ``blocked`` needs an administrator,
+            ``waiting`` resolves by itself, and ``notice`` is informational.
+        kind: Kind of object, such as ``queue``.
+        name: Name of the object.
+        changes: ``field: old -> new`` for each differing field, with secrets masked.
+        fields: All desired fields of the object.
+        reason: Condition reason to report while the action is pending.
+        revokes: Whether the action revokes a permission and must not wait for other actions.
+        prerequisite: Whether the action must run before all other writes, including owner markers.
     """
 
     system: str
@@ -51,28 +51,28 @@ class Action(msgspec.Struct, frozen=True):
     prerequisite: bool = False
 
     @property
-    def doable(self) -> bool:
-        """Whether it is a step to take, and not only told of."""
-        return self.verb in STEPS
+    def is_executable(self) -> bool:
+        """Whether the action is a create, update or delete rather than only a report."""
+        return self.verb in WRITE_VERBS
 
     @property
     def secret_only(self) -> bool:
-        """Whether only credentials differ."""
+        """Whether the action changes only credential fields."""
         return bool(self.changes) and all(MASK in change for change in self.changes)
 
     @property
     def subject(self) -> str:
-        """The object that the step is about, and what differs there."""
+        """The kind and name of the action's object, followed by its changes."""
         detail = f" ({'; '.join(self.changes)})" if self.changes else ""
         return f"{self.kind} {self.name}{detail}"
 
     def __str__(self) -> str:
-        """Return the step as a line for people."""
+        """Format the action as one line for logs and diff output."""
         return f"{self.system}: {self.verb} {self.subject}"
 
 
 def diff(system: str, desired: Objects, observed: Objects) -> list[Action]:
-    """Return what creates and updates desired objects, in the order they are desired in."""
+    """Return create and update actions for missing or differing objects, in desired order."""
     actions = []
     for (kind, name), fields in desired.items():
         present = observed.get((kind, name))
@@ -82,19 +82,19 @@ def diff(system: str, desired: Objects, observed: Objects) -> list[Action]:
         changes = tuple(
             _change(field, present.get(field), value)
             for field, value in fields.items()
-            if _plain(present.get(field)) != _plain(value)
+            if _normalized(present.get(field)) != _normalized(value)
         )
         if changes:
             actions.append(Action(system, "update", kind, name, changes, fields))
     return actions
 
 
-def _plain(value: Any) -> Any:
-    """Return a value in which the order of lists of texts does not count."""
+def _normalized(value: Any) -> Any:
+    """Sort nested lists so that comparisons ignore element order."""
     if isinstance(value, list | tuple | set | frozenset):
-        return sorted((_plain(one) for one in value), key=repr)
+        return sorted((_normalized(item) for item in value), key=repr)
     if isinstance(value, Mapping):
-        return {key: _plain(one) for key, one in value.items()}
+        return {key: _normalized(item) for key, item in value.items()}
     return value
 
 

@@ -1,4 +1,4 @@
-"""Credentials live in Secrets; what is missing is made once and never changed by itself."""
+"""Reads, validates and generates the credentials stored in Secrets."""
 
 import secrets
 import ssl
@@ -8,287 +8,285 @@ from typing import Literal, Protocol
 import msgspec
 
 from eventonight_operator.engine.errors import (
-    ObjectRefusedError,
+    ObjectRejectedError,
     OtherAccountError,
     SystemFaultError,
 )
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.plan import ROTATED, Action, Objects
-from eventonight_operator.runtime import authorities
-from eventonight_operator.runtime.authorities import CA_KEY
+from eventonight_operator.runtime import ca_bundles
+from eventonight_operator.runtime.ca_bundles import CA_KEY
 from eventonight_operator.spec import Spec
 from eventonight_operator.spec.reserved import ACCEPTED
 from eventonight_operator.spec.value_types import SecretRef
 
 PASSWORD_BYTES = 24
-SECOND = "~2"
+ALTERNATE_SUFFIX = "~2"
 PEM_KEYS = ("tls.crt", "tls.key")
 Group = Literal["messaging", "identity", "mongodb"]
 
 
 class SecretStore(Protocol):
-    """Secrets by name: in Kubernetes the namespace's, on one machine private files."""
+    """Storage for secrets: Kubernetes Secrets in a cluster, private files on the local stack."""
 
     async def get(self, name: str) -> Mapping[str, str] | None:
-        """Return a secret's keys and values, ``None`` where there is no such secret."""
+        """Return a secret's data, or ``None`` if the secret does not exist."""
         ...
 
     async def put(self, name: str, data: Mapping[str, str]) -> None:
-        """Store a secret whole."""
+        """Create or overwrite a secret."""
         ...
 
 
-class MadeSecret(msgspec.Struct, frozen=True):
-    """A Secret that was made here.
+class ManagedSecret(msgspec.Struct, frozen=True):
+    """Metadata of a Secret that the operator created.
 
     Args:
-        account: the account that it is for, as in the inventory, empty where none is noted.
-        immutable: whether somebody made it so since.
+        account: Inventory entry of the Secret's account, or empty if none is recorded.
+        immutable: Whether the Secret has since been marked immutable.
     """
 
     account: str = ""
     immutable: bool = False
 
 
-class OwnSecrets(SecretStore, Protocol):
-    """A secret store that tells what was made here: nothing else is ever written or deleted."""
+class ManagedSecretStore(SecretStore, Protocol):
+    """A secret store that modifies and deletes only Secrets created by the operator."""
 
-    async def made(self) -> Mapping[str, MadeSecret]:
-        """Return the Secrets that were made here, by their names."""
+    async def list_managed(self) -> Mapping[str, ManagedSecret]:
+        """Return the Secrets created by the operator, by name."""
         ...
 
     async def create(self, name: str, data: Mapping[str, str], account: str) -> None:
-        """Make a Secret for an account; one of its name that is there stays as it is."""
+        """Create a Secret for an account, unless one with that name already exists."""
         ...
 
-    async def note(self, name: str, account: str) -> None:
-        """Note which account a Secret that was made here is for."""
+    async def set_account(self, name: str, account: str) -> None:
+        """Record which account an operator-created Secret belongs to."""
         ...
 
     async def remove(self, name: str) -> None:
-        """Delete a Secret that was made here; others' stay."""
+        """Delete a Secret if the operator created it."""
         ...
 
 
-class Pods(Protocol):
-    """Tells of the services' pods, which keep the credentials that they were started with."""
+class CredentialUsage(Protocol):
+    """Checks which credentials the running service pods were started with."""
 
     async def are_current(self, secret: str) -> bool:
-        """Tell whether every pod that reads a Secret was started with what it holds now."""
+        """Return whether every pod that uses the Secret was started with its current data."""
         ...
 
 
 def accepted_secret(name: str) -> str:
-    """Return the name of the Secret with the client secret that Keycloak accepts now.
-
-    Args:
-        name: the client's own Secret, which says what it should accept.
-    """
+    """Return the name of the companion Secret holding the client secret Keycloak now accepts."""
     return f"{name}{ACCEPTED}"
 
 
 def logins(name: str) -> tuple[str, str]:
-    """Return the two accounts of a database's or broker's user, of which one is in force.
+    """Return the two account names that a MongoDB or RabbitMQ user alternates between.
 
-    Each takes one password. So a rotation gives pods the other account, and the one of before is
-    removed when no pod has it any more. No declared name can have a tilde.
+    An account has only one password, so a rotation switches pods to the other account and deletes
+    the old one afterwards. Declared names cannot contain a tilde, so the names never collide.
     """
-    return name, f"{name}{SECOND}"
+    return name, f"{name}{ALTERNATE_SUFFIX}"
 
 
-async def login_in_force(store: SecretStore, secret: str, name: str) -> str:
-    """Return which of a user's two accounts its Secret names."""
-    named = (await store.get(secret) or {}).get("username", name)
-    return named if named in logins(name) else name
+async def active_login(store: SecretStore, secret: str, name: str) -> str:
+    """Return which of a user's two alternating account names is stored in its Secret."""
+    stored_name = (await store.get(secret) or {}).get("username", name)
+    return stored_name if stored_name in logins(name) else name
 
 
 def other_login(name: str, login: str) -> str:
-    """Return the account of a user that is not in force."""
+    """Return the inactive one of a user's two alternating account names."""
     first, second = logins(name)
     return first if login == second else second
 
 
 def with_rotations(steps: Iterable[Action], observed: Objects) -> list[Action]:
-    """Return the steps, of which those that make the next account of a rotation say so.
+    """Label the actions that create the new account of a credential rotation.
 
-    An operator that starts in the middle of one would else take the missing account for drift.
+    Without the label, an operator restarted during a rotation would report the missing account as
+    drift.
     """
 
     def is_next(step: Action) -> bool:
-        before = observed.get(("user", other_login(step.name.removesuffix(SECOND), step.name)), {})
+        before = observed.get(
+            ("user", other_login(step.name.removesuffix(ALTERNATE_SUFFIX), step.name)), {}
+        )
         return step.verb == "create" and step.kind in {"user", "permission"} and "used" in before
 
     return [
-        msgspec.structs.replace(one, changes=(ROTATED,)) if is_next(one) else one for one in steps
+        msgspec.structs.replace(step, changes=(ROTATED,)) if is_next(step) else step
+        for step in steps
     ]
 
 
-# Why credentials cannot be had, where the store itself answers.
+# Error reasons that mean the Secret itself is unusable, rather than the API being down.
 UNUSABLE = frozenset({"SecretMissing", "SecretInvalid"})
 
 
 class Account(msgspec.Struct, frozen=True):
-    """Somebody that the resource declares, and the Secret they log in with.
+    """A service account declared in the spec and the Secret that holds its credentials.
 
     Args:
-        group: part of the resource.
-        entry: the inventory's entry of the account.
-        secret: name of the Secret.
-        identity: key and value that say who it is.
-        proof: key of the password.
+        group: Section of the spec that declares the account.
+        entry: Inventory entry of the account.
+        secret: Name of the Secret.
+        identity: Secret key and expected value of the username or client ID.
+        password_key: Secret key of the password or client secret.
     """
 
     group: Group
     entry: str
     secret: str
     identity: tuple[str, str]
-    proof: str
+    password_key: str
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Who the Secret may say they are: see `logins`."""
+        """The account names that the Secret may contain (see `logins`)."""
         name = self.identity[1]
         return (name,) if self.group == "identity" else logins(name)
 
     def check(self, key: str, value: str) -> None:
-        """Check a value of the Secret.
+        """Check that a username or client ID from the Secret matches this account.
 
         Raises:
-            SystemFaultError: it says that they are somebody else.
+            SystemFaultError: The Secret names a different account.
         """
         if key == self.identity[0] and value not in self.names:
-            words = f"secret {self.secret}: {key} must be {self.identity[1]}"
-            raise SystemFaultError("SecretInvalid", words)
+            message = f"secret {self.secret}: {key} must be {self.identity[1]}"
+            raise SystemFaultError("SecretInvalid", message)
 
     def fresh(self) -> dict[str, str]:
         """Return the Secret's content with a new random password."""
-        return {self.identity[0]: self.identity[1], self.proof: _password()}
+        return {self.identity[0]: self.identity[1], self.password_key: _password()}
 
     def rotated(self, data: Mapping[str, str]) -> dict[str, str]:
-        """Return the Secret's next content: a new password, of the account whose turn it is."""
+        """Return rotated Secret data: a new password and the alternate account name, if any."""
         key, name = self.identity
-        others = [one for one in self.names if one != data.get(key, name)]
+        others = [candidate for candidate in self.names if candidate != data.get(key, name)]
         return {**self.fresh(), key: others[0] if others else name}
 
     @property
     def entries(self) -> list[str]:
-        """The inventory's entry of each name."""
+        """The inventory entries of the account, one for each name it alternates between."""
         return [self.entry.removesuffix(self.identity[1]) + name for name in self.names]
 
     def entry_of(self, data: Mapping[str, str]) -> str:
-        """Return the inventory's entry of the account that the Secret's content names."""
-        named = data.get(self.identity[0])
-        return self.entries[self.names.index(named) if named in self.names else 0]
+        """Return the inventory entry of the account named in the Secret data."""
+        stored_name = data.get(self.identity[0])
+        return self.entries[self.names.index(stored_name) if stored_name in self.names else 0]
 
 
 def accounts(spec: Spec) -> Iterator[Account]:
-    """Yield every account of services that the resource declares."""
+    """Yield every RabbitMQ user, Keycloak client and MongoDB user declared in the spec."""
     for user in spec.messaging.users:
-        line = entry("rabbitmq", "user", user.name)
+        entry_id = entry("rabbitmq", "user", user.name)
         name = user.secret_ref.name
-        yield Account("messaging", line, name, ("username", user.name), "password")
+        yield Account("messaging", entry_id, name, ("username", user.name), "password")
     for client in spec.identity.clients:
-        line = entry("keycloak", "client", client.client_id)
+        entry_id = entry("keycloak", "client", client.client_id)
         name = client.secret_ref.name
-        yield Account("identity", line, name, ("clientId", client.client_id), "clientSecret")
+        yield Account("identity", entry_id, name, ("clientId", client.client_id), "clientSecret")
     for replica_set in spec.mongodb.replica_sets:
         for database in replica_set.databases:
             name = database.secret_ref.name
-            place = f"{replica_set.name}/{database.name}/{database.user}"
-            line = entry("mongodb", "user", place)
-            yield Account("mongodb", line, name, ("username", database.user), "password")
+            user_path = f"{replica_set.name}/{database.name}/{database.user}"
+            entry_id = entry("mongodb", "user", user_path)
+            yield Account("mongodb", entry_id, name, ("username", database.user), "password")
 
 
-def references(part: object) -> Iterator[str]:
-    """Yield the name of every Secret that a part of the resource refers to, however deep."""
-    if isinstance(part, SecretRef):
-        yield part.name
-    elif isinstance(part, list):
-        for item in part:
+def references(section: object) -> Iterator[str]:
+    """Recursively yield the name of every Secret referenced in a section of the spec."""
+    if isinstance(section, SecretRef):
+        yield section.name
+    elif isinstance(section, list):
+        for item in section:
             yield from references(item)
-    elif isinstance(part, msgspec.Struct):
-        for name in part.__struct_fields__:
-            yield from references(getattr(part, name))
+    elif isinstance(section, msgspec.Struct):
+        for name in section.__struct_fields__:
+            yield from references(getattr(section, name))
 
 
 async def credentials(store: SecretStore, name: str, *keys: str) -> tuple[str, ...]:
-    """Return values of a secret.
+    """Return the values of the given keys of a Secret.
 
     Raises:
-        SystemFaultError: the secret or a key is missing, or a value cannot be used; see `problem`.
+        SystemFaultError: The Secret or a key is missing, or a value is invalid.
     """
     data = await store.get(name)
     if data is None:
         raise SystemFaultError("SecretMissing", f"secret {name} is missing")
     for key in keys:
-        words = problem(data, key)
-        if words:
-            raise SystemFaultError("SecretInvalid", f"secret {name}: {words}")
+        message = validation_error(data, key)
+        if message:
+            raise SystemFaultError("SecretInvalid", f"secret {name}: {message}")
     return tuple(data[key] for key in keys)
 
 
 async def account_password(store: SecretStore, secret: str, name: str) -> str:
-    """Return the password of a database's or broker's account, as in its Secret.
+    """Read the password of a MongoDB or RabbitMQ account from its Secret.
 
     Raises:
-        ObjectRefusedError: the Secret is missing, cannot be used or is about somebody else: this
-            account stays as it is, and holds up no other.
+        ObjectRejectedError: The Secret is missing, is invalid, or names another account.
     """
     try:
         username, password = await credentials(store, secret, "username", "password")
     except SystemFaultError as error:
         if error.reason not in UNUSABLE:
             raise
-        raise ObjectRefusedError(error.reason, error.message) from error
+        raise ObjectRejectedError(error.reason, error.message) from error
     if username == name:
         return password
-    declared = name.removesuffix(SECOND)
+    declared = name.removesuffix(ALTERNATE_SUFFIX)
     if username in logins(declared):
-        words = f"secret {secret} was rotated meanwhile"
-        raise OtherAccountError("Progressing", words, found=username)
-    words = f"secret {secret}: username must be {declared}"
-    raise OtherAccountError("SecretInvalid", words, found=username)
+        message = f"secret {secret} was rotated during reconciliation"
+        raise OtherAccountError("Progressing", message, actual_name=username)
+    message = f"secret {secret}: username must be {declared}"
+    raise OtherAccountError("SecretInvalid", message, actual_name=username)
 
 
-def problem(data: Mapping[str, str], key: str) -> str:
-    """Return why a key of a secret cannot be used, empty if it can.
+def validation_error(data: Mapping[str, str], key: str) -> str:
+    """Return an error message if the value of a Secret key is invalid, else an empty string.
 
-    Only certificates and their keys have lines: in a credential a line break is a slip of whoever
-    stored it.
+    Only PEM values may contain line breaks. In a password, a line break is almost always a mistake.
     """
     value = data.get(key)
     if not value:
-        return f"key {key} is missing, or no text"
+        return f"key {key} is missing or not text"
     if key == CA_KEY:
-        words = authorities.problem(value)
-        return f"{key}: {words}" if words else ""
+        message = ca_bundles.validation_error(value)
+        return f"{key}: {message}" if message else ""
     if key in PEM_KEYS:
         return ""
-    return f"{key} has stray white space" if value != value.strip() or "\n" in value else ""
+    return f"{key} has stray whitespace" if value != value.strip() or "\n" in value else ""
 
 
-async def authority(store: SecretStore, reference: SecretRef | None) -> str:
-    """Return the authorities of a secret, PEM, empty where none is named; see `credentials`."""
+async def read_ca_bundle(store: SecretStore, reference: SecretRef | None) -> str:
+    """Return the PEM CA bundle in the referenced Secret, or an empty string if none is set."""
     if reference is None:
         return ""
     (pem,) = await credentials(store, reference.name, CA_KEY)
     return pem
 
 
-async def verification(store: SecretStore, reference: SecretRef | None) -> ssl.SSLContext:
-    """Return what an HTTP client checks servers by: a secret's authorities, or the public ones."""
-    pem = await authority(store, reference)
-    return authorities.context(pem) if pem else authorities.public()
+async def tls_context(store: SecretStore, reference: SecretRef | None) -> ssl.SSLContext:
+    """Return a TLS context that trusts the referenced CA bundle, or by default the public CAs."""
+    pem = await read_ca_bundle(store, reference)
+    return ca_bundles.context(pem) if pem else ca_bundles.public()
 
 
 async def ensure_secrets(spec: Spec, store: SecretStore) -> list[str]:
-    """Make the secrets of accounts that the resource declares; return the names of new ones."""
-    made = []
+    """Generate the missing Secrets of declared accounts and return their names."""
+    created = []
     for account in accounts(spec):
         if await store.get(account.secret) is None:
             await store.put(account.secret, account.fresh())
-            made.append(account.secret)
-    return made
+            created.append(account.secret)
+    return created
 
 
 def _password() -> str:

@@ -1,64 +1,64 @@
-"""What every outside system is to the operator."""
+"""The interface through which the operator reconciles each managed system."""
 
 from collections.abc import Collection, Mapping
 from typing import Protocol
 
 from eventonight_operator.engine.health import SystemHealth
-from eventonight_operator.engine.ownership import Mark
+from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Objects
 
 
 class System(Protocol):
-    """An outside system that is brought to its desired state."""
+    """A managed system, such as MongoDB or Keycloak, that is reconciled to a desired state."""
 
     name: str
-    # Whether owner marks are written on its objects; the cluster's own have owner references.
-    marked: bool
+    # True if ownership is stored in owner markers. Kubernetes objects use owner references.
+    uses_markers: bool
 
     async def desired(self) -> Objects:
-        """Return every object that should be there."""
+        """Return all objects that should exist according to the spec."""
         ...
 
     async def observe(self) -> Objects:
-        """Return the objects that are there."""
+        """Read the objects that currently exist in the system."""
         ...
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
-        """Return the steps from observed to desired; pure. ``owned``: the inventory's entries."""
+        """Return the actions that turn the observed state into the desired state, without I/O."""
         ...
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
-        """Return the steps that remove what is ours; pure."""
+        """Return the actions that delete the resource's objects, without performing I/O."""
         ...
 
     async def check(self, action: Action) -> None:
-        """Refuse a step, as `apply` would, whose account has a Secret that cannot be used."""
+        """Validate an action for a dry run, raising like `apply` if its Secret is unusable."""
         ...
 
     async def apply(self, action: Action) -> None:
-        """Do one step; doing it again changes nothing."""
+        """Apply one planned action. Must be idempotent."""
         ...
 
     def declared_entries(self) -> frozenset[str]:
-        """Return the inventory's entries of what the resource declares."""
+        """Return the inventory entries of the objects declared in the spec."""
         ...
 
     def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
-        """Return the entries of declared objects that are there and not ours; pure."""
+        """Return the entries of declared objects that exist but are not owned by the resource."""
         ...
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the entry that a step's object belongs to, ``None`` if it is never disputed."""
+        """Return the inventory entry an action affects, or ``None`` if ownership is irrelevant."""
         ...
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
-        """Return the owner mark of each declared unit that can be marked now; pure."""
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
+        """Return the owner marker of each declared top-level object that is accessible."""
         ...
 
-    def unit(self, claim: str) -> str:
-        """Return the entry of the marked object that a claim is inside of, or that it is."""
+    def marker_entry(self, entry_id: str) -> str:
+        """Return the inventory entry of the object whose owner marker covers the given entry."""
         ...
 
     def health(self, observed: Objects) -> SystemHealth:
-        """Return how the system fares; pure."""
+        """Compute the system's health from its observed objects."""
         ...

@@ -1,1 +1,1 @@
-"""The external metrics API of Kubernetes, as autoscalers ask for it: what matters to people."""
+"""Serves the Kubernetes external metrics API for HorizontalPodAutoscalers."""

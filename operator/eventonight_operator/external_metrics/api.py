@@ -1,4 +1,4 @@
-"""The API's documents: what there is, values, and errors as Kubernetes writes them."""
+"""HTTP handlers of the external metrics API: discovery, metric values and errors."""
 
 import re
 from collections.abc import Mapping
@@ -10,7 +10,7 @@ import msgspec
 from aiohttp import web
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.external_metrics.readings import NoMetricError, Value, Values
+from eventonight_operator.external_metrics.reader import NoMetricError, Value, Values
 from eventonight_operator.spec import external_metric_names
 
 ROOT = f"/apis/{external_metric_names.GROUP}/{external_metric_names.VERSION}"
@@ -20,20 +20,15 @@ Document = dict[str, Any]
 
 
 class Source(Protocol):
-    """Whoever knows the values."""
+    """Provides the values of external metrics."""
 
     async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
-        """Return the values of a metric that have these labels; see `Readings`."""
+        """Return the values of a metric that match the given labels."""
         ...
 
 
 class MetricsApi:
-    """Answers for one namespace.
-
-    Args:
-        namespace: whose installations are known here.
-        source: of the values.
-    """
+    """Serves external metrics for the installations in one namespace."""
 
     def __init__(self, namespace: str, source: Source) -> None:
         self._namespace = namespace
@@ -44,7 +39,7 @@ class MetricsApi:
         ]
 
     async def _resources(self, _: web.Request) -> web.Response:
-        """Return the discovery document: each metric is a resource that can be read."""
+        """Return the API discovery document, which lists each metric as a resource."""
         resource = {"singularName": "", "namespaced": True, "kind": "ExternalMetricValueList"}
         return respond(
             {
@@ -62,14 +57,14 @@ class MetricsApi:
         metric = request.match_info["metric"]
         namespace = request.match_info["namespace"]
         if namespace != self._namespace:
-            words = f"only installations of namespace {self._namespace} are known here"
-            return failure(HTTPStatus.NOT_FOUND, "NotFound", words)
+            message = f"metrics are only served for namespace {self._namespace}"
+            return failure(HTTPStatus.NOT_FOUND, "NotFound", message)
         try:
-            labels = selected(request.query.get("labelSelector", ""))
+            labels = parse_selector(request.query.get("labelSelector", ""))
         except ValueError as error:
             return failure(HTTPStatus.BAD_REQUEST, "BadRequest", str(error))
         try:
-            found = await self._source.of(metric, labels)
+            values = await self._source.of(metric, labels)
         except NoMetricError as error:
             return failure(HTTPStatus.NOT_FOUND, "NotFound", str(error))
         except SystemFaultError as error:
@@ -80,26 +75,26 @@ class MetricsApi:
                 "kind": "ExternalMetricValueList",
                 "apiVersion": f"{external_metric_names.GROUP}/{external_metric_names.VERSION}",
                 "metadata": {},
-                "items": [_item(metric, one, now) for one in found],
+                "items": [_item(metric, value, now) for value in values],
             }
         )
 
 
-def selected(selector: str) -> dict[str, str]:
-    """Return the labels that a label selector wants.
+def parse_selector(selector: str) -> dict[str, str]:
+    """Parse an equality-based label selector into a dictionary.
 
     Raises:
-        ValueError: it wants something else than equal labels.
+        ValueError: The selector uses an operator other than ``=`` or ``==``.
     """
-    terms = [one.strip() for one in selector.split(",") if one.strip()]
-    found = [_TERM.fullmatch(one) for one in terms]
-    if not all(found):
+    terms = [term.strip() for term in selector.split(",") if term.strip()]
+    matches = [_TERM.fullmatch(term) for term in terms]
+    if not all(matches):
         raise ValueError(f"labelSelector: expected label=value, not {selector}")
-    return {one[1]: one[2] for one in found if one is not None}
+    return {match[1]: match[2] for match in matches if match is not None}
 
 
 def quantity(amount: float) -> str:
-    """Return a number as Kubernetes writes it: whole, or in thousandths."""
+    """Format a number as a Kubernetes quantity, such as ``3`` or ``1500m``."""
     return str(int(amount)) if amount == int(amount) else f"{round(amount * 1000)}m"
 
 
@@ -114,7 +109,7 @@ def _item(metric: str, value: Value, now: str) -> Document:
 
 
 def failure(status: HTTPStatus, reason: str, message: str) -> web.Response:
-    """Return an error whose message autoscalers show."""
+    """Return an error response with a Kubernetes Status body, which autoscalers display."""
     document = {
         "kind": "Status",
         "apiVersion": "v1",
@@ -128,7 +123,7 @@ def failure(status: HTTPStatus, reason: str, message: str) -> web.Response:
 
 
 def respond(document: Document, status: HTTPStatus = HTTPStatus.OK) -> web.Response:
-    """Return a document as JSON."""
+    """Return a JSON response."""
     return web.Response(
         body=msgspec.json.encode(document), status=status, content_type="application/json"
     )

@@ -1,7 +1,7 @@
-"""The certificate that the API is served with: the leader makes it, all replicas serve with it.
+"""The TLS certificate of the external metrics API, created by the leader for all replicas.
 
-It vouches for itself, and the APIService names it, so no authority is needed whose key would have
-to be kept. When it is made anew, both are named before the new one is used.
+The certificate is self-signed and listed in the APIService's ``caBundle``, so there is no CA key to
+protect. On renewal, the bundle lists both certificates before the new one is served.
 """
 
 import base64
@@ -19,28 +19,28 @@ from eventonight_operator.kube.secrets import decoded
 from eventonight_operator.runtime import logs
 from eventonight_operator.spec import external_metric_names
 
-LIFE = dt.timedelta(days=365)
-# Left when it is made anew.
-RESERVE = dt.timedelta(days=60)
-# Clocks may differ.
-BEFORE = dt.timedelta(hours=1)
+VALIDITY = dt.timedelta(days=365)
+# Renew the certificate when less than this much validity remains.
+RENEW_BEFORE = dt.timedelta(days=60)
+# Backdate the certificate to tolerate clock skew.
+CLOCK_SKEW = dt.timedelta(hours=1)
 
 log = logs.get(__name__)
 
 
 class Certificate(msgspec.Struct, frozen=True):
-    """A certificate and its key, PEM."""
+    """A PEM-encoded certificate and its private key."""
 
     certificate: str
     key: str
 
 
 class ServingCertificate:
-    """Keeps the certificate in a Secret that the operator's chart makes, empty.
+    """Stores and renews the serving certificate in a Secret that the Helm chart creates empty.
 
     Args:
-        kube: the API.
-        leading: tells whether this replica may write.
+        kube: Kubernetes API client.
+        leading: Returns whether this replica is the leader and may write.
     """
 
     def __init__(self, kube: Kube, leading: Callable[[], bool]) -> None:
@@ -49,57 +49,60 @@ class ServingCertificate:
         self._host = f"{external_metric_names.SERVICE}.{kube.namespace}.svc"
 
     async def get(self) -> Certificate | None:
-        """Return the certificate, ``None`` while the leader has not made it.
+        """Return the serving certificate, or ``None`` if the leader has not created it yet.
 
         Raises:
-            KubeError: the API server does not answer or refuses, or there is no Secret.
+            KubeError: An API request failed or the Secret does not exist.
         """
-        found = await self._kube.get("Secret", external_metric_names.CERTIFICATE)
-        if found is None:
+        secret = await self._kube.get("Secret", external_metric_names.CERTIFICATE)
+        if secret is None:
             raise KubeError(
                 NOT_FOUND,
-                f"secret {external_metric_names.CERTIFICATE} is missing: the chart makes it",
+                f"secret {external_metric_names.CERTIFICATE} is missing: reinstall the operator "
+                "chart",
             )
-        data = decoded(found)
+        data = decoded(secret)
         if self._leading():
-            if ends(data.get("tls.crt", "")) < dt.datetime.now(dt.UTC) + RESERVE:
+            if expires_at(data.get("tls.crt", "")) < dt.datetime.now(dt.UTC) + RENEW_BEFORE:
                 data = await self._renew(data)
             await self._trust(data["ca.crt"])
         return Certificate(data["tls.crt"], data["tls.key"]) if data.get("tls.key") else None
 
     async def _renew(self, data: Mapping[str, str]) -> dict[str, str]:
-        fresh = make(self._host)
+        fresh = generate(self._host)
         trusted = fresh.certificate + data.get("tls.crt", "")
         await self._trust(trusted)
-        made = {"tls.crt": fresh.certificate, "tls.key": fresh.key, "ca.crt": trusted}
-        await self._kube.merge("Secret", external_metric_names.CERTIFICATE, {"stringData": made})
-        log.info("the serving certificate was made anew", host=self._host)
-        return made
+        renewed = {"tls.crt": fresh.certificate, "tls.key": fresh.key, "ca.crt": trusted}
+        await self._kube.merge("Secret", external_metric_names.CERTIFICATE, {"stringData": renewed})
+        log.info("serving certificate renewed", host=self._host)
+        return renewed
 
-    async def _trust(self, authorities: str) -> None:
-        """Have the API server trust these, if it is we whom it asks for metrics."""
-        found = await self._kube.get("APIService", external_metric_names.API_SERVICE)
-        if found is None or not external_metric_names.is_served_here(found, self._kube.namespace):
+    async def _trust(self, ca_bundle: str) -> None:
+        """Set the APIService's ``caBundle``, if the APIService points to this operator."""
+        api_service = await self._kube.get("APIService", external_metric_names.API_SERVICE)
+        if api_service is None or not external_metric_names.is_served_here(
+            api_service, self._kube.namespace
+        ):
             return
-        encoded = base64.b64encode(authorities.encode()).decode()
-        if found["spec"].get("caBundle") != encoded:
+        encoded = base64.b64encode(ca_bundle.encode()).decode()
+        if api_service["spec"].get("caBundle") != encoded:
             change = {"spec": {"caBundle": encoded}}
             await self._kube.merge("APIService", external_metric_names.API_SERVICE, change)
 
 
-def ends(pem: str) -> dt.datetime:
-    """Return when a certificate ends; what is none has ended."""
+def expires_at(pem: str) -> dt.datetime:
+    """Return a certificate's expiry time. Invalid PEM is treated as already expired."""
     try:
         return x509.load_pem_x509_certificate(pem.encode()).not_valid_after_utc
     except ValueError:
         return dt.datetime.min.replace(tzinfo=dt.UTC)
 
 
-def make(host: str, life: dt.timedelta = LIFE) -> Certificate:
-    """Return a certificate for a host, signed by itself."""
+def generate(host: str, life: dt.timedelta = VALIDITY) -> Certificate:
+    """Generate a self-signed certificate for a host."""
     key = ec.generate_private_key(ec.SECP256R1())
     now = dt.datetime.now(dt.UTC)
-    # A common name has room for 64 characters; nobody reads it.
+    # The common name is limited to 64 characters. Clients check the host in the SAN instead.
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, external_metric_names.SERVICE)])
     signed = (
         x509.CertificateBuilder()
@@ -107,7 +110,7 @@ def make(host: str, life: dt.timedelta = LIFE) -> Certificate:
         .issuer_name(name)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
-        .not_valid_before(now - BEFORE)
+        .not_valid_before(now - CLOCK_SKEW)
         .not_valid_after(now + life)
         .add_extension(x509.SubjectAlternativeName([x509.DNSName(host)]), critical=False)
         .add_extension(x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)

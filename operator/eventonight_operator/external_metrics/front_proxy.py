@@ -1,7 +1,7 @@
-"""Who may ask: the API server alone, which has checked by then who asks it, and for what.
+"""Authenticates the Kubernetes API server, the only allowed client of the metrics API.
 
-It shows a certificate of an authority that it has for nothing else. A ConfigMap tells every server
-behind it which authority that is, and which names count.
+The API server authorizes the original caller and then presents its front-proxy client certificate.
+A ConfigMap in ``kube-system`` publishes the CA and the allowed common names.
 """
 
 import json
@@ -20,46 +20,46 @@ CONFIG_MAP = "extension-apiserver-authentication"
 
 
 class FrontProxy(msgspec.Struct, frozen=True):
-    """The API server as it calls others.
+    """Requirements for the API server's front-proxy client certificate.
 
     Args:
-        authorities: that sign its certificate, PEM.
-        names: common names that its certificate may have; none: any.
+        ca_bundle: PEM certificates of the CAs that sign it.
+        names: Allowed common names. If empty, any name is allowed.
     """
 
-    authorities: str
+    ca_bundle: str
     names: frozenset[str] = frozenset()
 
     def admits(self, certificate: Mapping[str, Any]) -> bool:
-        """Tell whether a certificate that `ssl` has checked is the API server's."""
+        """Return whether a verified client certificate has an allowed common name."""
         parts = [pair for part in certificate.get("subject", ()) for pair in part]
         names = {value for key, value in parts if key == "commonName"}
         return not self.names or not names.isdisjoint(self.names)
 
     def is_caller(self, request: web.Request) -> bool:
-        """Tell whether a request came from the API server, over TLS."""
+        """Return whether the request's TLS client certificate identifies the API server."""
         connection = request.transport and request.transport.get_extra_info("ssl_object")
         certificate: Mapping[str, Any] = connection.getpeercert() if connection else {}
         return bool(certificate) and self.admits(certificate)
 
     def context(self) -> ssl.SSLContext:
-        """Return what a server checks callers by; it has no certificate of its own yet."""
-        found = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cadata=self.authorities)
-        found.verify_mode = ssl.CERT_REQUIRED
-        # Python 3.13 wants extensions of authorities that not every cluster's has.
-        found.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        return found
+        """Return a server TLS context that requires a client certificate from the proxy CA."""
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cadata=self.ca_bundle)
+        context.verify_mode = ssl.CERT_REQUIRED
+        # Python 3.13 requires X.509 extensions that some cluster CAs lack.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        return context
 
 
 async def find(access: Access) -> FrontProxy | None:
-    """Return the API server as it calls others, ``None`` where it is not set up to.
+    """Read the cluster's front-proxy settings. Return ``None`` if aggregation is not set up.
 
     Raises:
-        KubeError: the API server does not answer, or does not let us look.
+        KubeError: The ConfigMap could not be read.
     """
     async with Kube(access._replace(namespace=NAMESPACE)) as kube:
-        found = await kube.get("ConfigMap", CONFIG_MAP)
-    data = (found or {}).get("data") or {}
-    authorities = data.get("requestheader-client-ca-file", "")
+        config_map = await kube.get("ConfigMap", CONFIG_MAP)
+    data = (config_map or {}).get("data") or {}
+    ca_bundle = data.get("requestheader-client-ca-file", "")
     names = frozenset(json.loads(data.get("requestheader-allowed-names") or "[]"))
-    return FrontProxy(authorities, names) if authorities else None
+    return FrontProxy(ca_bundle, names) if ca_bundle else None

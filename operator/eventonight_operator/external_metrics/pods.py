@@ -1,4 +1,4 @@
-"""What the pods of a service tell of themselves on their metrics page."""
+"""Scrapes the Prometheus metrics endpoint of a service's pods."""
 
 import asyncio
 import time
@@ -9,26 +9,26 @@ import httpx
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.kube.client import Kube
-from eventonight_operator.runtime import authorities, unreachable
+from eventonight_operator.runtime import ca_bundles, connection_errors
 from eventonight_operator.spec import EvenToNight, ServiceSpec
 from eventonight_operator.systems.workloads.manifests import METRICS_PATH, pod_labels
-from eventonight_operator.systems.workloads.pods import is_of
+from eventonight_operator.systems.workloads.pods import belongs_to
 
 Document = dict[str, Any]
 
 TIMEOUT_SECONDS = 3.0
-AT_ONCE = 16
+MAX_CONCURRENCY = 16
 MAX_BYTES = 4_000_000
 STARTED = "process_start_time_seconds"
 
 
 class PodSample(NamedTuple):
-    """A number of a pod.
+    """A metric value scraped from one pod.
 
     Args:
-        pod: its name.
-        amount: the number.
-        age: for how many seconds its process has been running.
+        pod: Name of the pod.
+        amount: The metric value.
+        age: Uptime of the pod's process in seconds.
     """
 
     pod: str
@@ -37,72 +37,74 @@ class PodSample(NamedTuple):
 
 
 class PodMetrics:
-    """Reads metrics of ready pods, a few pods at a time."""
+    """Scrapes metrics from ready pods with limited concurrency."""
 
     def __init__(self, kube: Kube) -> None:
         self._kube = kube
-        self._turns = asyncio.Semaphore(AT_ONCE)
+        self._semaphore = asyncio.Semaphore(MAX_CONCURRENCY)
 
     async def of(
         self, resource: EvenToNight, service: ServiceSpec, name: str
     ) -> Sequence[PodSample]:
-        """Return what each ready pod tells of a metric.
+        """Return a metric's value for each ready pod of a service.
 
         Raises:
-            SystemFaultError: none is ready, or one does not tell: without it, the sum would be
-                too small, and pods would go that are needed.
+            SystemFaultError: No pod is ready or a scrape failed. A partial sum would make the
+                autoscaler remove pods that are needed.
         """
         labels = pod_labels(resource, service).items()
-        found = await self._kube.items("Pod", ",".join(f"{key}={value}" for key, value in labels))
-        ready = [one for one in found if _is_ready(one) and is_of(one, service.name)]
+        pods = await self._kube.items("Pod", ",".join(f"{key}={value}" for key, value in labels))
+        ready = [pod for pod in pods if _is_ready(pod) and belongs_to(pod, service.name)]
         if not ready:
             raise SystemFaultError("Progressing", f"no pod of {service.name} is ready")
-        return await asyncio.gather(*(self._read(one, service.port, name) for one in ready))
+        return await asyncio.gather(*(self._read(pod, service.port, name) for pod in ready))
 
     async def _read(self, pod: Document, port: int, name: str) -> PodSample:
         address = pod["status"]["podIP"]
-        called = pod["metadata"]["name"]
+        pod_name = pod["metadata"]["name"]
         url = f"http://{f'[{address}]' if ':' in address else address}:{port}{METRICS_PATH}"
         try:
-            async with asyncio.timeout(TIMEOUT_SECONDS * 2), self._turns:
-                text = await self._page(url)
+            async with asyncio.timeout(TIMEOUT_SECONDS * 2), self._semaphore:
+                text = await self._scrape(url)
         except TimeoutError as error:
-            raise _silent(called, f"{url}: no end in time") from error
+            raise _scrape_error(pod_name, f"{url}: timed out") from error
         except httpx.HTTPError as error:
-            raise _silent(called, unreachable.in_words(url, error)) from error
-        amount = number(text, name)
-        started = number(text, STARTED)
+            raise _scrape_error(pod_name, connection_errors.describe(url, error)) from error
+        amount = sum_metric(text, name)
+        started = sum_metric(text, STARTED)
         if amount is None or started is None:
-            raise SystemFaultError("Progressing", f"pod {called} tells no {name}")
-        return PodSample(called, amount, max(time.time() - started, 0.0))
+            raise SystemFaultError("Progressing", f"pod {pod_name} does not export {name}")
+        return PodSample(pod_name, amount, max(time.time() - started, 0.0))
 
-    async def _page(self, url: str) -> str:
-        page = bytearray()
-        # A client for each call: httpcore's pool loses the connection of one that is cancelled.
+    async def _scrape(self, url: str) -> str:
+        body = bytearray()
+        # Use a new client per request, because httpcore leaks connections of cancelled requests.
         client = httpx.AsyncClient(
-            timeout=TIMEOUT_SECONDS, verify=authorities.public(), trust_env=False
+            timeout=TIMEOUT_SECONDS, verify=ca_bundles.public(), trust_env=False
         )
         async with client, client.stream("GET", url) as response:
             response.raise_for_status()
-            async for part in response.aiter_bytes():
-                page += part
-                if len(page) > MAX_BYTES:
+            async for chunk in response.aiter_bytes():
+                body += chunk
+                if len(body) > MAX_BYTES:
                     raise httpx.DecodingError(f"more than {MAX_BYTES} bytes")
-        return page.decode(errors="replace")
+        return body.decode(errors="replace")
 
 
-def number(page: str, name: str) -> float | None:
-    """Return a metric of a page in Prometheus' text format, summed over its labels."""
-    rows = [line for line in page.splitlines() if line.startswith((f"{name} ", f"{name}{{"))]
+def sum_metric(body: str, name: str) -> float | None:
+    """Sum all series of a metric in Prometheus text format. Return ``None`` if it is absent."""
+    rows = [line for line in body.splitlines() if line.startswith((f"{name} ", f"{name}{{"))]
     return sum(float(row.rpartition(" ")[2]) for row in rows) if rows else None
 
 
-def _silent(pod: str, why: str) -> SystemFaultError:
-    return SystemFaultError("DependencyTimeout", f"pod {pod} does not tell its metrics: {why}")
+def _scrape_error(pod: str, cause: str) -> SystemFaultError:
+    return SystemFaultError("DependencyTimeout", f"cannot scrape pod {pod}: {cause}")
 
 
 def _is_ready(pod: Document) -> bool:
-    """Tell whether a pod works and stays: one that leaves takes its clients with it."""
+    """Return whether a pod is Ready and not terminating."""
     conditions = (pod.get("status") or {}).get("conditions") or []
-    ready = any((one["type"], one["status"]) == ("Ready", "True") for one in conditions)
+    ready = any(
+        (condition["type"], condition["status"]) == ("Ready", "True") for condition in conditions
+    )
     return ready and "deletionTimestamp" not in pod["metadata"]

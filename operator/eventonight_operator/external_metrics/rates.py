@@ -1,50 +1,50 @@
-"""How fast counters grow, from what was read of them before; pure."""
+"""Computes per-second rates from successive counter samples."""
 
 from collections import deque
 from typing import NamedTuple
 
-# Less time than that says little.
+# A rate over a shorter window would be too noisy.
 MIN_SECONDS = 5.0
-# An autoscaler asks every 15 s, and either replica of the operator may be the one it asks.
+# Autoscalers poll every 15 s, but each poll may reach a different operator replica.
 MAX_SECONDS = 60.0
 
 
 class Rate(NamedTuple):
-    """How fast something grew, and over how many seconds."""
+    """A counter's increase per second and the length of the measurement window."""
 
     per_second: float
     seconds: float
 
 
 class Rates:
-    """Remembers counters for a minute."""
+    """Stores one minute of counter samples to compute rates."""
 
     def __init__(self) -> None:
         self._seen: dict[str, deque[tuple[float, float]]] = {}
 
     def of(self, name: str, total: float, *, now: float, age: float) -> Rate | None:
-        """Return how fast a counter grew of late, ``None`` if nothing is known to compare it with.
+        """Add a counter sample and return the recent rate, or ``None`` without enough history.
 
         Args:
-            name: whose counter it is.
-            total: what it shows.
-            now: seconds that only go forward.
-            age: for how long its process has been running, which began with nothing.
+            name: Identifies the counter, such as a pod name.
+            total: Current value of the counter.
+            now: Monotonic time in seconds.
+            age: Process uptime in seconds. The counter was zero when the process started.
         """
         self._forget(now)
-        seen = self._seen.setdefault(name, deque())
-        if seen and seen[-1][1] > total:  # another process by now
-            seen.clear()
-        if not seen and age <= MAX_SECONDS:
-            seen.append((now - age, 0.0))
-        first = seen[0] if seen else (now, total)
-        seen.append((now, total))
+        samples = self._seen.setdefault(name, deque())
+        if samples and samples[-1][1] > total:  # The counter was reset by a process restart.
+            samples.clear()
+        if not samples and age <= MAX_SECONDS:
+            samples.append((now - age, 0.0))
+        first = samples[0] if samples else (now, total)
+        samples.append((now, total))
         seconds = now - first[0]
         return Rate((total - first[1]) / seconds, seconds) if seconds >= MIN_SECONDS else None
 
     def _forget(self, now: float) -> None:
-        for name, seen in list(self._seen.items()):
-            while seen and now - seen[0][0] > MAX_SECONDS:
-                seen.popleft()
-            if not seen:
+        for name, samples in list(self._seen.items()):
+            while samples and now - samples[0][0] > MAX_SECONDS:
+                samples.popleft()
+            if not samples:
                 del self._seen[name]

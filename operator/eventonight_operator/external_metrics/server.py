@@ -1,4 +1,4 @@
-"""Serves the API on every replica, leading or not: no autoscaler waits for an election."""
+"""Serves the external metrics API on every replica, so it stays up during leader elections."""
 
 import asyncio
 import json
@@ -11,21 +11,21 @@ from http import HTTPStatus
 import msgspec
 from aiohttp import web
 
-from eventonight_operator.controller.reconciler import namespace_ends
+from eventonight_operator.controller.reconciler import is_namespace_terminating
 from eventonight_operator.engine.fencing import LeadershipLostError
 from eventonight_operator.external_metrics import front_proxy
 from eventonight_operator.external_metrics.api import MetricsApi, failure
 from eventonight_operator.external_metrics.certificate import Certificate, ServingCertificate
 from eventonight_operator.external_metrics.front_proxy import FrontProxy
-from eventonight_operator.external_metrics.readings import Readings
+from eventonight_operator.external_metrics.reader import MetricReader
 from eventonight_operator.kube.access import Access
 from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.runtime import logs
 from eventonight_operator.runtime.cancellation import cancel_and_wait
 from eventonight_operator.spec import external_metric_names
 
-# A certificate may be another one by now, and Helm makes the APIService last.
-LOOK_SECONDS = 15.0
+# Poll, because certificates are renewed and Helm creates the APIService after the operator.
+POLL_SECONDS = 15.0
 RETRY_SECONDS = 2.0
 
 log = logs.get(__name__)
@@ -33,13 +33,13 @@ Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 
 
 class TlsSettings(msgspec.Struct, frozen=True):
-    """Both sides of a connection: our certificate, and whose a caller has to show."""
+    """Mutual TLS settings: the serving certificate and the client certificate requirements."""
 
     own: Certificate
     caller: FrontProxy
 
     def context(self) -> ssl.SSLContext:
-        """Return both as TLS wants them; it reads its own from a file only."""
+        """Build the server's TLS context. The `ssl` module can load keys only from a file."""
         context = self.caller.context()
         with tempfile.NamedTemporaryFile("w", suffix=".pem") as file:
             file.write(self.own.certificate + self.own.key)
@@ -49,13 +49,13 @@ class TlsSettings(msgspec.Struct, frozen=True):
 
 
 class MetricsServer:
-    """One replica's side of the API.
+    """HTTPS server for the external metrics API.
 
     Args:
-        access: the way to the API server.
-        kube: calls in our namespace.
-        address: where to listen, and at which port.
-        leading: tells whether this replica may write.
+        access: Kubernetes connection settings.
+        kube: Kubernetes API client for the operator's namespace.
+        address: Host and port to listen on.
+        leading: Returns whether this replica is the leader and may write.
     """
 
     def __init__(
@@ -66,39 +66,39 @@ class MetricsServer:
         self._address = address
         self._certificate = ServingCertificate(kube, leading)
         self._tls: TlsSettings | None = None
-        self._trouble = ""
+        self._last_error = ""
 
     async def run(self) -> None:
-        """Serve until cancelled."""
-        readings = Readings(self._kube)
-        app = web.Application(middlewares=[self._only_the_api_server])
-        app.add_routes(MetricsApi(self._kube.namespace, readings).routes)
+        """Serve the external metrics API until cancelled."""
+        reader = MetricReader(self._kube)
+        app = web.Application(middlewares=[self._authenticate])
+        app.add_routes(MetricsApi(self._kube.namespace, reader).routes)
         runner = web.AppRunner(app, access_log=None, shutdown_timeout=1.0)
         await runner.setup()
         try:
             await self._serve(runner)
         finally:
             await runner.cleanup()
-            await readings.close()
+            await reader.close()
 
     async def withdraw(self) -> None:
-        """Have nobody ask here any more if the namespace itself ends.
+        """Delete the APIService if the operator's namespace is terminating.
 
-        Where an APIService leads nowhere, Kubernetes ends no namespace, this one neither.
+        An APIService without a backend blocks the deletion of every namespace in the cluster.
         """
         with suppress(KubeError, LeadershipLostError):
-            found = await self._kube.get("APIService", external_metric_names.API_SERVICE)
-            is_ours = found is not None and external_metric_names.is_served_here(
-                found, self._kube.namespace
+            api_service = await self._kube.get("APIService", external_metric_names.API_SERVICE)
+            is_ours = api_service is not None and external_metric_names.is_served_here(
+                api_service, self._kube.namespace
             )
-            if is_ours and await namespace_ends(self._kube):
+            if is_ours and await is_namespace_terminating(self._kube):
                 await self._kube.delete("APIService", external_metric_names.API_SERVICE)
 
     async def _serve(self, runner: web.AppRunner) -> None:
-        """Listen, and begin again whenever a certificate is another one."""
+        """Listen for requests, and restart the listener whenever the TLS settings change."""
         site: web.TCPSite | None = None
         while True:
-            tls = await self._look()
+            tls = await self._load_tls()
             if tls is not None and (site is None or tls != self._tls):
                 if site is not None:
                     await site.stop()
@@ -106,10 +106,10 @@ class MetricsServer:
                 site = web.TCPSite(runner, *self._address, ssl_context=tls.context())
                 await site.start()
                 log.info("serving external metrics", port=self._address[1])
-            await asyncio.sleep(RETRY_SECONDS if tls is None else LOOK_SECONDS)
+            await asyncio.sleep(RETRY_SECONDS if tls is None else POLL_SECONDS)
 
-    async def _look(self) -> TlsSettings | None:
-        """Return both certificates' sides as they are now, ``None`` while one cannot be had."""
+    async def _load_tls(self) -> TlsSettings | None:
+        """Load the current TLS settings, or return ``None`` if a certificate is unavailable."""
         try:
             caller = await front_proxy.find(self._access)
             own = await self._certificate.get()
@@ -117,28 +117,26 @@ class MetricsServer:
             self._warn(str(error))
             return None
         if caller is None:
-            self._warn("the API server asks no others: it has no requestheader-client-ca-file")
+            self._warn("API aggregation is not configured: requestheader-client-ca-file is missing")
         return TlsSettings(own, caller) if own and caller else None
 
-    def _warn(self, trouble: str) -> None:
-        """Log what is wrong, once for each thing: it is looked at every other second."""
-        if trouble != self._trouble:
-            log.warning("external metrics cannot be served as they should", error=trouble)
-        self._trouble = trouble
+    def _warn(self, error: str) -> None:
+        """Log a TLS setup error unless it repeats the previous one."""
+        if error != self._last_error:
+            log.warning("external metrics TLS setup failed", error=error)
+        self._last_error = error
 
     @web.middleware
-    async def _only_the_api_server(
-        self, request: web.Request, handler: Handler
-    ) -> web.StreamResponse:
+    async def _authenticate(self, request: web.Request, handler: Handler) -> web.StreamResponse:
         if self._tls is None or not self._tls.caller.is_caller(request):
-            words = "only the API server may ask here: kubectl get --raw asks it"
-            return failure(HTTPStatus.UNAUTHORIZED, "Unauthorized", words)
+            message = "only the API server may call this endpoint: use kubectl get --raw"
+            return failure(HTTPStatus.UNAUTHORIZED, "Unauthorized", message)
         return await handler(request)
 
 
 @asynccontextmanager
 async def serving_metrics(server: MetricsServer | None) -> AsyncIterator[None]:
-    """Serve for the length of a block, if there is something to serve."""
+    """Run the external metrics server, if enabled, for the duration of the context."""
     if server is None:
         yield
         return
@@ -151,10 +149,10 @@ async def serving_metrics(server: MetricsServer | None) -> AsyncIterator[None]:
 
 
 async def _supervised(server: MetricsServer) -> None:
-    """Serve again after whatever ended it: resources are kept all the same."""
+    """Restart the metrics server after any error, so that reconciliation is not affected."""
     while True:
         try:
             await server.run()
         except Exception:
-            log.exception("serving external metrics broke off")
+            log.exception("external metrics server crashed, restarting")
         await asyncio.sleep(RETRY_SECONDS)

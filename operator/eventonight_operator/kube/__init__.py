@@ -1,1 +1,1 @@
-"""The one door to the Kubernetes API."""
+"""Kubernetes API access. No other package may import the `kubernetes` library."""

@@ -1,4 +1,4 @@
-"""Where the API server is and who we are to it: a kubeconfig, or the pod's own account."""
+"""Loads Kubernetes credentials from a kubeconfig or from the pod's service account."""
 
 import asyncio
 import functools
@@ -24,20 +24,20 @@ from kubernetes.aio.config import ConfigException, load_incluster_config, load_k
 
 NAMESPACE = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
 RENEW_SECONDS = 60.0
-# A login program may wait for a person.
+# An exec credential plugin may wait for interactive input.
 LOGIN_SECONDS = 120.0
 
 
 class AccessError(Exception):
-    """There is no way to the API server; the message says what is missing."""
+    """Kubernetes credentials could not be loaded."""
 
 
 class Access(NamedTuple):
-    """A way to an API server.
+    """Connection settings for a Kubernetes API server.
 
     Args:
-        configuration: address, certificates, and the token, which is renewed when it is asked for.
-        namespace: where we are.
+        configuration: URL, certificates and token. The token is refreshed on demand.
+        namespace: Namespace that the operator works in.
     """
 
     configuration: Configuration
@@ -45,33 +45,33 @@ class Access(NamedTuple):
 
 
 async def find(environ: Mapping[str, str] = os.environ) -> Access:
-    """Return the way that ``KUBECONFIG`` names, else the pod's own, else the user's usual one.
+    """Load credentials from ``KUBECONFIG``, the service account or ~/.kube/config, in order.
 
     Raises:
-        AccessError: it cannot be used.
+        AccessError: The selected configuration is unusable.
     """
     paths = environ.get("KUBECONFIG", "")
     if paths or "KUBERNETES_SERVICE_HOST" not in environ:
-        return await of_kubeconfig(paths or "~/.kube/config")
-    return _of_pod()
+        return await from_kubeconfig(paths or "~/.kube/config")
+    return _from_service_account()
 
 
-def _of_pod() -> Access:
+def _from_service_account() -> Access:
     configuration = Configuration()
     try:
         load_incluster_config(configuration)
     except ConfigException as error:
-        raise AccessError(f"the pod's own account: {error}") from error
+        raise AccessError(f"cannot load the pod's service account: {error}") from error
     return Access(configuration, NAMESPACE.read_text().strip())
 
 
-async def of_kubeconfig(paths: str) -> Access:
-    """Return the way of the current context; ``paths`` are joined as in ``KUBECONFIG``.
+async def from_kubeconfig(paths: str) -> Access:
+    """Load the current context of a kubeconfig. ``paths`` has the format of ``KUBECONFIG``.
 
-    A login program is run, and run again when what it gave ends.
+    An exec credential plugin is run now and again whenever its credentials expire.
 
     Raises:
-        AccessError: something is missing, or the login gives no credentials.
+        AccessError: The kubeconfig is incomplete or the login returned no credentials.
     """
     configuration = Configuration()
     try:
@@ -80,23 +80,26 @@ async def of_kubeconfig(paths: str) -> Access:
     except ConfigException as error:
         raise AccessError(f"{paths}: {error}") from error
     except TimeoutError as error:
-        raise AccessError(f"{paths}: the login of the current context does not end") from error
-    # The package logs why a login program fails, and goes on without credentials.
+        raise AccessError(f"{paths}: login for the current context timed out") from error
+    # The `kubernetes` library only logs a failed exec plugin and continues without credentials.
     if configuration.host.startswith("https:") and not (
         configuration.api_key or configuration.cert_file
     ):
-        raise AccessError(f"{paths}: the login of the current context gives no credentials")
+        raise AccessError(f"{paths}: login for the current context returned no credentials")
     renewal = _Renewal(loader.load_and_set)
     configuration.refresh_api_key_hook = renewal.run  # type: ignore[assignment]  # typed as None
     if configuration.cert_file:
-        configuration.client_session_kwargs = {"middlewares": [_certified(configuration, renewal)]}
+        configuration.client_session_kwargs = {
+            "middlewares": [_certificate_middleware(configuration, renewal)]
+        }
     return Access(configuration, loader.current_context["context"].get("namespace") or "default")
 
 
 def session_of(access: Access) -> ClientSession:
-    """Return a session that makes each call with the newest credentials, and so never expires.
+    """Return an aiohttp session for kopf that always uses the latest Kubernetes credentials.
 
-    kopf closes an expired one while its other watchers reconnect, which ends them for good.
+    The session must never expire. kopf would close it while other watchers are reconnecting, which
+    stops them permanently.
     """
     configuration = access.configuration
 
@@ -106,19 +109,19 @@ def session_of(access: Access) -> ClientSession:
         request.server_hostname = configuration.tls_server_name
         return await send(request)
 
-    certified = (configuration.client_session_kwargs or {}).get("middlewares", ())
+    middlewares = (configuration.client_session_kwargs or {}).get("middlewares", ())
     return ClientSession(
         connector=TCPConnector(ssl=RESTClientObject(configuration).ssl_context),
         proxy=configuration.proxy,
         trust_env=True,
-        middlewares=[*certified, call],
+        middlewares=[*middlewares, call],
     )
 
 
 class _Renewal:
-    """Logs in again, at most once a minute, in a task of its own.
+    """Refreshes Kubernetes credentials in a separate task, at most once a minute.
 
-    Mostly the election asks, which gives a call five seconds: a slower login would never end.
+    The usual caller is the leader election, whose five-second timeout would cancel a slow login.
     """
 
     def __init__(self, log_in: Callable[[Configuration], Awaitable[object]]) -> None:
@@ -133,22 +136,29 @@ class _Renewal:
             await asyncio.shield(self._task)
 
     async def _renew(self, configuration: Configuration) -> None:
-        with suppress(TimeoutError):  # the API server tells if the old token has ended
+        with suppress(TimeoutError):  # Requests fail with 401 if the old token has expired.
             async with asyncio.timeout(LOGIN_SECONDS):
                 await self._log_in(configuration)
 
 
-def _certified(configuration: Configuration, renewal: _Renewal) -> ClientMiddlewareType:
-    """Return what makes each call with the newest certificate; the package keeps its first."""
+def _certificate_middleware(
+    configuration: Configuration, renewal: _Renewal
+) -> ClientMiddlewareType:
+    """Return aiohttp middleware that sends each request with the latest client certificate.
 
-    # Each certificate of a login program has a file of its own; each context, its connections.
+    The `kubernetes` library keeps using its first certificate even after it expires. aiohttp has no
+    public way to change a request's TLS context, so this sets ``_ssl``. Remove the middleware when
+    tests/operator/kube/test_access.py passes without it.
+    """
+
+    # Each renewed certificate has a new file name. A new TLS context forces new connections.
     @functools.lru_cache(maxsize=1)
     def context_of(_file: str | None) -> ssl.SSLContext:
         return RESTClientObject(configuration).ssl_context
 
     async def call(request: ClientRequest, send: ClientHandlerType) -> ClientResponse:
         await renewal.run(configuration)
-        request._ssl = context_of(configuration.cert_file)  # noqa: SLF001 - it has no setter
+        request._ssl = context_of(configuration.cert_file)  # noqa: SLF001 - No public setter.
         return await send(request)
 
     return call

@@ -1,4 +1,4 @@
-"""Calls to the Kubernetes API: read, apply as one field manager, patch, delete."""
+"""Kubernetes API client with timeouts and write fencing."""
 
 import asyncio
 from collections.abc import AsyncIterator, Iterator
@@ -20,18 +20,18 @@ NAME = "kubernetes"
 MANAGER = "eventonight-operator"
 TIMEOUT_SECONDS = 10.0
 WATCH_SECONDS = 300
-PAGE = 250
+PAGE_SIZE = 250
 CONFLICT = 409
 NOT_FOUND = 404
 FORBIDDEN = 403
-# No answer, or one that says nothing about the object; every other error is its refusal.
+# Statuses that indicate an unavailable API (0: no response) rather than a rejected object.
 UNAVAILABLE = frozenset({0, 401, 408, 429, 500, 502, 503, 504})
 MERGE = "application/merge-patch+json"
 METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
 
 Document = dict[str, Any]
 
-# apiVersion and plural of every kind that is dealt with.
+# The apiVersion and plural name of every kind that the operator uses.
 KINDS: dict[str, tuple[str, str]] = {
     "EvenToNight": ("eventonight.io/v1alpha1", "eventonights"),
     "Deployment": ("apps/v1", "deployments"),
@@ -48,16 +48,15 @@ KINDS: dict[str, tuple[str, str]] = {
     "ConfigMap": ("v1", "configmaps"),
     "APIService": ("apiregistration.k8s.io/v1", "apiservices"),
 }
-# Those whose objects are in no namespace.
-OF_CLUSTER = frozenset({"Namespace", "APIService"})
+CLUSTER_SCOPED = frozenset({"Namespace", "APIService"})
 
 
 class KubeError(SystemFaultError):
-    """The API server does not answer or refuses.
+    """A Kubernetes API request failed.
 
     Args:
-        status: HTTP status, 0 without an answer.
-        message: for people.
+        status: HTTP status, or 0 if there was no response.
+        message: Human-readable description.
     """
 
     def __init__(self, status: int, message: str) -> None:
@@ -66,19 +65,19 @@ class KubeError(SystemFaultError):
 
 
 class Kube:
-    """Calls in one namespace, each with a timeout; a write is only made while we may write.
+    """Kubernetes client for one namespace. Requests time out, and writes require leadership.
 
     Args:
-        access: the way to the API server.
-        agent: told to the server as who calls.
+        access: Connection settings.
+        agent: Value of the User-Agent header.
     """
 
     def __init__(self, access: Access, agent: str = MANAGER) -> None:
         self.namespace = access.namespace
         self._api = ApiClient(access.configuration)
         self._api.user_agent = agent
-        # Not awaited, so that it discovers no kinds: that takes a call per group, and keeps in a
-        # file what everybody may write to. `KINDS` has what it would find.
+        # The client is not awaited, which skips API discovery in favor of `KINDS`. Discovery costs
+        # one request per API group and caches its result in the shared temporary directory.
         self._client = DynamicClient(self._api)
 
     async def __aenter__(self) -> Self:
@@ -88,32 +87,32 @@ class Kube:
         await self._api.close()
 
     async def get(self, kind: str, name: str) -> Document | None:
-        """Return an object, ``None`` where there is none."""
+        """Return a Kubernetes object, or ``None`` if it does not exist."""
         return await self._call("get", kind, name=name, expected=NOT_FOUND) or None
 
     async def items(
-        self, kind: str, selector: str = "", *, everywhere: bool = False
+        self, kind: str, selector: str = "", *, all_namespaces: bool = False
     ) -> list[Document]:
-        """Return the objects of a kind; ``selector`` narrows by label, all namespaces or ours."""
-        found: list[Document] = []
-        options: Document = {"label_selector": selector, "limit": PAGE, "_continue": None}
-        if everywhere:
+        """List all objects of a kind that match a label selector, following pagination."""
+        items: list[Document] = []
+        options: Document = {"label_selector": selector, "limit": PAGE_SIZE, "_continue": None}
+        if all_namespaces:
             options["namespace"] = None
         while options["_continue"] != "":
             page = await self._call("get", kind, **options)
-            found += page.get("items") or []
+            items += page.get("items") or []
             options["_continue"] = page["metadata"].get("continue", "")
-        return found
+        return items
 
     async def watch_metadata(self, kind: str, version: str = "") -> AsyncIterator[Document]:
-        """Yield watch events whose objects are metadata only, until the server ends the watch.
+        """Yield metadata-only watch events until the server closes the watch.
 
         Args:
-            kind: whose objects.
-            version: resourceVersion to go on from; empty: begin with an event per object.
+            kind: Kind of object to watch.
+            version: resourceVersion to resume from. If empty, start with one event per object.
 
         Raises:
-            KubeError: the server refuses, or the connection broke.
+            KubeError: The request was rejected or the connection was lost.
         """
         response: Any = await self._call(
             "get",
@@ -126,42 +125,46 @@ class Kube:
             serialize=False,
             _request_timeout=WATCH_SECONDS + TIMEOUT_SECONDS,
         )
-        with self._in_words(f"watch {kind}"):
+        with self._translate_errors(f"watch {kind}"):
             async with response:
                 async for line in response.content:
                     yield msgspec.json.decode(line)
 
     async def create(self, document: Document) -> bool:
-        """Make an object; ``False`` when one of its name is there already."""
+        """Create a Kubernetes object. Return False if it already exists."""
         return bool(await self._call("create", document["kind"], body=document, expected=CONFLICT))
 
     async def apply(self, document: Document, manager: str = MANAGER) -> None:
-        """Make an object's fields ours and as they are here; leave all others alone."""
+        """Apply an object with server-side apply, taking ownership of conflicting fields."""
         options: Document = {"field_manager": manager, "force_conflicts": True}
         await self._call("server_side_apply", document["kind"], body=document, **options)
 
-    async def merge(self, kind: str, name: str, change: Document, part: str = "") -> Document:
-        """Merge a change into an object or a part of it (``status``, ``scale``).
+    async def merge(
+        self, kind: str, name: str, change: Document, subresource: str = ""
+    ) -> Document:
+        """Apply a JSON merge patch to an object or its ``status`` or ``scale`` subresource.
 
         Raises:
-            KubeError: status 409 when the change names a resourceVersion that is not the newest.
+            KubeError: With status 409 if the patch contains an outdated resourceVersion.
         """
-        return await self._call("patch", kind, part, name=name, body=change, content_type=MERGE)
+        return await self._call(
+            "patch", kind, subresource, name=name, body=change, content_type=MERGE
+        )
 
     async def delete(self, kind: str, name: str) -> None:
-        """Delete an object and, in the background, what it owns; gone already is no error."""
+        """Delete an object with background cascading. A missing object is not an error."""
         options: Document = {"propagation_policy": "Background", "expected": NOT_FOUND}
         await self._call("delete", kind, name=name, **options)
 
     async def update(self, document: Document, *, dry_run: bool = False) -> Document:
-        """Replace an object, if its resourceVersion is the newest; a dry run stores nothing."""
+        """Replace a Kubernetes object, using its resourceVersion as an optimistic lock."""
         options = {"dry_run": "All"} if dry_run else {}
         return await self._call("replace", document["kind"], body=document, **options)
 
-    async def _call(self, verb: str, kind: str, part: str = "", **options: Any) -> Document:
-        """Call a method of the dynamic client; a status that is ``expected`` returns nothing.
+    async def _call(self, verb: str, kind: str, subresource: str = "", **options: Any) -> Document:
+        """Call the dynamic client. Return an empty dictionary for the ``expected`` error status.
 
-        Leases decide who may write, so writing them does not ask whether we may.
+        Lease writes bypass the write fence, because they are how leadership is acquired.
         """
         expected = options.pop("expected", None)
         options = {"namespace": self.namespace, "serializer": _plain, **options}
@@ -170,42 +173,44 @@ class Kube:
             if kind != "Lease" and "dry_run" not in options:
                 FENCE.check(NAME)
         try:
-            with self._in_words(f"{verb} {kind}"):
+            with self._translate_errors(f"{verb} {kind}"):
                 async with asyncio.timeout(TIMEOUT_SECONDS):
                     call = getattr(self._client, verb)
-                    found: Document = await call(_resource(kind, part), **options)
+                    response: Document = await call(_resource(kind, subresource), **options)
         except KubeError as error:
             if error.status != expected:
                 raise
             return {}
-        return found
+        return response
 
     @contextmanager
-    def _in_words(self, request: str) -> Iterator[None]:
+    def _translate_errors(self, request: str) -> Iterator[None]:
         try:
             yield
         except DynamicApiError as error:
             raise KubeError(error.status, f"{request}: {error.summary()[:500]}") from error
         except (ClientError, ConfigException, OSError) as error:
-            words = getattr(error, "strerror", None) or str(error) or "no response in time"
+            message = getattr(error, "strerror", None) or str(error) or "response timed out"
             host = self._api.configuration.host
-            raise KubeError(0, f"{request}: {host}: {words}") from error
+            raise KubeError(0, f"{request}: {host}: {message}") from error
 
 
-def _resource(kind: str, part: str) -> Resource:
-    """Return a kind, or a part of its objects, as the dynamic client would discover it."""
+def _resource(kind: str, subresource: str) -> Resource:
+    """Build the dynamic client's descriptor for a kind or subresource without API discovery."""
     version, plural = KINDS[kind]
     group, _, number = version.rpartition("/")
-    found = Resource(
+    resource = Resource(
         prefix="apis" if group else "api",
         group=group,
         api_version=number,
         kind=kind,
         name=plural,
-        namespaced=kind not in OF_CLUSTER,
+        namespaced=kind not in CLUSTER_SCOPED,
     )
     return (
-        Subresource(found, kind=kind, name=f"{plural}/{part}", namespaced=True) if part else found
+        Subresource(resource, kind=kind, name=f"{plural}/{subresource}", namespaced=True)
+        if subresource
+        else resource
     )
 
 

@@ -1,4 +1,4 @@
-"""Events of the resource, told when something has become different."""
+"""Emits Kubernetes events for EvenToNight resources."""
 
 import os
 import uuid
@@ -13,19 +13,14 @@ Kind = Literal["Normal", "Warning"]
 
 
 class EventRecorder:
-    """Tells events of resources.
-
-    Args:
-        kube: the API.
-        instance: which operator tells.
-    """
+    """Emits Kubernetes events on behalf of one operator replica."""
 
     def __init__(self, kube: Kube, instance: str = os.uname().nodename) -> None:
         self._kube = kube
         self._instance = instance
 
     async def record(self, resource: EvenToNight, kind: Kind, reason: str, note: str) -> bool:
-        """Tell one event; an event that cannot be told holds nothing up."""
+        """Emit a Kubernetes event for the resource. Return False instead of raising on failure."""
         metadata = resource.metadata
         document = {
             "apiVersion": "events.k8s.io/v1",

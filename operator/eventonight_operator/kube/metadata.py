@@ -1,4 +1,4 @@
-"""Watch of the metadata of a kind's objects: it tells that one changed, never what is in it."""
+"""Metadata-only watch that detects changes to objects without reading their contents."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -17,12 +17,12 @@ log = logs.get(__name__)
 
 
 class Change(msgspec.Struct, frozen=True):
-    """An object that was made, changed or deleted.
+    """Notification that a Kubernetes object was created, updated or deleted.
 
     Args:
-        name: the object's name.
-        version: its resourceVersion.
-        gone: whether it was deleted.
+        name: Name of the object.
+        version: The object's resourceVersion.
+        gone: Whether the object was deleted.
     """
 
     name: str
@@ -31,16 +31,16 @@ class Change(msgspec.Struct, frozen=True):
 
 
 async def changes(kube: Kube, kind: str) -> AsyncIterator[Change]:
-    """Yield what there is, then every change for ever; a watch that ends goes on where it was."""
+    """Yield all existing objects of a kind and then every change, reconnecting as needed."""
     version = ""
     failures = 0
     while True:
-        # Until it has told of something: one that ends at once is not opened again and again.
+        # A watch counts as failed until its first event, so one that closes early is backed off.
         failures += 1
         try:
             async for event in kube.watch_metadata(kind, version):
                 if event["type"] == ERROR:
-                    # The version is too old to go on from: begin with what there is now.
+                    # The resourceVersion has expired, so restart the watch from the current state.
                     version = ""
                     break
                 version = str(event["object"]["metadata"]["resourceVersion"])
@@ -48,8 +48,8 @@ async def changes(kube: Kube, kind: str) -> AsyncIterator[Change]:
                 if event["type"] != BOOKMARK:
                     yield _change(event)
         except KubeError as error:
-            log.warning("a watch broke off", kind=kind, error=repr(error))
-        await asyncio.sleep(backoff.pause(failures))
+            log.warning("watch failed, will reconnect", kind=kind, error=repr(error))
+        await asyncio.sleep(backoff.delay_after(failures))
 
 
 def _change(event: dict[str, Any]) -> Change:

@@ -1,47 +1,51 @@
-"""The StatefulSets under replica sets."""
+"""Scales the StatefulSets that run MongoDB replica sets."""
 
 from typing import Any
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.pods import Pods
+from eventonight_operator.engine.pod_counts import PodCounts
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec import KIND
 
 
 class KubeScaler:
-    """Scales StatefulSets of the namespace.
-
-    Args:
-        kube: the API.
-        uid: of the resource that they are scaled for.
-    """
+    """Scales StatefulSets on behalf of the EvenToNight resource with the given UID."""
 
     def __init__(self, kube: Kube, uid: str) -> None:
         self._kube = kube
         self._uid = uid
 
-    async def pods(self, stateful_set: str) -> Pods:
-        """Return the StatefulSet's pods.
+    async def pods(self, stateful_set: str) -> PodCounts:
+        """Return the StatefulSet's desired and current pod counts.
 
         Raises:
-            SystemFaultError: there is no such StatefulSet.
+            SystemFaultError: The StatefulSet does not exist.
         """
-        found = await self._kube.get("StatefulSet", stateful_set)
-        if found is None:
-            words = f"mongodb.replicaSets: there is no StatefulSet {stateful_set}"
-            raise SystemFaultError("InvalidReference", words)
-        present = int((found.get("status") or {}).get("replicas", 0))
+        document = await self._kube.get("StatefulSet", stateful_set)
+        if document is None:
+            message = f"mongodb.replicaSets: there is no StatefulSet {stateful_set}"
+            raise SystemFaultError("InvalidReference", message)
+        present = int((document.get("status") or {}).get("replicas", 0))
         owner = await self._owner(stateful_set)
-        return Pods(int(found["spec"].get("replicas", 1)), present, owner)
+        return PodCounts(int(document["spec"].get("replicas", 1)), present, owner)
 
     async def _owner(self, stateful_set: str) -> str:
-        """Return who has declared a StatefulSet before us, empty if nobody has.
+        """Return the older resource that also declares the StatefulSet, or an empty string.
 
-        Two that want another number of members would undo each other's for ever.
+        Only the oldest resource may scale it. Two resources with different member counts would
+        otherwise keep reverting each other's changes.
         """
-        declaring = [one for one in await self._kube.items(KIND) if stateful_set in _declared(one)]
-        places = [one["metadata"] for one in declaring]
-        first = min(places, key=lambda one: (one["creationTimestamp"], one["uid"]), default=None)
+        declaring = [
+            resource
+            for resource in await self._kube.items(KIND)
+            if stateful_set in _declared(resource)
+        ]
+        candidates = [resource["metadata"] for resource in declaring]
+        first = min(
+            candidates,
+            key=lambda metadata: (metadata["creationTimestamp"], metadata["uid"]),
+            default=None,
+        )
         if first is None or first["uid"] == self._uid:
             return ""
         return f"EvenToNight {first['namespace']}/{first['name']}"
@@ -49,10 +53,10 @@ class KubeScaler:
     async def scale(self, stateful_set: str, replicas: int) -> None:
         """Set the desired number of pods."""
         change = {"spec": {"replicas": replicas}}
-        await self._kube.merge("StatefulSet", stateful_set, change, part="scale")
+        await self._kube.merge("StatefulSet", stateful_set, change, subresource="scale")
 
 
 def _declared(resource: dict[str, Any]) -> set[str]:
-    """Return the StatefulSets that a resource names, as far as it can be read."""
+    """Return the names of the StatefulSets referenced by a possibly invalid resource."""
     sets = ((resource.get("spec") or {}).get("mongodb") or {}).get("replicaSets") or []
-    return {(one.get("statefulSet") or {}).get("name", "") for one in sets}
+    return {(replica_set.get("statefulSet") or {}).get("name", "") for replica_set in sets}

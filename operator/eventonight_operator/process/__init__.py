@@ -1,1 +1,1 @@
-"""The operator's process: its watches, its election, its probes."""
+"""The operator process: watches, leader election and health probes."""

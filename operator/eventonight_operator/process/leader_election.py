@@ -1,4 +1,4 @@
-"""Who of several replicas writes: the holder of a Lease, and nobody once that is in doubt."""
+"""Leader election with a Kubernetes Lease. Only the leader may write."""
 
 import asyncio
 import time
@@ -15,14 +15,14 @@ from eventonight_operator.kube.client import Kube, KubeError
 LEASE_SECONDS = 15.0
 RENEW_SECONDS = 10.0
 RETRY_SECONDS = 2.0
-# A renewal that is seen late is counted from late: the takeover takes as much longer.
-LOOK_SECONDS = 1.0
+# Standby replicas poll often, because noticing a renewal late delays failover equally.
+POLL_SECONDS = 1.0
 CONFLICT = 409
 Document = dict[str, Any]
 
 
 class ObservedLease(msgspec.Struct, frozen=True):
-    """What was last seen of the Lease, and since when it has not changed."""
+    """The Lease's last observed holder and renew time, and when they last changed."""
 
     holder: str = ""
     renewed: str = ""
@@ -30,17 +30,17 @@ class ObservedLease(msgspec.Struct, frozen=True):
 
 
 class Election:
-    """Takes and keeps one Lease.
+    """Acquires and renews the leader Lease.
 
-    Another's Lease counts as given up when it did not change for `LEASE_SECONDS` by our own clock,
-    so clocks need not agree. Ours counts as lost `RENEW_SECONDS` after the last renewal began:
-    earlier than anybody else may take it.
+    Another replica's Lease expires when it has not changed for `LEASE_SECONDS` on the local clock,
+    so clock skew does not matter. The leader stops writing `RENEW_SECONDS` after the start of its
+    last renewal, before any other replica can take over.
 
     Args:
-        kube: the API.
-        name: the Lease's name.
-        identity: who we are, the same after a restart in place.
-        clock: seconds that only go forward.
+        kube: Kubernetes API client.
+        name: Name of the Lease.
+        identity: Name of this replica, stable across container restarts.
+        clock: Monotonic clock in seconds.
     """
 
     def __init__(
@@ -56,63 +56,63 @@ class Election:
 
     @property
     def leading(self) -> bool:
-        """Whether we may write now."""
+        """Whether this replica currently holds the leader Lease."""
         return self._clock() < self._until
 
     def check(self) -> None:
-        """Raise unless we may write now."""
+        """Raise `LeadershipLostError` unless this replica is the leader."""
         if not self.leading:
             raise LeadershipLostError(f"{self._identity} does not hold the lease {self._name}")
 
     async def acquire(self) -> None:
-        """Return once the Lease is ours."""
-        held = await self._try()
-        while not held:
+        """Wait until this replica has acquired the leader Lease."""
+        acquired = await self._try_acquire_or_renew()
+        while not acquired:
             await asyncio.sleep(self._pause())
-            held = await self._try()
+            acquired = await self._try_acquire_or_renew()
         metrics.LEADER.set(1)
 
     async def keep(self) -> None:
-        """Renew the Lease; return once it is lost."""
+        """Renew the leader Lease periodically, and return when it is lost."""
         while self.leading:
             await asyncio.sleep(RETRY_SECONDS)
-            await self._try()
+            await self._try_acquire_or_renew()
         metrics.LEADER.set(0)
 
     async def release(self) -> None:
-        """Give the Lease up, so that another need not wait for its end."""
+        """Release the Lease so that another replica can take over before it expires."""
         self._until = float("-inf")
         metrics.LEADER.set(0)
         try:
-            found = await self._kube.get("Lease", self._name)
-            if found is not None and found["spec"].get("holderIdentity") == self._identity:
-                found["spec"] |= {"holderIdentity": "", "renewTime": _now()}
-                await self._kube.update(found)
+            lease = await self._kube.get("Lease", self._name)
+            if lease is not None and lease["spec"].get("holderIdentity") == self._identity:
+                lease["spec"] |= {"holderIdentity": "", "renewTime": _now()}
+                await self._kube.update(lease)
         except KubeError:
             return
 
     def _pause(self) -> float:
-        """Return when to try again: regularly, but not after another's Lease has ended."""
+        """Return the poll delay in seconds, shortened if the current Lease expires sooner."""
         left = self._seen.since + LEASE_SECONDS - self._clock()
-        return min(LOOK_SECONDS, left) if left > 0 else LOOK_SECONDS
+        return min(POLL_SECONDS, left) if left > 0 else POLL_SECONDS
 
-    async def _try(self) -> bool:
+    async def _try_acquire_or_renew(self) -> bool:
         started = self.last_attempt_at = self._clock()
         try:
             async with asyncio.timeout(RENEW_SECONDS / 2):
-                held = await self._take(started)
+                acquired = await self._take(started)
         except (KubeError, TimeoutError):
-            # No response is no loss: the last renewal holds until its end.
+            # A failed request does not end leadership while the last renewal is still valid.
             return self.leading
-        # Counted from before the call: others may have seen the renewal before we hear of it.
-        self._until = started + RENEW_SECONDS if held else float("-inf")
-        return held
+        # Count from the start of the request, when other replicas could first see the renewal.
+        self._until = started + RENEW_SECONDS if acquired else float("-inf")
+        return acquired
 
     async def _take(self, now: float) -> bool:
-        found = await self._kube.get("Lease", self._name)
-        if found is None:
+        lease = await self._kube.get("Lease", self._name)
+        if lease is None:
             return await self._kube.create(self._document({}))
-        spec = found["spec"]
+        spec = lease["spec"]
         holder = spec.get("holderIdentity") or ""
         renewed = spec.get("renewTime") or ""
         if (holder, renewed) != (self._seen.holder, self._seen.renewed):
@@ -120,18 +120,18 @@ class Election:
         if holder not in {"", self._identity} and now < self._seen.since + LEASE_SECONDS:
             return False
         try:
-            # With the resourceVersion that was read, so that only one of two candidates wins.
-            await self._kube.update(self._document(found))
+            # The update carries the resourceVersion, so only one competing candidate succeeds.
+            await self._kube.update(self._document(lease))
         except KubeError as error:
             if error.status == CONFLICT:
                 return False
             raise
         return True
 
-    def _document(self, found: Document) -> Document:
-        before = found.get("spec", {})
-        mine = before.get("holderIdentity") == self._identity
-        metadata = found.get("metadata", {"name": self._name})
+    def _document(self, lease: Document) -> Document:
+        before = lease.get("spec", {})
+        is_holder = before.get("holderIdentity") == self._identity
+        metadata = lease.get("metadata", {"name": self._name})
         return {
             "apiVersion": "coordination.k8s.io/v1",
             "kind": "Lease",
@@ -139,9 +139,9 @@ class Election:
             "spec": {
                 "holderIdentity": self._identity,
                 "leaseDurationSeconds": int(LEASE_SECONDS),
-                "acquireTime": before.get("acquireTime") if mine else _now(),
+                "acquireTime": before.get("acquireTime") if is_holder else _now(),
                 "renewTime": _now(),
-                "leaseTransitions": before.get("leaseTransitions", 0) + (not mine),
+                "leaseTransitions": before.get("leaseTransitions", 0) + (not is_holder),
             },
         }
 

@@ -1,4 +1,4 @@
-"""Liveness, readiness and metrics over HTTP; for the pod itself, an installation's overview."""
+"""The operator's HTTP endpoints: liveness, readiness, metrics and installation overview."""
 
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
@@ -14,34 +14,36 @@ from eventonight_operator.controller.reconciler import KIND
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec import decode
 
-Answer = Callable[[], str]
+LivenessCheck = Callable[[], str]
 LOOPBACK = frozenset({"127.0.0.1", "::1"})
 
 
 @asynccontextmanager
-async def serving(bind: str, port: int, trouble: Answer, kube: Kube) -> AsyncIterator[None]:
-    """Serve for the length of a block.
+async def serving(
+    bind: str, port: int, liveness_error: LivenessCheck, kube: Kube
+) -> AsyncIterator[None]:
+    """Serve the health and metrics endpoints for the duration of the context.
 
     Args:
-        bind: address to listen on.
-        port: port to listen on.
-        trouble: returns why the process should be started again, empty while all is well.
-        kube: the API.
+        bind: IP address to listen on.
+        port: Port to listen on.
+        liveness_error: Returns the reason to fail the liveness probe, or an empty string.
+        kube: Kubernetes API client.
     """
 
     async def alive(_: web.Request) -> web.Response:
-        words = trouble()
-        return web.Response(status=503 if words else 200, text=f"{words or 'alive'}\n")
+        message = liveness_error()
+        return web.Response(status=503 if message else 200, text=f"{message or 'alive'}\n")
 
     async def ready(_: web.Request) -> web.Response:
         return web.Response(text="ready\n")
 
-    async def measures(_: web.Request) -> web.Response:
+    async def metrics(_: web.Request) -> web.Response:
         return web.Response(body=generate_latest(), headers={"Content-Type": CONTENT_TYPE_LATEST})
 
     app = web.Application()
     app.add_routes(
-        [web.get("/healthz", alive), web.get("/readyz", ready), web.get("/metrics", measures)]
+        [web.get("/healthz", alive), web.get("/readyz", ready), web.get("/metrics", metrics)]
     )
     app.router.add_get("/overview/{name}", partial(_overview, kube))
     runner = web.AppRunner(app, access_log=None, shutdown_timeout=1.0)
@@ -54,7 +56,7 @@ async def serving(bind: str, port: int, trouble: Answer, kube: Kube) -> AsyncIte
 
 
 async def _overview(kube: Kube, request: web.Request) -> web.Response:
-    """Answer who may enter the pod: whoever scrapes it must not have the systems asked."""
+    """Return an installation's overview. Loopback only, because it queries the backends."""
     if request.remote not in LOOPBACK:
         raise web.HTTPForbidden
     document = await kube.get(KIND, request.match_info["name"])

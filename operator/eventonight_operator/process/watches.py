@@ -1,7 +1,6 @@
-"""Watches of the namespace, opened and kept open by kopf, which writes nothing here.
+"""Watches the namespace using kopf in read-only mode.
 
-Secrets are watched by ourselves, whoever made them, as kopf would read all that is in them: we only
-read their metadata.
+Secrets use a separate metadata-only watch, because kopf would read the data of every Secret.
 """
 
 import asyncio
@@ -18,43 +17,45 @@ from eventonight_operator.systems.workloads import CHILDREN
 from eventonight_operator.systems.workloads.manifests import MANAGED_BY
 
 CALL_SECONDS = 10.0
-LOOK_SECONDS = 5.0
+POLL_SECONDS = 5.0
 CANCEL_SECONDS = 1.0
+# Prefix of kopf's watcher task names, which are not public API. kopf keeps running when a watcher
+# dies and offers no way to detect it. Reproduced in tests/operator/process/test_leadership.py.
 WATCHER = "watcher for "
-OURS = f"app.kubernetes.io/managed-by={MANAGED_BY}"
-# A finalizer that kopf never sets, as nothing here asks it to hold resources back.
+MANAGED_SELECTOR = f"app.kubernetes.io/managed-by={MANAGED_BY}"
+# kopf never sets this finalizer, because no deletion handlers are registered.
 UNUSED_FINALIZER = "eventonight.io/unused"
-SECRET = "Secret"  # noqa: S105 - a kind
+SECRET = "Secret"  # noqa: S105 - A Kubernetes kind, not a password.
 Document = dict[str, Any]
 
 
 class WatchLostError(Exception):
-    """A watch has ended that should go on for ever."""
+    """A Kubernetes watch stopped unexpectedly."""
 
 
 class Listener(Protocol):
-    """Whoever wants to know that something has become different."""
+    """Receives Kubernetes watch events."""
 
     def resource_event(self, document: Document) -> None:
-        """Take notice of an event of a resource."""
+        """Handle a watch event for an EvenToNight resource."""
 
     def child_event(self, kind: str, document: Document, *, gone: bool) -> None:
-        """Take notice of an event of something that was made for a resource."""
+        """Handle a watch event for a Kubernetes object that the operator manages."""
 
     def secret_event(self, change: Change) -> None:
-        """Take notice of a Secret that was made, changed or deleted, whoever's it is."""
+        """Handle the creation, update or deletion of any Secret in the namespace."""
 
 
 async def watch(
     access: Access, listener: Listener, ended: asyncio.Event, ready: Callable[[], None]
 ) -> None:
-    """Watch the namespace with kopf until ended: its events only say when to look.
+    """Watch the namespace and forward all events to the listener.
 
     Args:
-        access: the way to the API server.
-        listener: told of events.
-        ended: set to end.
-        ready: called when kopf is set up.
+        access: Kubernetes connection settings.
+        listener: Receives the watch events.
+        ended: Set this event to stop watching.
+        ready: Called after kopf has started.
     """
     secrets = asyncio.create_task(_watch_secrets(access, listener))
     before = set(asyncio.all_tasks())
@@ -68,26 +69,26 @@ async def watch(
     ready()
     listening = asyncio.create_task(_detect_lost_watches())
     running = asyncio.create_task(kopf.run_tasks(tasks, ignored={*before, listening}))
-    parts = {listening, running, secrets}
+    running_tasks = {listening, running, secrets}
     try:
-        await asyncio.wait(parts, return_when=asyncio.FIRST_COMPLETED)
-        for one in (listening, secrets):
-            if one.done():
-                await one
+        await asyncio.wait(running_tasks, return_when=asyncio.FIRST_COMPLETED)
+        for task in (listening, secrets):
+            if task.done():
+                await task
         await running
     finally:
-        await _cancel(parts)
+        await _cancel(running_tasks)
 
 
-async def _cancel(parts: set[asyncio.Task[None]]) -> None:
-    """Cancel tasks and wait for them; a watcher of kopf's can swallow its first cancellation."""
-    for one in parts:
-        one.cancel()
-    ended = asyncio.gather(*parts, return_exceptions=True)
+async def _cancel(running_tasks: set[asyncio.Task[None]]) -> None:
+    """Cancel tasks and wait for them, retrying because kopf can swallow a cancellation."""
+    for task in running_tasks:
+        task.cancel()
+    ended = asyncio.gather(*running_tasks, return_exceptions=True)
     while not ended.done():
         await asyncio.wait([ended], timeout=CANCEL_SECONDS)
-        for one in _watchers():
-            one.cancel()
+        for watcher in _watchers():
+            watcher.cancel()
 
 
 def _watchers() -> list[asyncio.Task[Any]]:
@@ -101,44 +102,44 @@ async def _watch_secrets(access: Access, listener: Listener) -> None:
 
 
 async def _detect_lost_watches() -> None:
-    """Raise when fewer watches are open than there were: kopf itself goes on without them."""
-    most = 0
+    """Raise `WatchLostError` if a kopf watcher task stops, which kopf itself ignores."""
+    peak = 0
     while True:
         count = len(_watchers())
-        if count < most:
-            raise WatchLostError(f"{most - count} of {most} watches ended")
-        most = count
-        await asyncio.sleep(LOOK_SECONDS)
+        if count < peak:
+            raise WatchLostError(f"{peak - count} of {peak} watches ended")
+        peak = count
+        await asyncio.sleep(POLL_SECONDS)
 
 
 def registry(access: Access, listener: Listener) -> kopf.OperatorRegistry:
-    """Return what is watched: the resources, and what was made for them."""
-    found = kopf.OperatorRegistry()
+    """Register kopf handlers for EvenToNight resources and the objects they manage."""
+    handlers = kopf.OperatorRegistry()
 
-    @kopf.on.login(registry=found)
+    @kopf.on.login(registry=handlers)
     async def login(**_: Any) -> kopf.AiohttpSession:
         server = access.configuration.host
         return kopf.AiohttpSession(server=server, aiohttp_session=session_of(access))
 
-    @kopf.on.event(GROUP, VERSION, PLURAL, registry=found)
+    @kopf.on.event(GROUP, VERSION, PLURAL, registry=handlers)
     async def resource(*, event: kopf.RawEvent, **_: Any) -> None:
         listener.resource_event(dict(event["object"]))
 
     for kind in CHILDREN:
-        _watch_children(found, kind, listener)
-    return found
+        _watch_children(handlers, kind, listener)
+    return handlers
 
 
-def _watch_children(found: kopf.OperatorRegistry, kind: str, listener: Listener) -> None:
+def _watch_children(handlers: kopf.OperatorRegistry, kind: str, listener: Listener) -> None:
     group, _, version = KINDS[kind][0].rpartition("/")
 
-    @kopf.on.event(group, version, KINDS[kind][1], registry=found, id=f"children-{kind}")
+    @kopf.on.event(group, version, KINDS[kind][1], registry=handlers, id=f"children-{kind}")
     async def child(*, event: kopf.RawEvent, **_: Any) -> None:
         listener.child_event(kind, dict(event["object"]), gone=event["type"] == "DELETED")
 
 
 def kopf_settings() -> kopf.OperatorSettings:
-    """Return kopf's settings: it watches narrowly, and writes nothing at all."""
+    """Return kopf settings that filter watches by label and disable all of kopf's writes."""
     settings = kopf.OperatorSettings()
     settings.scanning.disabled = True
     settings.posting.enabled = False
@@ -150,5 +151,5 @@ def kopf_settings() -> kopf.OperatorSettings:
     settings.watching.connect_timeout = CALL_SECONDS
     settings.process.ultimate_exiting_timeout = None
     for kind in CHILDREN:
-        settings.watching.label_selectors[KINDS[kind][1]] = OURS
+        settings.watching.label_selectors[KINDS[kind][1]] = MANAGED_SELECTOR
     return settings

@@ -1,1 +1,1 @@
-"""What any process needs: settings, logs, time."""
+"""Process utilities: settings, logging, TLS, backoff and timestamps."""

@@ -3,20 +3,20 @@
 import asyncio
 from typing import Any
 
-ASK_AGAIN_SECONDS = 1.0
+RETRY_SECONDS = 1.0
 
 
 async def cancel_and_wait(*tasks: asyncio.Task[Any]) -> None:
-    """Cancel tasks until each has ended; their errors are dropped.
+    """Cancel tasks repeatedly until all have finished, discarding their exceptions.
 
-    Once is not enough: before Python 3.12 `asyncio.wait_for`, on which PyMongo and kopf build,
-    loses a cancellation that arrives together with the result. A caller that is cancelled itself
-    still waits for them, so that none writes on behind its back.
+    Before Python 3.12, `asyncio.wait_for` (used by PyMongo and kopf) loses a cancellation that
+    coincides with the result. The caller waits even if it is cancelled itself, so that no task
+    keeps writing in the background.
     """
 
-    def ask() -> None:
+    def cancel() -> None:
         if [task for task in tasks if task.cancel()]:
-            asyncio.get_running_loop().call_later(ASK_AGAIN_SECONDS, ask)
+            asyncio.get_running_loop().call_later(RETRY_SECONDS, cancel)
 
-    ask()
+    cancel()
     await asyncio.gather(*tasks, return_exceptions=True)

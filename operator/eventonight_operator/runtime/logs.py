@@ -1,4 +1,4 @@
-"""Structured logs on standard output, each line with the resource and the system it is about."""
+"""Structured logging to standard output."""
 
 import logging
 import sys
@@ -11,7 +11,7 @@ CHATTY = ("httpx", "httpcore", "pymongo", "kopf", "aiohttp.access")
 
 
 def configure(*, level: str = "info", style: Literal["json", "console"] = "json") -> None:
-    """Send the logs of this process, libraries' included, to standard output."""
+    """Send the logs of the operator and its libraries to standard output."""
     renderer: structlog.typing.Processor = (
         structlog.processors.JSONRenderer()
         if style == "json"

@@ -1,4 +1,4 @@
-"""What the operator's process is told by its environment."""
+"""Operator settings, read from environment variables."""
 
 import os
 import uuid
@@ -12,20 +12,20 @@ PACKAGE = "eventonight"
 
 
 class SettingsError(Exception):
-    """A variable is wrong; the message names it."""
+    """An environment variable has an invalid value."""
 
 
 class Settings(msgspec.Struct, frozen=True, kw_only=True):
     """The operator's settings.
 
     Args:
-        pod_name: who we are among replicas; the same after a restart in place.
-        lease_name: the Lease that replicas share.
-        port: of health and metrics.
-        bind: address of health and metrics.
-        metrics_api_port: of the external metrics API; 0: it is not served.
-        log_level: lowest level that is written.
-        log_format: ``json`` for machines, ``console`` for people.
+        pod_name: Identity of this replica in leader election, stable across container restarts.
+        lease_name: Name of the leader election Lease.
+        port: Port of the health and metrics endpoints.
+        bind: IP address to listen on.
+        metrics_api_port: Port of the external metrics API. 0 disables it.
+        log_level: Minimum log level.
+        log_format: ``json``, or ``console`` for human-readable output.
     """
 
     pod_name: Annotated[str, msgspec.Meta(min_length=1, max_length=253)]
@@ -38,18 +38,18 @@ class Settings(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def load(environ: Mapping[str, str] = os.environ) -> Settings:
-    """Return the settings of variables named like the fields in upper case.
+    """Load the settings from environment variables named after the fields in upper case.
 
     Raises:
-        SettingsError: a variable is wrong.
+        SettingsError: A variable has an invalid value.
     """
-    names = {one.name.upper(): one.name for one in msgspec.structs.fields(Settings)}
-    given = {names[key]: value for key, value in environ.items() if key in names and value}
-    given.setdefault("pod_name", f"{os.uname().nodename}-{uuid.uuid4().hex[:8]}")
+    names = {field.name.upper(): field.name for field in msgspec.structs.fields(Settings)}
+    values = {names[key]: value for key, value in environ.items() if key in names and value}
+    values.setdefault("pod_name", f"{os.uname().nodename}-{uuid.uuid4().hex[:8]}")
     try:
-        return msgspec.convert(given, Settings, strict=False)
+        return msgspec.convert(values, Settings, strict=False)
     except msgspec.ValidationError as error:
-        raise SettingsError(f"wrong settings: {error}") from error
+        raise SettingsError(f"invalid settings: {error}") from error
 
 
 def product_version() -> str:

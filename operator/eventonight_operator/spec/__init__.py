@@ -1,7 +1,4 @@
-"""The EvenToNight resource as types: the one definition that the CRD is generated from.
-
-Source: group ``eventonight.io``, version ``v1alpha1``, kind ``EvenToNight``.
-"""
+"""Types of the EvenToNight resource (``eventonight.io/v1alpha1``), the source of the CRD."""
 
 from collections.abc import Mapping
 from pathlib import Path
@@ -62,85 +59,99 @@ AdoptionPolicy = Literal["Never", "IfMatching", "Always"]
 
 
 class Reconciliation(Camel, frozen=True, kw_only=True, rename="camel"):
-    """How passes are made."""
+    """Reconcile interval, drift policy and adoption policy."""
 
     interval: Annotated[
         str,
         Meta(
             pattern=r"^[1-9][0-9]{0,3}s$",
             max_length=5,
-            description="Time between passes, e.g. 30s.",
+            description="Time between periodic reconcile passes, e.g. 30s.",
         ),
     ] = "30s"
     drift_policy: Annotated[
         Literal["Enforce", "Report"],
-        Meta(description="Enforce repairs what differs; Report only says so."),
+        Meta(
+            description="How to handle changes made outside the operator. Enforce reverts them. "
+            "Report only sets the DriftDetected condition."
+        ),
     ] = "Enforce"
     adoption_policy: Annotated[
         AdoptionPolicy,
-        Meta(description="What to do with objects that exist already and were not made by us."),
+        Meta(
+            description="Whether to adopt declared objects that already exist. IfMatching adopts "
+            "only objects that match the spec. Always also overwrites differences. Never reports "
+            "a conflict."
+        ),
     ] = "IfMatching"
 
 
 class Unsafe(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Doors that stay shut unless somebody opens them here."""
+    """Options that disable safety checks. All are off by default."""
 
     allow_single_member: Annotated[
-        bool, Meta(description="Accept replica sets of one member, which survive nothing.")
+        bool, Meta(description="Allow single-member replica sets, which have no redundancy.")
     ] = False
     allow_non_empty_queue_deletion: Annotated[
-        bool, Meta(description="Delete undeclared queues although they hold messages.")
+        bool, Meta(description="Allow deleting or re-creating queues that still contain messages.")
     ] = False
 
 
 class ObjectStore(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Where media are kept."""
+    """S3-compatible storage for uploaded media."""
 
-    endpoint: Annotated[Url, Meta(description="S3 address.")]
-    bucket: Annotated[BucketName, Meta(description="Bucket.")] = "eventonight-media"
-    secret_ref: Annotated[SecretRef, Meta(description="Secret with accessKey and secretKey.")]
+    endpoint: Annotated[Url, Meta(description="URL of the S3 endpoint.")]
+    bucket: Annotated[BucketName, Meta(description="Name of the S3 bucket. Immutable.")] = (
+        "eventonight-media"
+    )
+    secret_ref: Annotated[
+        SecretRef, Meta(description="Secret with the keys accessKey and secretKey.")
+    ]
     ca_secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with ca.crt: the authorities that vouch for it."),
+            Meta(description="Secret with the CA bundle (ca.crt) that verifies S3."),
         ]
         | None
     ) = None
 
 
 class Cache(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Redis, for what several replicas share."""
+    """Redis connection for state shared between service replicas."""
 
-    url: Annotated[CacheUrl, Meta(description="Redis address without credentials.")]
+    url: Annotated[CacheUrl, Meta(description="Redis URL without credentials.")]
     secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with username and password; without it Redis asks for none."),
+            Meta(description="Secret with the Redis username and password, if required."),
         ]
         | None
     ) = None
     ca_secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with ca.crt: the authorities that vouch for it."),
+            Meta(description="Secret with the CA bundle (ca.crt) that verifies Redis."),
         ]
         | None
     ) = None
 
 
 class Payments(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Who takes the money for tickets."""
+    """Payment provider for ticket sales."""
 
     provider: Annotated[
         Literal["none", "simulated", "stripe"],
         Meta(
-            description="Stripe (stripe); a simulation with its own payment page, on which no "
-            "money moves (simulated); nobody, so that tickets are good at once and unpaid (none)."
+            description="Payment provider. stripe takes real payments. simulated uses the "
+            "payment simulator and charges nothing. none issues tickets without payment."
         ),
     ] = "none"
-    url: Annotated[Url, Meta(description="Address of the simulation.")] | None = None
+    url: Annotated[Url, Meta(description="URL of the payment simulator.")] | None = None
     secret_ref: (
-        Annotated[SecretRef, Meta(description="Secret with secretKey and webhookSecret.")] | None
+        Annotated[
+            SecretRef, Meta(description="Secret with the provider's secretKey and webhookSecret.")
+        ]
+        | None
     ) = None
 
 
@@ -155,121 +166,146 @@ class AbuseProtection(Camel, frozen=True, kw_only=True, rename="camel"):
         ),
     ] = True
     messages_per_10_seconds: Annotated[
-        int, Meta(ge=1, le=1_000_000, description="Chat messages that a user can send or edit.")
+        int,
+        Meta(
+            ge=1,
+            le=1_000_000,
+            description="Maximum chat messages a user can send or edit in 10 seconds.",
+        ),
     ] = 30
     conversations_per_hour: Annotated[
-        int, Meta(ge=1, le=1_000_000, description="Conversations that a user can start.")
+        int,
+        Meta(ge=1, le=1_000_000, description="Maximum conversations a user can start per hour."),
     ] = 20
     unanswered_messages_per_day: Annotated[
-        int, Meta(ge=1, le=1_000_000, description="Messages in one conversation without a reply.")
+        int,
+        Meta(
+            ge=1,
+            le=1_000_000,
+            description="Maximum messages per day in a conversation without a reply.",
+        ),
     ] = 30
 
 
 class Wallet(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Tickets in Apple Wallet."""
+    """Settings for issuing tickets as Apple Wallet passes."""
 
     secret_ref: Annotated[
         SecretRef,
         Meta(
-            description="Secret with tls.crt and tls.key: the certificate of a pass type, followed "
-            "by Apple's that issued it, and its key."
+            description="Secret for signing passes. tls.crt holds the Pass Type ID certificate "
+            "followed by Apple's intermediate certificate. tls.key holds the private key."
         ),
     ]
 
 
 class MapSource(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Whose pictures are on the web app's map."""
+    """Tile server for the web app's map."""
 
     tiles: Annotated[
         TileUrl,
         Meta(
-            description="Address of a tile of 256 pixels: https://tiles.example/{z}/{x}/{y}.png; "
-            "browsers may ask that host, too."
+            description="URL template for 256-pixel map tiles, e.g. "
+            "https://tiles.example/{z}/{x}/{y}.png. Browsers load tiles directly from this host."
         ),
     ]
-    attribution: Annotated[Line, Meta(description="Whom the map names as their source.")] = ""
+    attribution: Annotated[Line, Meta(description="Attribution text shown on the map.")] = ""
 
 
 class Console(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Where those who run the product see more."""
+    """A link to a monitoring console, such as Grafana."""
 
-    name: Annotated[Name, Meta(description="What it is called.")]
-    url: Annotated[PageUrl, Meta(description="Its address for people.")]
+    name: Annotated[Name, Meta(description="Display name of the monitoring console.")]
+    url: Annotated[PageUrl, Meta(description="Browser URL of the monitoring console.")]
 
 
 class Monitoring(Camel, frozen=True, kw_only=True, rename="camel"):
-    """What is made for Prometheus, and what is asked of it."""
+    """Prometheus and tracing settings."""
 
-    service_monitor: Annotated[bool, Meta(description="Make a ServiceMonitor of all services.")] = (
-        False
-    )
+    service_monitor: Annotated[
+        bool, Meta(description="Create a ServiceMonitor for all services.")
+    ] = False
     prometheus_url: (
         Annotated[
             PageUrl,
-            Meta(
-                description="Address of the Prometheus that watches, inside the cluster: the web "
-                "app's page about tonight's sale asks it."
-            ),
+            Meta(description="In-cluster URL of Prometheus, queried by the sales health page."),
         ]
         | None
     ) = field(default=None, name="prometheusURL")
     probe_url: (
         Annotated[
             PageUrl,
-            Meta(description="The gateway's /ping, the way visitors come; an alert if it fails."),
+            Meta(
+                description="URL of the gateway's /ping endpoint as visitors reach it. An alert "
+                "fires if the probe fails."
+            ),
         ]
         | None
     ) = field(default=None, name="probeURL")
     otlp_url: (
         Annotated[
             PageUrl,
-            Meta(description="Where services send traces, by OTLP over HTTP; without it, nowhere."),
+            Meta(description="OTLP/HTTP endpoint for traces. If unset, traces are not exported."),
         ]
         | None
     ) = field(default=None, name="otlpURL")
     consoles: Annotated[
         list[Console],
-        Meta(max_length=10, description="Where that page leads to: Grafana, say."),
+        Meta(max_length=10, description="Monitoring consoles linked from the sales health page."),
     ] = field(default_factory=list)
 
 
 class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
-    """The desired state."""
+    """Desired state of an EvenToNight installation."""
 
     deletion_policy: Annotated[
         DeletionPolicy,
-        Meta(description="Whether what was made outside the cluster outlives the resource."),
+        Meta(
+            description="Whether the databases, broker objects and realm that the operator "
+            "created are retained or deleted when this resource is deleted."
+        ),
     ] = "Retain"
-    reconciliation: Annotated[Reconciliation, Meta(description="Passes.")] = Reconciliation()
-    unsafe: Annotated[Unsafe, Meta(description="Safety that is given up.")] = Unsafe()
-    defaults: Annotated[Defaults, Meta(description="Defaults of the services.")] = Defaults()
-    gateway: Annotated[Gateway, Meta(description="The public side.")]
+    reconciliation: Annotated[
+        Reconciliation, Meta(description="Reconcile interval, drift policy and adoption policy.")
+    ] = Reconciliation()
+    unsafe: Annotated[Unsafe, Meta(description="Options that disable safety checks.")] = Unsafe()
+    defaults: Annotated[Defaults, Meta(description="Default settings for all services.")] = (
+        Defaults()
+    )
+    gateway: Annotated[Gateway, Meta(description="Public host name and rate limits.")]
     services: Annotated[
-        list[ServiceSpec], Meta(max_length=16, description="The product's services.")
+        list[ServiceSpec], Meta(max_length=16, description="Application services to deploy.")
     ]
-    messaging: Annotated[Messaging, Meta(description="RabbitMQ.")]
-    identity: Annotated[Identity, Meta(description="Keycloak.")]
-    mongodb: Annotated[MongoDB, Meta(description="MongoDB.")]
-    object_store: Annotated[ObjectStore, Meta(description="S3.")]
-    cache: Annotated[Cache, Meta(description="Redis; without it none is used.")] | None = None
-    payments: Annotated[Payments, Meta(description="Payments.")] = Payments()
+    messaging: Annotated[Messaging, Meta(description="RabbitMQ connection, topology and users.")]
+    identity: Annotated[
+        Identity, Meta(description="Keycloak connection, realm, roles and clients.")
+    ]
+    mongodb: Annotated[MongoDB, Meta(description="MongoDB replica sets and databases.")]
+    object_store: Annotated[ObjectStore, Meta(description="S3-compatible storage for media.")]
+    cache: (
+        Annotated[Cache, Meta(description="Redis connection. If unset, Redis is not used.")] | None
+    ) = None
+    payments: Annotated[Payments, Meta(description="Payment provider settings.")] = Payments()
     abuse_protection: Annotated[
         AbuseProtection, Meta(description="Limits on what one account can do.")
     ] = AbuseProtection()
     wallet: (
-        Annotated[Wallet, Meta(description="Apple Wallet; without it there are no passes.")] | None
+        Annotated[Wallet, Meta(description="Apple Wallet settings. If unset, passes are disabled.")]
+        | None
     ) = None
     map: (
         Annotated[
-            MapSource, Meta(description="The map's pictures; without it, it has coasts alone.")
+            MapSource, Meta(description="Map tile server. If unset, the map shows only coastlines.")
         ]
         | None
     ) = None
-    monitoring: Annotated[Monitoring, Meta(description="Monitoring.")] = Monitoring()
+    monitoring: Annotated[Monitoring, Meta(description="Prometheus and tracing settings.")] = (
+        Monitoring()
+    )
 
 
 class Metadata(Struct, frozen=True, kw_only=True, rename="camel"):
-    """The part of an object's metadata that is used."""
+    """The Kubernetes metadata fields that the operator reads."""
 
     name: DnsName
     namespace: str = "default"
@@ -282,7 +318,7 @@ class Metadata(Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class EvenToNight(Struct, frozen=True, kw_only=True, rename="camel"):
-    """One installation of the product."""
+    """The custom resource that describes one EvenToNight installation."""
 
     api_version: Literal["eventonight.io/v1alpha1"]
     kind: Literal["EvenToNight"]
@@ -291,16 +327,16 @@ class EvenToNight(Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class ResourceError(ValueError):
-    """The resource breaks a rule; each line names a field and what was expected."""
+    """The resource failed validation. Each line of the message describes one violation."""
 
 
 def decode(document: Mapping[str, Any]) -> EvenToNight:
-    """Return the typed resource.
+    """Validate a resource document and convert it to an `EvenToNight`.
 
     Raises:
-        ResourceError: names the field and what was expected.
+        ResourceError: The document violates the schema or a validation rule.
     """
-    from eventonight_operator.spec import rules  # noqa: PLC0415 - rules need these types
+    from eventonight_operator.spec import rules  # noqa: PLC0415 - Avoids an import cycle.
 
     try:
         resource = msgspec.convert(document, EvenToNight)
@@ -313,7 +349,7 @@ def decode(document: Mapping[str, Any]) -> EvenToNight:
 
 
 def load(path: Path) -> EvenToNight:
-    """Return the resource of a YAML file; see `decode`."""
+    """Load and validate an EvenToNight resource from a YAML file."""
     document = yaml.safe_load(path.read_text(encoding="utf-8"))
     if not isinstance(document, dict):
         raise ResourceError(f"{path}: expected one YAML mapping")

@@ -1,4 +1,4 @@
-"""Which metrics there are, what they are called, and which services have them; pure."""
+"""Names of the external metrics and the services that each one applies to."""
 
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
@@ -8,9 +8,9 @@ from eventonight_operator.spec.services import ServiceSpec
 
 GROUP = "external.metrics.k8s.io"
 VERSION = "v1beta1"
-# A cluster has one of it: whoever is named there serves the external metrics of all namespaces.
+# A cluster has only one such APIService, which serves external metrics for all namespaces.
 API_SERVICE = f"{VERSION}.{GROUP}"
-# What the operator's chart calls its Service, and the Secret of the certificate it serves with.
+# These Service and Secret names must match the operator's Helm chart.
 SERVICE = "eventonight-operator"
 CERTIFICATE = "eventonight-operator-serving"
 
@@ -23,33 +23,33 @@ SOCKETS = "eventonight_sockets"
 HOLDS = "eventonight_holds_per_second"
 
 
-def _reads(spec: Spec, service: ServiceSpec) -> bool:
-    return any(one.owner == service.name for one in spec.messaging.queues)
+def _consumes_queue(spec: Spec, service: ServiceSpec) -> bool:
+    return any(queue.owner == service.name for queue in spec.messaging.queues)
 
 
 def _has_sockets(_: Spec, service: ServiceSpec) -> bool:
     return "sockets" in service.needs
 
 
-def _sells(_: Spec, service: ServiceSpec) -> bool:
+def _sells_tickets(_: Spec, service: ServiceSpec) -> bool:
     return "payments" in service.needs
 
 
-# Of each metric, whether a service has it.
+# Maps each metric to a function that returns whether a service provides it.
 METRICS: Mapping[str, Callable[[Spec, ServiceSpec], bool]] = {
-    QUEUE_DEPTH: _reads,
-    WORST_QUEUE_DEPTH: _reads,
+    QUEUE_DEPTH: _consumes_queue,
+    WORST_QUEUE_DEPTH: _consumes_queue,
     SOCKETS: _has_sockets,
-    HOLDS: _sells,
+    HOLDS: _sells_tickets,
 }
 
 
 class Scaling(NamedTuple):
-    """What stands behind a name of ``autoscaling.metrics``.
+    """The external metric behind an entry of ``autoscaling.metrics``.
 
     Args:
-        metric: the metric, whose values an autoscaler adds up.
-        target: how much of it there is to be per pod, where the resource does not say.
+        metric: Name of the external metric.
+        target: Default target value per pod.
     """
 
     metric: str
@@ -64,6 +64,6 @@ SCALING: Mapping[str, Scaling] = {
 
 
 def is_served_here(api_service: Mapping[str, Any], namespace: str) -> bool:
-    """Tell whether an APIService leads to the operator of a namespace."""
+    """Return whether an APIService points to the operator in the given namespace."""
     service = api_service["spec"].get("service") or {}
     return (service.get("namespace"), service.get("name")) == (namespace, SERVICE)

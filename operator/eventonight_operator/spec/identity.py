@@ -1,4 +1,4 @@
-"""Keycloak: realm, roles and clients."""
+"""Types of ``spec.identity``: the Keycloak realm, roles and clients."""
 
 from typing import Annotated, Literal
 
@@ -18,9 +18,9 @@ from eventonight_operator.spec.value_types import (
     Url,
 )
 
-# The services sign nobody in with a longer password, so Keycloak's own pages must not take one.
+# The login API rejects passwords over 255 characters, so Keycloak must not accept them either.
 PASSWORD_POLICY = "length(12) and maxLength(255) and notUsername and notEmail"  # noqa: S105 - a rule
-# The roles that Keycloak's client realm-management has.
+# The built-in roles of Keycloak's realm-management client.
 RealmManagementRole = Literal[
     "create-client",
     "impersonation",
@@ -45,88 +45,93 @@ RealmManagementRole = Literal[
 
 
 class KeycloakConnection(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Where Keycloak is and who may administer it."""
+    """Keycloak URL and administrator credentials."""
 
-    url: Annotated[Url, Meta(description="Address for calls inside the cluster.")]
+    url: Annotated[Url, Meta(description="URL at which pods in the cluster reach Keycloak.")]
     admin_secret_ref: Annotated[
         SecretRef, Meta(description="Secret with username and password of an administrator.")
     ]
     ca_secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with ca.crt: the authorities that vouch for it."),
+            Meta(description="Secret with the CA bundle (ca.crt) that verifies Keycloak."),
         ]
         | None
     ) = None
 
 
 class Tokens(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Lifetimes in seconds; refresh must outlive 300 s or clients sign out at once."""
+    """Token lifetimes in seconds. Clients sign out if a refresh token lasts 300 s or less."""
 
     access_token_lifespan: Annotated[
-        int, Meta(ge=60, le=86_400, description="Access tokens, long enough for a page reload.")
+        int, Meta(ge=60, le=86_400, description="Lifetime of access tokens in seconds.")
     ] = 3_600
     session_idle_timeout: Annotated[
-        int, Meta(ge=600, le=2_592_000, description="Refresh tokens, renewed at each use.")
+        int,
+        Meta(
+            ge=600,
+            le=2_592_000,
+            description="Seconds without a token refresh until a session expires.",
+        ),
     ] = 28_800
     session_max_lifespan: Annotated[
-        int, Meta(ge=600, le=31_536_000, description="A session at most.")
+        int, Meta(ge=600, le=31_536_000, description="Maximum lifetime of a session in seconds.")
     ] = 864_000
 
 
 class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Where Keycloak and the services that need mail send theirs through."""
+    """SMTP server used by Keycloak and by the services that send email."""
 
-    host: Annotated[Host, Meta(description="SMTP server.")]
+    host: Annotated[Host, Meta(description="Host name of the SMTP server.")]
     port: Annotated[PortNumber, Meta(description="SMTP port.")] = 25
     encryption: Annotated[
         Literal["None", "StartTLS", "TLS"],
         Meta(
-            description="How it is spoken to: encrypted after a greeting, as usual at port 587 "
-            "(StartTLS); from the first byte, as at port 465 (TLS); not at all (None). Its "
-            "certificate must be of its name, and of a publicly known authority."
+            description="SMTP encryption: StartTLS (usually port 587), implicit TLS (usually "
+            "port 465) or None. The server certificate must match the host and be issued by a "
+            "public CA."
         ),
     ] = "None"
     secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with username and password; without it nobody logs in."),
+            Meta(description="Secret with the SMTP username and password, if required."),
         ]
         | None
     ) = None
-    sender: Annotated[EmailAddress, Meta(description="From address.")]
-    sender_name: Annotated[Line, Meta(description="From name.")] = "EvenToNight"
+    sender: Annotated[EmailAddress, Meta(description="Sender email address.")]
+    sender_name: Annotated[Line, Meta(description="Sender display name.")] = "EvenToNight"
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
-    """The realm's own settings; people in it are never touched."""
+    """Keycloak realm settings. The operator does not modify the realm's end users."""
 
-    name: Annotated[Name, Meta(description="Realm; immutable.")] = "eventonight"
+    name: Annotated[Name, Meta(description="Name of the realm. Immutable.")] = "eventonight"
     registration_allowed: Annotated[
         bool,
         Meta(
-            description="Whether Keycloak's own page registers people. Those get no profile, "
-            "and cannot sign in to the product, which registers by itself."
+            description="Enable Keycloak's own registration page. Users who register there get "
+            "no profile and cannot sign in to the application, which has its own registration."
         ),
     ] = False
     reset_password_allowed: Annotated[
         bool,
         Meta(
-            description="Whether Keycloak's own page mails resets of passwords, as often as it is "
-            "asked; users does in any case, a few an hour."
+            description="Enable Keycloak's own password reset page, which has no rate limit. The "
+            "users service always offers a rate-limited password reset."
         ),
     ] = False
     verify_email: Annotated[
-        bool, Meta(description="Whether sign-in waits for a verified address.")
+        bool, Meta(description="Require a verified email address to sign in.")
     ] = False
     otp_required: Annotated[
-        bool, Meta(description="Whether new people must set up one-time passwords.")
+        bool, Meta(description="Require new users to set up one-time passwords.")
     ] = False
     brute_force_protected: Annotated[
         bool,
         Meta(
-            description="Whether Keycloak itself locks an account for a while after repeated wrong "
-            "passwords, for its owner too; users slows down whoever guesses in any case."
+            description="Let Keycloak temporarily lock an account after repeated failed logins, "
+            "which also locks out its owner. The users service always throttles failed logins."
         ),
     ] = False
     password_policy: Annotated[
@@ -136,14 +141,13 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
             "8 characters and adds a list of common passwords."
         ),
     ] = PASSWORD_POLICY
-    tokens: Annotated[Tokens, Meta(description="Lifetimes.")] = Tokens()
-    mail: Annotated[Mail, Meta(description="Outgoing mail.")] | None = None
+    tokens: Annotated[Tokens, Meta(description="Token and session lifetimes.")] = Tokens()
+    mail: Annotated[Mail, Meta(description="SMTP server for outgoing email.")] | None = None
     application_url: (
         Annotated[
             Url,
             Meta(
-                description="Where people use the product: Keycloak's pages that a mail led to end "
-                "with a link there; none where it is missing."
+                description="Public URL of the web app. If set, Keycloak's pages link back to it."
             ),
         ]
         | None
@@ -152,44 +156,46 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
         Annotated[
             Name,
             Meta(
-                description="Look of Keycloak's pages: a theme that its servers have; where it is "
-                "missing, whatever the realm has."
+                description="Theme of the login pages, which must be installed in Keycloak. If "
+                "unset, the realm's current theme is not changed."
             ),
         ]
         | None
     ) = None
     account_theme: (
-        Annotated[Name, Meta(description="As loginTheme, for the pages of one's own account.")]
+        Annotated[
+            Name, Meta(description="Theme of the account console. If unset, it is not changed.")
+        ]
         | None
     ) = None
 
 
 class Client(Camel, frozen=True, kw_only=True, rename="camel"):
-    """A confidential client with a service account."""
+    """A confidential Keycloak client with a service account."""
 
-    client_id: Annotated[Name, Meta(description="Client id.")]
+    client_id: Annotated[Name, Meta(description="OAuth client ID.")]
     secret_ref: Annotated[
-        SecretRef, Meta(description="Secret with clientId and clientSecret; made if missing.")
+        SecretRef, Meta(description="Secret with clientId and clientSecret. Generated if missing.")
     ]
     direct_access_grants: Annotated[
-        bool, Meta(description="Whether it may exchange passwords for tokens.")
+        bool, Meta(description="Allow the client to use the OAuth password grant.")
     ] = False
     service_account_roles: Annotated[
-        list[Name], Meta(max_length=16, description="Realm roles of its service account.")
+        list[Name], Meta(max_length=16, description="Realm roles of the client's service account.")
     ] = field(default_factory=list)
     realm_management_roles: Annotated[
         list[RealmManagementRole],
-        Meta(max_length=16, description="Administration it may do in the realm."),
+        Meta(max_length=16, description="realm-management roles of the client's service account."),
     ] = field(default_factory=list)
     redirect_uris: Annotated[
-        list[RedirectUri], Meta(max_length=16, description="Where browsers may return to.")
+        list[RedirectUri], Meta(max_length=16, description="Allowed OAuth redirect URIs.")
     ] = field(name="redirectURIs", default_factory=list)
     backchannel_logout_url: (
         Annotated[
             Url,
             Meta(
-                description="Where Keycloak tells of each session of this client that ends, as "
-                "OpenID Connect Back-Channel Logout has it; nowhere where it is missing."
+                description="OpenID Connect Back-Channel Logout URL that Keycloak calls when a "
+                "session of this client ends."
             ),
         ]
         | None
@@ -199,14 +205,12 @@ class Client(Camel, frozen=True, kw_only=True, rename="camel"):
 class Identity(Camel, frozen=True, kw_only=True, rename="camel"):
     """Keycloak's realm, roles and clients."""
 
-    keycloak: Annotated[KeycloakConnection, Meta(description="The Keycloak server.")]
+    keycloak: Annotated[KeycloakConnection, Meta(description="Connection to Keycloak.")]
     deletion_policy: (
-        Annotated[
-            DeletionPolicy, Meta(description="Instead of the resource's own deletionPolicy, here.")
-        ]
+        Annotated[DeletionPolicy, Meta(description="Overrides spec.deletionPolicy for Keycloak.")]
         | None
     ) = None
-    realm: Annotated[Realm, Meta(description="The realm.")] = Realm()
+    realm: Annotated[Realm, Meta(description="Settings of the Keycloak realm.")] = Realm()
     audience: Annotated[Name, Meta(description="Audience of every access token.")] = "eventonight"
-    roles: Annotated[list[Name], Meta(max_length=32, description="Realm roles.")]
-    clients: Annotated[list[Client], Meta(max_length=32, description="Clients.")]
+    roles: Annotated[list[Name], Meta(max_length=32, description="Realm roles to create.")]
+    clients: Annotated[list[Client], Meta(max_length=32, description="Keycloak clients to create.")]

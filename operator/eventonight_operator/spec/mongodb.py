@@ -1,4 +1,4 @@
-"""The databases: replica sets, their members and accounts."""
+"""Types of ``spec.mongodb``: replica sets, databases and users."""
 
 from typing import Annotated
 
@@ -16,7 +16,7 @@ from eventonight_operator.spec.value_types import (
     StatefulSetName,
 )
 
-# MongoDB allows no more that vote.
+# MongoDB allows at most seven voting members.
 MAX_MEMBERS = 7
 SEEDS = 3
 
@@ -24,10 +24,10 @@ SEEDS = 3
 class Database(Camel, frozen=True, kw_only=True, rename="camel"):
     """A service's database and its only user."""
 
-    name: Annotated[DatabaseName, Meta(description="Database.")]
-    user: Annotated[Name, Meta(description="User, defined in that database.")]
+    name: Annotated[DatabaseName, Meta(description="Name of the database.")]
+    user: Annotated[Name, Meta(description="User with readWrite access to the database.")]
     secret_ref: Annotated[
-        SecretRef, Meta(description="Secret with username and password; made if missing.")
+        SecretRef, Meta(description="Secret with username and password. Generated if missing.")
     ]
 
 
@@ -36,28 +36,37 @@ class StatefulSetRef(Camel, frozen=True, kw_only=True, rename="camel"):
 
     name: Annotated[StatefulSetName, Meta(description="Name of the StatefulSet.")]
     service_name: (
-        Annotated[ServiceName, Meta(description="Its headless Service, if not of the same name.")]
+        Annotated[
+            ServiceName, Meta(description="Headless Service. Defaults to the StatefulSet's name.")
+        ]
         | None
     ) = None
-    port: Annotated[PortNumber, Meta(description="Port of every member.")] = 27_017
+    port: Annotated[PortNumber, Meta(description="Port that every MongoDB member listens on.")] = (
+        27_017
+    )
 
 
 class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
     """A MongoDB replica set with authentication."""
 
     name: Annotated[Name, Meta(description="Replica set name.")] = "rs0"
-    members: Annotated[int, Meta(ge=1, le=MAX_MEMBERS, description="1, 3, 5 or 7 members.")] = 3
+    members: Annotated[
+        int, Meta(ge=1, le=MAX_MEMBERS, description="Number of replica set members: 1, 3, 5 or 7.")
+    ] = 3
     hosts: Annotated[
         list[Endpoint],
         Meta(
             max_length=MAX_MEMBERS,
-            description="host:port of each member, if not the StatefulSet's pods.",
+            description="host:port of each member. Defaults to the StatefulSet's pods.",
         ),
     ] = field(default_factory=list)
     stateful_set: (
         Annotated[
             StatefulSetRef,
-            Meta(description="Scaled one member at a time; without it, hosts run elsewhere."),
+            Meta(
+                description="StatefulSet that runs the members, scaled one member at a time. "
+                "Omit it for externally managed hosts."
+            ),
         ]
         | None
     ) = None
@@ -67,41 +76,49 @@ class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
     keyfile_secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with key, the members' own; lets a new set be made remotely."),
+            Meta(
+                description="Secret whose entry named key holds the MongoDB keyfile. The "
+                "operator uses it to initiate a new replica set remotely."
+            ),
         ]
         | None
     ) = None
-    tls: Annotated[bool, Meta(description="Whether members are reached by TLS only.")] = False
+    tls: Annotated[bool, Meta(description="Connect to MongoDB over TLS.")] = False
     ca_secret_ref: (
         Annotated[
             SecretRef,
-            Meta(description="Secret with ca.crt: the authorities that vouch for them."),
+            Meta(description="Secret with the CA bundle (ca.crt) that verifies MongoDB."),
         ]
         | None
     ) = None
-    databases: Annotated[list[Database], Meta(max_length=32, description="One per service.")]
+    databases: Annotated[
+        list[Database], Meta(max_length=32, description="Databases to create, one per service.")
+    ]
 
     def addresses(self, namespace: str, pods: int = 0) -> list[str]:
-        """Return host:port of each desired member and further pods, in the order of joining."""
+        """Return host:port of each member in joining order, extended to ``pods`` if larger."""
         if self.hosts or self.stateful_set is None:
             return list(self.hosts)
-        under = self.stateful_set
-        domain = f"{under.service_name or under.name}.{namespace}.svc"
+        stateful_set = self.stateful_set
+        domain = f"{stateful_set.service_name or stateful_set.name}.{namespace}.svc"
         numbers = range(max(self.members, pods))
-        return [f"{under.name}-{n}.{domain}:{under.port}" for n in numbers]
+        return [f"{stateful_set.name}-{n}.{domain}:{stateful_set.port}" for n in numbers]
 
     def seeds(self, namespace: str) -> list[str]:
-        """Return where clients begin to look; the same however many members there are."""
+        """Return the seed hosts for connection strings.
+
+        Scaling a StatefulSet does not change them.
+        """
         return self.addresses(namespace, SEEDS)[: len(self.hosts) or SEEDS]
 
 
 class MongoDB(Camel, frozen=True, kw_only=True, rename="camel"):
-    """The databases."""
+    """The installation's MongoDB replica sets."""
 
     deletion_policy: (
-        Annotated[
-            DeletionPolicy, Meta(description="Instead of the resource's own deletionPolicy, here.")
-        ]
+        Annotated[DeletionPolicy, Meta(description="Overrides spec.deletionPolicy for MongoDB.")]
         | None
     ) = None
-    replica_sets: Annotated[list[ReplicaSet], Meta(max_length=8, description="Replica sets.")]
+    replica_sets: Annotated[
+        list[ReplicaSet], Meta(max_length=8, description="MongoDB replica sets to manage.")
+    ]

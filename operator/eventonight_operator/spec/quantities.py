@@ -1,4 +1,4 @@
-"""Amounts of processor and memory as Kubernetes writes them."""
+"""Parses Kubernetes CPU and memory quantities."""
 
 from decimal import Decimal
 
@@ -16,7 +16,7 @@ _FACTORS = {
 
 
 def amount(text: str) -> Decimal | None:
-    """Return an amount as a plain number, ``None`` for what is none."""
+    """Parse a quantity such as ``100m`` or ``256Mi``. Return ``None`` if it is invalid."""
     for unit in sorted(_FACTORS, key=len, reverse=True):
         number = text.removesuffix(unit)
         if number != text and _is_number(number):

@@ -1,4 +1,4 @@
-"""Names that belong to the outside systems themselves: never declared, never deleted."""
+"""Names reserved by Keycloak, MongoDB and RabbitMQ, which cannot be declared or deleted."""
 
 ROLES = ("offline_access", "uma_authorization")
 DEFAULT_ROLES = "default-roles-"
@@ -13,22 +13,22 @@ CLIENTS = (
 DATABASES = ("admin", "config", "local")
 REALM = "master"
 BROKER_PREFIX = "amq."
-# The ending of the Secrets with what Keycloak accepts now.
+# Name suffix of the Secrets that hold the client secret Keycloak currently accepts.
 ACCEPTED = "-accepted"
 
 
-def is_keycloaks(kind: str, name: str) -> bool:
-    """Tell whether a role or client of this name is Keycloak's own."""
+def is_keycloak_built_in(kind: str, name: str) -> bool:
+    """Return whether the name is that of a built-in Keycloak role or client."""
     if kind == "role":
         return name in ROLES or name.startswith(DEFAULT_ROLES)
     return name in CLIENTS
 
 
-def is_brokers(name: str) -> bool:
-    """Tell whether a queue or exchange of this name is the broker's own."""
+def is_broker_reserved(name: str) -> bool:
+    """Return whether a queue or exchange name is reserved by RabbitMQ."""
     return name.startswith(BROKER_PREFIX)
 
 
-def is_database(name: str) -> bool:
-    """Tell whether a database of this name is the server's own; it tells no case apart."""
+def is_system_database(name: str) -> bool:
+    """Return whether the name is that of a MongoDB system database, ignoring case."""
     return name.lower() in DATABASES

@@ -1,4 +1,4 @@
-"""Rules of names and Secrets that belong to others: what must be neither declared nor written."""
+"""Validation rules that protect reserved names and user-provided Secrets."""
 
 from collections.abc import Callable, Iterable
 
@@ -6,14 +6,14 @@ from eventonight_operator.spec import reserved
 from eventonight_operator.spec.reserved import ACCEPTED
 from eventonight_operator.spec.rule import Node, Rule
 
-# Secrets that are given to the operator, of a spec; the sets' own are looked for in place.
-GIVEN = (
+# CEL paths of the required user-provided Secrets. Replica set Secrets are checked separately.
+PROVIDED_SECRETS = (
     "self.messaging.connection.adminSecretRef.name",
     "self.identity.keycloak.adminSecretRef.name",
     "self.objectStore.secretRef.name",
 )
-# Those that need not be named.
-OPTIONAL = (
+# CEL paths of the optional user-provided Secrets.
+OPTIONAL_SECRETS = (
     "self.messaging.connection.caSecretRef",
     "self.identity.keycloak.caSecretRef",
     "self.identity.realm.mail.secretRef",
@@ -23,24 +23,26 @@ OPTIONAL = (
     "self.payments.secretRef",
     "self.wallet.secretRef",
 )
-ABSENT = ("self.identity.realm.mail", "self.cache", "self.payments", "self.wallet")
+OPTIONAL_SECTIONS = ("self.identity.realm.mail", "self.cache", "self.payments", "self.wallet")
 Accounts = Callable[[Node], Iterable[Node]]
 SET_REFERENCES = ("adminSecretRef", "keyfileSecretRef", "caSecretRef")
 
 
-def _free(path: str, name: str, taken: str, message: str, check: Callable[[Node], bool]) -> Rule:
-    """Return a rule of every ``x`` of the list at the path's end, that names those that break it.
+def _not_reserved(
+    path: str, name: str, taken: str, message: str, check: Callable[[Node], bool]
+) -> Rule:
+    """Build a rule that rejects list items with reserved names.
 
     Args:
-        path: of the list.
-        name: CEL of the name of ``x``.
-        taken: CEL: ``x`` has the name of something that belongs to others.
-        message: what the user is told.
-        check: tells in Python whether an item may be called so.
+        path: Path of the list in the resource.
+        name: CEL expression for the name of item ``x``.
+        taken: CEL expression that is true if the name of ``x`` is reserved.
+        message: Validation error message.
+        check: Python predicate that returns True if an item's name is allowed.
     """
-    place, _, items = path.rpartition(".")
+    parent, _, items = path.rpartition(".")
     return Rule(
-        path=place,
+        path=parent,
         cel=f"!self.{items}.exists(x, {taken})",
         items=f"self.{items}.filter(x, {taken}).map(x, {name})",
         message=message,
@@ -48,86 +50,88 @@ def _free(path: str, name: str, taken: str, message: str, check: Callable[[Node]
     )
 
 
-def _brokers(path: str, name: str, kind: str, named: Callable[[Node], str]) -> Rule:
-    return _free(
+def _not_reserved_by_broker(path: str, name: str, kind: str, named: Callable[[Node], str]) -> Rule:
+    return _not_reserved(
         path,
         name,
         f"{name}.startsWith('{reserved.BROKER_PREFIX}')",
-        f"{kind} names beginning with {reserved.BROKER_PREFIX} belong to the broker itself",
-        lambda item: not reserved.is_brokers(named(item)),
+        f"{kind} names starting with {reserved.BROKER_PREFIX} are reserved by RabbitMQ",
+        lambda item: not reserved.is_broker_reserved(named(item)),
     )
 
 
 def _own_secret(kind: str, accounts: str, declared: Accounts) -> Rule:
-    """Return the rule that no account's Secret is one that is given to the operator."""
-    of_sets = " || ".join(_is_named(f"r.{one}") for one in SET_REFERENCES)
+    """Build the rule that a service account must not reuse an admin, CA or integration Secret."""
+    of_sets = " || ".join(_is_named(f"r.{field}") for field in SET_REFERENCES)
     taken = " || ".join(
         [
-            f"x.secretRef.name in [{', '.join(GIVEN)}]",
-            *map(_is_named, OPTIONAL),
+            f"x.secretRef.name in [{', '.join(PROVIDED_SECRETS)}]",
+            *map(_is_named, OPTIONAL_SECRETS),
             f"self.mongodb.replicaSets.exists(r, {of_sets})",
         ]
     )
     return Rule(
         path="spec",
         cel=f"!{accounts.format(taken)}",
-        message=f"{kind}: an account must not use a Secret that is given to the operator",
-        check=lambda spec: _given(spec).isdisjoint(_secrets(declared(spec))),
+        message=f"{kind}: an account must not reuse an admin, CA or integration Secret",
+        check=lambda spec: _provided_secrets(spec).isdisjoint(_secrets(declared(spec))),
     )
 
 
 def _not_accepted(accounts: str, declared: Accounts) -> Rule:
-    """Return the rule that no account's Secret is called like one that the operator keeps."""
+    """Build the rule that an account's Secret name must not end in ``-accepted``."""
     taken = f"x.secretRef.name.endsWith('{ACCEPTED}')"
     return Rule(
         path="spec",
         cel=f"!{accounts.format(taken)}",
-        message=f"Secrets ending in {ACCEPTED} are the operator's own",
-        check=lambda spec: not any(one.endswith(ACCEPTED) for one in _secrets(declared(spec))),
+        message=f"Secret names ending in {ACCEPTED} are reserved by the operator",
+        check=lambda spec: not any(name.endswith(ACCEPTED) for name in _secrets(declared(spec))),
     )
 
 
 def _is_named(reference: str) -> str:
-    """Return CEL for whether a reference that may be absent names the Secret of ``x``."""
-    place = reference.rpartition(".")[0]
-    there = f"has({place}) && " if place in ABSENT else ""
-    return f"({there}has({reference}) && {reference}.name == x.secretRef.name)"
+    """Return a CEL test for whether an optional reference names the Secret of account ``x``."""
+    parent = reference.rpartition(".")[0]
+    guard = f"has({parent}) && " if parent in OPTIONAL_SECTIONS else ""
+    return f"({guard}has({reference}) && {reference}.name == x.secretRef.name)"
 
 
-def _given(spec: Node) -> set[str]:
+def _provided_secrets(spec: Node) -> set[str]:
     refs = [
         spec["messaging"]["connection"]["adminSecretRef"],
         spec["identity"]["keycloak"]["adminSecretRef"],
     ]
-    for one in (spec["messaging"]["connection"], spec["identity"]["keycloak"]):
-        refs += [one["caSecretRef"]] if "caSecretRef" in one else []
-    for one in (
+    for section in (spec["messaging"]["connection"], spec["identity"]["keycloak"]):
+        refs += [section["caSecretRef"]] if "caSecretRef" in section else []
+    for section in (
         spec["objectStore"],
         spec["identity"].get("realm", {}).get("mail", {}),
         *(spec.get(key, {}) for key in ("cache", "payments", "wallet")),
     ):
-        refs += [one[key] for key in ("secretRef", "caSecretRef") if key in one]
-    for one in spec["mongodb"]["replicaSets"]:
-        refs += [one[key] for key in SET_REFERENCES if key in one]
-    return {str(one["name"]) for one in refs}
+        refs += [section[key] for key in ("secretRef", "caSecretRef") if key in section]
+    for replica_set in spec["mongodb"]["replicaSets"]:
+        refs += [replica_set[key] for key in SET_REFERENCES if key in replica_set]
+    return {str(ref["name"]) for ref in refs}
 
 
 def _listed(names: Iterable[str]) -> str:
-    return ", ".join(f"'{one}'" for one in names)
+    return ", ".join(f"'{name}'" for name in names)
 
 
-def _apart(one: str, other: str, pair: str, groups: tuple[Accounts, Accounts]) -> Rule:
-    """Return the rule that accounts of two groups share no Secret; `pair` is CEL."""
+def _no_shared_secret(
+    first: str, second: str, shared_cel: str, groups: tuple[Accounts, Accounts]
+) -> Rule:
+    """Build the rule that two groups of accounts must not share a Secret."""
     return Rule(
         path="spec",
-        cel=f"!({pair})",
-        message=f"{one} and {other} share a Secret: a rotation would overwrite it",
+        cel=f"!({shared_cel})",
+        message=f"{first} and {second} share a Secret: a rotation would overwrite it",
         check=lambda spec: _secrets(groups[0](spec)).isdisjoint(_secrets(groups[1](spec))),
     )
 
 
 def _secrets(accounts: Iterable[Node]) -> set[str]:
-    return {str(one["secretRef"]["name"]) for one in accounts}
+    return {str(account["secretRef"]["name"]) for account in accounts}
 
 
 def _users(spec: Node) -> Iterable[Node]:
@@ -139,25 +143,32 @@ def _clients(spec: Node) -> Iterable[Node]:
 
 
 def _databases(spec: Node) -> Iterable[Node]:
-    return [one for each in spec["mongodb"]["replicaSets"] for one in each["databases"]]
+    return [
+        database
+        for replica_set in spec["mongodb"]["replicaSets"]
+        for database in replica_set["databases"]
+    ]
 
 
 _SAME = "x.secretRef.name == y.secretRef.name"
 _IN_DATABASES = f"self.mongodb.replicaSets.exists(s, s.databases.exists(y, {_SAME}))"
 
 RESERVED_RULES: tuple[Rule, ...] = (
-    _apart(
-        *("messaging.users", "identity.clients"),
+    _no_shared_secret(
+        "messaging.users",
+        "identity.clients",
         f"self.messaging.users.exists(x, self.identity.clients.exists(y, {_SAME}))",
         (_users, _clients),
     ),
-    _apart(
-        *("messaging.users", "databases"),
+    _no_shared_secret(
+        "messaging.users",
+        "databases",
         f"self.messaging.users.exists(x, {_IN_DATABASES})",
         (_users, _databases),
     ),
-    _apart(
-        *("identity.clients", "databases"),
+    _no_shared_secret(
+        "identity.clients",
+        "databases",
         f"self.identity.clients.exists(x, {_IN_DATABASES})",
         (_clients, _databases),
     ),
@@ -179,33 +190,37 @@ RESERVED_RULES: tuple[Rule, ...] = (
         "self.mongodb.replicaSets.exists(s, s.databases.exists(x, {}))",
         _databases,
     ),
-    _brokers("spec.messaging.exchanges", "x.name", "exchange", lambda one: str(one["name"])),
-    _brokers("spec.messaging.queues", "x.name", "queue", lambda one: str(one["name"])),
-    _brokers(
+    _not_reserved_by_broker(
+        "spec.messaging.exchanges", "x.name", "exchange", lambda item: str(item["name"])
+    ),
+    _not_reserved_by_broker(
+        "spec.messaging.queues", "x.name", "queue", lambda item: str(item["name"])
+    ),
+    _not_reserved_by_broker(
         "spec.messaging.queues",
         "x.deadLetter.exchange",
         "dead letter exchange",
-        lambda one: str(one.get("deadLetter", {}).get("exchange", "")),
+        lambda item: str(item.get("deadLetter", {}).get("exchange", "")),
     ),
-    _free(
+    _not_reserved(
         "spec.identity.roles",
         "x",
         f"x in [{_listed(reserved.ROLES)}] || x.startsWith('{reserved.DEFAULT_ROLES}')",
-        "roles of Keycloak itself must not be declared",
-        lambda name: not reserved.is_keycloaks("role", str(name)),
+        "built-in Keycloak roles must not be declared",
+        lambda name: not reserved.is_keycloak_built_in("role", str(name)),
     ),
-    _free(
+    _not_reserved(
         "spec.identity.clients",
         "x.clientId",
         f"x.clientId in [{_listed(reserved.CLIENTS)}]",
-        "clients of Keycloak itself must not be declared",
-        lambda one: not reserved.is_keycloaks("client", str(one["clientId"])),
+        "built-in Keycloak clients must not be declared",
+        lambda item: not reserved.is_keycloak_built_in("client", str(item["clientId"])),
     ),
-    _free(
+    _not_reserved(
         "spec.mongodb.replicaSets[].databases",
         "x.name",
         f"x.name.lowerAscii() in [{_listed(reserved.DATABASES)}]",
-        "databases of the server itself must not be declared",
-        lambda one: not reserved.is_database(str(one["name"])),
+        "MongoDB system databases must not be declared",
+        lambda item: not reserved.is_system_database(str(item["name"])),
     ),
 )

@@ -1,4 +1,4 @@
-"""The form of a rule: CEL for the API server and the same in Python for everybody else."""
+"""A validation rule, written in CEL for the API server and in Python for local validation."""
 
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -10,14 +10,14 @@ Check = Callable[[Any], bool]
 
 
 class Rule(msgspec.Struct, frozen=True, kw_only=True):
-    """A rule of one place in the resource.
+    """A validation rule for one path in the resource.
 
     Args:
-        path: where it holds; ``[]`` stands for every item of a list, nothing for the whole.
-        cel: the rule for the API server; one that names ``oldSelf`` holds for updates only.
-        message: what the user is told.
-        items: CEL for the names of what breaks it, a list of strings, told behind the message.
-        check: the same rule in Python; ``None`` for rules about updates.
+        path: Dotted path to validate. ``[]`` selects every list item. Empty selects the root.
+        cel: CEL expression. Expressions that use ``oldSelf`` apply only to updates.
+        message: Validation error message.
+        items: CEL expression that lists the offending names, appended to the message.
+        check: The same rule in Python, or ``None`` for update-only rules.
     """
 
     path: str
@@ -28,8 +28,8 @@ class Rule(msgspec.Struct, frozen=True, kw_only=True):
 
     def validation(self) -> dict[str, str]:
         """Return the rule as an entry of ``x-kubernetes-validations``."""
-        found = {"rule": self.cel, "message": self.message}
+        validation = {"rule": self.cel, "message": self.message}
         if self.items:
-            # format() is the one function that the server takes to cost little for any list.
-            found["messageExpression"] = f"'{self.message}: %s'.format([{self.items}])"
-        return found
+            # Only format() stays within the API server's CEL cost budget for any list size.
+            validation["messageExpression"] = f"'{self.message}: %s'.format([{self.items}])"
+        return validation

@@ -1,4 +1,4 @@
-"""Rules between fields, once: as CEL for the API server and as Python for everybody else."""
+"""Cross-field validation rules of the resource, each defined in both CEL and Python."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -10,7 +10,7 @@ from eventonight_operator.spec.service_rules import SERVICE_RULES
 
 KIND = "EvenToNight"
 MAX_LABEL = 63
-# What partitions, their exchange and the dead letters of a queue are called.
+# Name suffixes generated for dead-letter queues, partition exchanges and partitions.
 RESERVED_ENDING = "[.](dlq|partitions|[0-9]+)$"
 _USER_INFO = "^[a-z]+://[^/]*@"
 
@@ -19,7 +19,7 @@ def _names(items: Iterable[Node], key: str = "name") -> set[str]:
     return {str(item.get(key)) for item in items}
 
 
-def _unchanged(path: str, field: str) -> Rule:
+def _immutable(path: str, field: str) -> Rule:
     return Rule(
         path=path,
         cel=f"self.{field} == oldSelf.{field}",
@@ -51,62 +51,66 @@ def _own_secrets(path: str, accounts: str) -> Rule:
     )
 
 
-def _unlike_in_any_case(path: str, items: str, message: str, key: str = "") -> Rule:
-    """Return the rule that no two items, or their keys, differ in case only."""
+def _unique_ignoring_case(path: str, items: str, message: str, key: str = "") -> Rule:
+    """Build the rule that list items, or their keys, must be unique ignoring case."""
     name = f".{key}.lowerAscii()" if key else ".lowerAscii()"
     return Rule(
         path=path,
         cel=f"self.{items}.all(a, self.{items}.exists_one(b, b{name} == a{name}))",
         message=message,
-        check=lambda node: _are_unlike(
-            (one[key] if key else one).lower() for one in node.get(items, [])
+        check=lambda node: _are_unique(
+            (item[key] if key else item).lower() for item in node.get(items, [])
         ),
     )
 
 
 def _without_user_info(path: str, field: str, reference: str = "") -> Rule:
-    """Return the rule that an address has no user and password in it.
+    """Build the rule that a URL must not contain a username or password.
 
-    Addresses are shown by `kubectl get`, by pods and in logs. The rule is the parent object's, so
-    that the refusal does not quote the address.
+    URLs are visible in `kubectl get`, pod specs and logs. The rule is attached to the parent object
+    so that the validation error does not quote the URL.
     """
-    way_out = f": name their Secret in {reference}" if reference else ""
+    hint = f": put the credentials in the Secret of {reference}" if reference else ""
     return Rule(
         path=path,
         cel=f"!has(self.{field}) || !self.{field}.matches('{_USER_INFO}')",
-        message=f"{field} must not hold a user or password{way_out}",
+        message=f"{field} must not contain a username or password{hint}",
         check=lambda node: not re.search(_USER_INFO, node.get(field, "")),
     )
 
 
-def _some_password_fits() -> Rule:
-    """Return the rule that a policy's least length is not above its most; Keycloak takes that."""
+def _valid_password_lengths() -> Rule:
+    """Build the rule that a password policy's length <= maxLength, which Keycloak omits."""
     patterns = "length[(]([0-9]{1,9})", "maxLength[(]([0-9]{1,9})"
-    least, most = (f"self.passwordPolicy.find('{one}').find('[0-9]+')" for one in patterns)
+    minimum, maximum = (
+        f"self.passwordPolicy.find('{pattern}').find('[0-9]+')" for pattern in patterns
+    )
 
     def check(node: Node) -> bool:
-        low, high = (re.search(one, node.get("passwordPolicy", "")) for one in patterns)
+        low, high = (re.search(pattern, node.get("passwordPolicy", "")) for pattern in patterns)
         return not (low and high and int(low[1]) > int(high[1]))
 
     return Rule(
         path="spec.identity.realm",
-        cel=f"{least} == '' || {most} == '' || int({least}) <= int({most})",
+        cel=f"{minimum} == '' || {maximum} == '' || int({minimum}) <= int({maximum})",
         message="passwordPolicy: length must not be above maxLength",
         check=check,
     )
 
 
-def _authority_needs_tls(path: str, addresses: Mapping[str, str]) -> Rule:
-    """Return the rule that authorities are named where some address begins with a TLS scheme."""
-    given = " || ".join(f"self.{one}.startsWith('{start}')" for one, start in addresses.items())
+def _ca_needs_tls(path: str, addresses: Mapping[str, str]) -> Rule:
+    """Build the rule that ``caSecretRef`` requires at least one URL with a TLS scheme."""
+    uses_tls = " || ".join(
+        f"self.{field}.startsWith('{start}')" for field, start in addresses.items()
+    )
     return Rule(
         path=path,
-        cel=f"!has(self.caSecretRef) || {given}",
-        message="caSecretRef needs TLS: expected an address with "
+        cel=f"!has(self.caSecretRef) || {uses_tls}",
+        message="caSecretRef needs TLS: expected a URL starting with "
         + " or ".join(addresses.values()),
         check=lambda node: (
             "caSecretRef" not in node
-            or any(str(node[one]).startswith(start) for one, start in addresses.items())
+            or any(str(node[field]).startswith(start) for field, start in addresses.items())
         ),
     )
 
@@ -115,7 +119,8 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="",
         cel=f"size(self.metadata.name) <= {MAX_LABEL}",
-        message=f"metadata.name must not be above {MAX_LABEL} characters: it is a label",
+        message=f"metadata.name must not be above {MAX_LABEL} characters because it is used as a "
+        "label value",
         check=lambda node: len(node["metadata"]["name"]) <= MAX_LABEL,
     ),
     Rule(
@@ -141,13 +146,13 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.mongodb.replicaSets[]",
         cel="self.members in [1, 3, 5, 7]",
-        message="members must be 1, 3, 5 or 7 (at most 7 vote)",
+        message="members must be 1, 3, 5 or 7 (MongoDB allows at most 7 voting members)",
         check=lambda node: node.get("members", 3) in {1, 3, 5, 7},
     ),
     Rule(
         path="spec",
         cel="self.unsafe.allowSingleMember || self.mongodb.replicaSets.all(r, r.members > 1)",
-        message="one member survives nothing; set unsafe.allowSingleMember to accept that",
+        message="a single member has no redundancy; set unsafe.allowSingleMember to allow it",
         check=lambda node: (
             bool(node.get("unsafe", {}).get("allowSingleMember"))
             or all(r.get("members", 3) > 1 for r in node["mongodb"]["replicaSets"])
@@ -156,24 +161,24 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.mongodb.replicaSets[]",
         cel="size(self.hosts) == 0 || size(self.hosts) == self.members",
-        message="hosts must be empty or name every member",
+        message="hosts must be empty or list every member",
         check=lambda node: len(node.get("hosts", [])) in {0, node.get("members", 3)},
     ),
-    _unlike_in_any_case(
+    _unique_ignoring_case(
         "spec.mongodb.replicaSets[]",
         "hosts",
-        "hosts names a member twice: case makes no other host",
+        "hosts must be unique, ignoring case",
     ),
     Rule(
         path="spec.mongodb.replicaSets[]",
         cel="size(self.hosts) > 0 || has(self.statefulSet)",
-        message="name the members' hosts or the statefulSet that runs them",
+        message="either hosts or statefulSet is required",
         check=lambda node: bool(node.get("hosts")) or "statefulSet" in node,
     ),
     Rule(
         path="spec.mongodb.replicaSets[]",
         cel="!has(self.statefulSet) || has(self.keyfileSecretRef)",
-        message="a statefulSet needs keyfileSecretRef: its members trust who knows their key",
+        message="a statefulSet needs keyfileSecretRef for authentication between members",
         check=lambda node: "statefulSet" not in node or "keyfileSecretRef" in node,
     ),
     Rule(
@@ -189,7 +194,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.messaging",
         cel="self.queues.all(q, !self.exchanges.exists(e, e.name == q.deadLetter.exchange))",
-        message="a dead letter exchange must not be declared as an exchange of its own",
+        message="a dead letter exchange must not also be listed in exchanges",
         check=lambda node: (
             not any(
                 q.get("deadLetter", {}).get("exchange", "eventonight.dlx")
@@ -221,7 +226,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.messaging.users[].permissions",
         cel="self.configure == '^$'",
-        message="services must not configure the broker; the operator does",
+        message="configure must be ^$ because only the operator may configure the broker",
         check=lambda node: node.get("configure", "^$") == "^$",
     ),
     Rule(
@@ -249,7 +254,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.identity",
         cel="self.realm.name != 'master'",
-        message="the master realm belongs to Keycloak's administrators",
+        message="the master realm is reserved for Keycloak administration",
         check=lambda node: node.get("realm", {}).get("name") != "master",
     ),
     Rule(
@@ -261,7 +266,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.identity.realm.mail",
         cel="!has(self.secretRef) || self.encryption != 'None'",
-        message="secretRef needs encryption: others could read the password on its way",
+        message="secretRef needs encryption, or the password would be sent in plain text",
         check=lambda node: "secretRef" not in node or node.get("encryption", "None") != "None",
     ),
     Rule(
@@ -286,13 +291,11 @@ RULES: tuple[Rule, ...] = (
         message="requestsPerSecond must not be above burst",
         check=lambda node: node.get("requestsPerSecond", 100) <= node.get("burst", 200),
     ),
-    _authority_needs_tls(
-        "spec.messaging.connection", {"url": "amqps://", "managementURL": "https://"}
-    ),
-    _authority_needs_tls("spec.identity.keycloak", {"url": "https://"}),
-    _authority_needs_tls("spec.objectStore", {"endpoint": "https://"}),
-    _authority_needs_tls("spec.cache", {"url": "rediss://"}),
-    _some_password_fits(),
+    _ca_needs_tls("spec.messaging.connection", {"url": "amqps://", "managementURL": "https://"}),
+    _ca_needs_tls("spec.identity.keycloak", {"url": "https://"}),
+    _ca_needs_tls("spec.objectStore", {"endpoint": "https://"}),
+    _ca_needs_tls("spec.cache", {"url": "rediss://"}),
+    _valid_password_lengths(),
     _without_user_info("spec.messaging.connection", "url", "adminSecretRef"),
     _without_user_info("spec.messaging.connection", "managementURL", "adminSecretRef"),
     _without_user_info("spec.identity.keycloak", "url", "adminSecretRef"),
@@ -301,7 +304,7 @@ RULES: tuple[Rule, ...] = (
         path="spec.identity",
         cel="!self.clients.exists(x, has(x.backchannelLogoutURL) && "
         f"x.backchannelLogoutURL.matches('{_USER_INFO}'))",
-        message="backchannelLogoutURL must not hold a user or password",
+        message="backchannelLogoutURL must not contain a username or password",
         check=lambda node: (
             not any(
                 re.search(_USER_INFO, x.get("backchannelLogoutURL", "")) for x in node["clients"]
@@ -320,7 +323,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.payments",
         cel="(self.provider == 'simulated') == has(self.url)",
-        message="url is that of the simulation: expected with provider simulated, and only then",
+        message="url is required for provider simulated and not allowed for other providers",
         check=lambda node: (node.get("provider") == "simulated") == ("url" in node),
     ),
     Rule(
@@ -332,8 +335,8 @@ RULES: tuple[Rule, ...] = (
     _own_secrets("spec.messaging", "users"),
     _own_secrets("spec.identity", "clients"),
     _own_secrets("spec.mongodb.replicaSets[]", "databases"),
-    _unchanged("spec.messaging", "vhost"),
-    _unchanged("spec.objectStore", "bucket"),
+    _immutable("spec.messaging", "vhost"),
+    _immutable("spec.objectStore", "bucket"),
     Rule(
         path="spec.identity",
         cel="self.realm.name == oldSelf.realm.name",
@@ -354,7 +357,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         path="spec.messaging.users[].permissions",
         cel="[self.write, self.read].all(p, ''.matches(p) in [true, false])",
-        message="expected regular expressions",
+        message="write and read must be valid regular expressions",
         check=lambda node: all(_is_pattern(node.get(key, "^$")) for key in ("write", "read")),
     ),
     Rule(
@@ -363,16 +366,16 @@ RULES: tuple[Rule, ...] = (
         message="bucket must not look like an IP address",
         check=lambda node: not re.search(r"^[0-9]+([.][0-9]+){3}$", node.get("bucket", "")),
     ),
-    _unlike_in_any_case(
+    _unique_ignoring_case(
         "spec.mongodb.replicaSets[]",
         "databases",
-        "databases must not differ in the case of their names only",
+        "database names must be unique, ignoring case",
         key="name",
     ),
-    _unlike_in_any_case(
+    _unique_ignoring_case(
         "spec.identity",
         "clients",
-        "clients must not differ in the case of their ids only",
+        "client IDs must be unique, ignoring case",
         key="clientId",
     ),
     Rule(
@@ -380,8 +383,10 @@ RULES: tuple[Rule, ...] = (
         cel="self.replicaSets.all(r, !has(r.statefulSet) || self.replicaSets.exists_one(o, "
         "has(o.statefulSet) && o.statefulSet.name == r.statefulSet.name))",
         message="two replica sets share a statefulSet",
-        check=lambda node: _are_unlike(
-            one["statefulSet"]["name"] for one in node["replicaSets"] if "statefulSet" in one
+        check=lambda node: _are_unique(
+            replica_set["statefulSet"]["name"]
+            for replica_set in node["replicaSets"]
+            if "statefulSet" in replica_set
         ),
     ),
     *RESERVED_RULES,
@@ -390,7 +395,7 @@ RULES: tuple[Rule, ...] = (
 
 
 def _is_pattern(text: str) -> bool:
-    """Tell whether this is a regular expression, whichever escapes its reader knows."""
+    """Return whether the text is a valid regular expression, ignoring engine-specific escapes."""
     try:
         re.compile(re.sub(r"\\.", "x", text))
     except re.error:
@@ -398,28 +403,30 @@ def _is_pattern(text: str) -> bool:
     return True
 
 
-def _are_unlike(names: Iterable[str]) -> bool:
-    found = list(names)
-    return len(set(found)) == len(found)
+def _are_unique(names: Iterable[str]) -> bool:
+    values = list(names)
+    return len(set(values)) == len(values)
 
 
 def violations(document: Node) -> list[str]:
-    """Return a line per broken rule, with the place it is broken at."""
+    """Validate a resource and return one ``path: message`` line per violated rule."""
     return [
-        f"{place or KIND}: {rule.message}"
+        f"{location or KIND}: {rule.message}"
         for rule in RULES
         if rule.check is not None
-        for place, node in _places(document, rule.path)
+        for location, node in _nodes_at(document, rule.path)
         if not rule.check(node)
     ]
 
 
-def _places(document: Node, path: str) -> list[tuple[str, Any]]:
-    places: list[tuple[str, Any]] = [("", document)]
+def _nodes_at(document: Node, path: str) -> list[tuple[str, Any]]:
+    nodes: list[tuple[str, Any]] = [("", document)]
     for step in filter(None, path.split(".")):
         name = step.removesuffix("[]")
-        found = [(f"{at}.{name}".lstrip("."), node[name]) for at, node in places if name in node]
+        children = [(f"{at}.{name}".lstrip("."), node[name]) for at, node in nodes if name in node]
         if step.endswith("[]"):
-            found = [(f"{at}[{i}]", item) for at, items in found for i, item in enumerate(items)]
-        places = found
-    return places
+            children = [
+                (f"{at}[{i}]", item) for at, items in children for i, item in enumerate(items)
+            ]
+        nodes = children
+    return nodes

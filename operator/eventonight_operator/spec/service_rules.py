@@ -1,4 +1,4 @@
-"""Rules of the services: what Kubernetes would refuse, or would take and never make true."""
+"""Validation rules that reject service settings which Kubernetes would reject or never satisfy."""
 
 from collections.abc import Callable
 from decimal import Decimal
@@ -6,35 +6,35 @@ from decimal import Decimal
 from eventonight_operator.spec.quantities import amount
 from eventonight_operator.spec.rule import Node, Rule
 
-# What the schema completes resources with; see spec.services.Resources.
+# These defaults must match spec.services.Resources.
 REQUESTS = {"cpu": "50m", "memory": "160Mi"}
 LIMITS = {"memory": "384Mi"}
-# The interpreter alone needs more: less is an amount without its unit.
+# Python alone needs more memory than this, so a lower limit is probably missing its unit.
 MIN_MEMORY = "32Mi"
 TAKEN_NAMES = (
-    # <NAME>_URL of these is told to every service already.
+    # These names would collide with existing <NAME>_URL environment variables.
     *("amqp", "keycloak", "mongo", "redis"),
-    # The gateway's own hosts.
+    # The gateway already uses these subdomains.
     *("auth", "mail", "payments"),
-    # Parts of the charts: their Services and network policies would select its pods.
+    # The chart's Services and network policies would select pods with these component names.
     *("alertmanager", "cloudflared", "eventonight-operator", "gateway", "mongodb", "portal"),
     *("postgres", "prometheus", "rabbitmq", "rabbitmq-nodes", "s3", "seed"),
 )
 
 
-def _of_each(cel: str, message: str, check: Callable[[Node, Node], bool]) -> Rule:
-    """Return a rule of every service ``s`` that names those that break it."""
+def _for_each_service(cel: str, message: str, check: Callable[[Node, Node], bool]) -> Rule:
+    """Build a rule that checks every service ``s`` and lists the offending names in its error."""
     return Rule(
         path="spec",
         cel=f"self.services.all(s, {cel})",
         items=f"self.services.filter(s, !({cel})).map(s, s.name)",
         message=message,
-        check=lambda spec: all(check(spec, one) for one in spec["services"]),
+        check=lambda spec: all(check(spec, service) for service in spec["services"]),
     )
 
 
-def _fit(at: str) -> str:
-    """Return CEL: requests are not above limits."""
+def _within_limits_cel(at: str) -> str:
+    """Return a CEL test that resource requests do not exceed limits."""
     return " && ".join(
         f"(!has({at}.requests.{kind}) || !has({at}.limits.{kind}) || "
         f"quantity({at}.requests.{kind}).compareTo(quantity({at}.limits.{kind})) <= 0)"
@@ -42,32 +42,32 @@ def _fit(at: str) -> str:
     )
 
 
-def _suffice(at: str) -> str:
-    """Return CEL: a process can start under the limit."""
+def _enough_memory_cel(at: str) -> str:
+    """Return a CEL test that the memory limit is at least `MIN_MEMORY`."""
     limit = f"{at}.limits.memory"
     return f"(!has({limit}) || quantity({limit}).compareTo(quantity('{MIN_MEMORY}')) >= 0)"
 
 
-def _amount(resources: Node, part: str, kind: str) -> Decimal | None:
-    given = resources.get(part, REQUESTS if part == "requests" else LIMITS)
-    return amount(given[kind]) if kind in given else None
+def _amount(resources: Node, section: str, kind: str) -> Decimal | None:
+    quantities = resources.get(section, REQUESTS if section == "requests" else LIMITS)
+    return amount(quantities[kind]) if kind in quantities else None
 
 
-def fits(resources: Node) -> bool:
-    """Tell whether requests are not above limits."""
+def is_within_limits(resources: Node) -> bool:
+    """Return whether the CPU and memory requests are within their limits."""
     for kind in ("cpu", "memory"):
-        least = _amount(resources, "requests", kind)
-        most = _amount(resources, "limits", kind)
-        if least is not None and most is not None and least > most:
+        minimum = _amount(resources, "requests", kind)
+        maximum = _amount(resources, "limits", kind)
+        if minimum is not None and maximum is not None and minimum > maximum:
             return False
     return True
 
 
-def suffices(resources: Node) -> bool:
-    """Tell whether a process can start under the limit."""
-    least = amount(MIN_MEMORY)
-    most = _amount(resources, "limits", "memory")
-    return least is None or most is None or most >= least
+def has_enough_memory(resources: Node) -> bool:
+    """Return whether the memory limit is unset or at least `MIN_MEMORY`."""
+    minimum = amount(MIN_MEMORY)
+    maximum = _amount(resources, "limits", "memory")
+    return minimum is None or maximum is None or maximum >= minimum
 
 
 _PODS = (
@@ -85,41 +85,43 @@ def _pods(spec: Node, service: Node) -> int:
 
 def _is_satisfiable(spec: Node, service: Node) -> bool:
     pods = _pods(spec, service)
-    least: int = service.get("podDisruptionBudget", {}).get("minAvailable", 1)
-    return "podDisruptionBudget" not in service or pods == 0 or least <= pods
+    minimum: int = service.get("podDisruptionBudget", {}).get("minAvailable", 1)
+    return "podDisruptionBudget" not in service or pods == 0 or minimum <= pods
 
 
 def _resources(spec: Node, service: Node) -> Node:
-    found: Node = service.get("resources", spec.get("defaults", {}).get("resources", {}))
-    return found
+    resources: Node = service.get("resources", spec.get("defaults", {}).get("resources", {}))
+    return resources
 
 
-def _is_measured(spec: Node, service: Node) -> bool:
-    found = _resources(spec, service)
-    amounts = _amount(found, "requests", "cpu"), _amount(found, "limits", "cpu")
+def _has_cpu_request(spec: Node, service: Node) -> bool:
+    resources = _resources(spec, service)
+    amounts = _amount(resources, "requests", "cpu"), _amount(resources, "limits", "cpu")
     return "autoscaling" not in service or any(amounts)
 
 
 def _is_scaled_by(metric: str) -> str:
-    """Return CEL: pods of the service ``s`` are added for a metric."""
+    """Return a CEL test for whether service ``s`` autoscales on the metric."""
     return f"has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == '{metric}')"
 
 
-def _scaling_needs(metric: str, cel: str, what: str, check: Callable[[Node, Node], bool]) -> Rule:
-    """Return the rule that only services are scaled by a metric that have it."""
+def _scaling_needs(
+    metric: str, cel: str, requirement: str, check: Callable[[Node, Node], bool]
+) -> Rule:
+    """Build the rule that a service may autoscale on a metric only if it provides that metric."""
 
     def holds(spec: Node, service: Node) -> bool:
         metrics = service.get("autoscaling", {}).get("metrics", [])
-        return all(one["name"] != metric for one in metrics) or check(spec, service)
+        return all(candidate["name"] != metric for candidate in metrics) or check(spec, service)
 
-    message = f"autoscaling.metrics: {metric}: expected {what}"
-    return _of_each(f"!({_is_scaled_by(metric)}) || {cel}", message, holds)
+    message = f"autoscaling.metrics: {metric}: expected {requirement}"
+    return _for_each_service(f"!({_is_scaled_by(metric)}) || {cel}", message, holds)
 
 
 def _has_partitions(spec: Node, service: Node) -> bool:
     return any(
-        one["owner"] == service["name"] and one.get("partitions", 1) > 1
-        for one in spec["messaging"]["queues"]
+        queue["owner"] == service["name"] and queue.get("partitions", 1) > 1
+        for queue in spec["messaging"]["queues"]
     )
 
 
@@ -128,60 +130,74 @@ SCALING_RULES = (
     _scaling_needs(
         "queueDepth",
         "self.messaging.queues.exists(q, q.owner == s.name && q.partitions > 1)",
-        "a queue with partitions, as one pod reads each",
+        "a queue with partitions, because each partition has only one active consumer",
         _has_partitions,
     ),
     _scaling_needs(
         "sockets",
         "'sockets' in s.needs",
-        "sockets among needs",
+        "sockets in needs",
         lambda _, service: "sockets" in service.get("needs", []),
     ),
     _scaling_needs(
         "holdsPerSecond",
         "'payments' in s.needs",
-        "payments among needs",
+        "payments in needs",
         lambda _, service: "payments" in service.get("needs", []),
     ),
 )
 
-_MEASURED = "(has({0}.requests.cpu) || has({0}.limits.cpu))"
-_OWN = _MEASURED.format("s.resources")
-_DEFAULT = _MEASURED.format("self.defaults.resources")
-_FITS = "requests must not be above limits"
-_SUFFICES = f"limits.memory below {MIN_MEMORY}, no service starts with that"
+_HAS_CPU = "(has({0}.requests.cpu) || has({0}.limits.cpu))"
+_OWN = _HAS_CPU.format("s.resources")
+_DEFAULT = _HAS_CPU.format("self.defaults.resources")
+_LIMITS_MESSAGE = "requests must not be above limits"
+_MEMORY_MESSAGE = f"limits.memory must be at least {MIN_MEMORY}"
 
 SERVICE_RULES: tuple[Rule, ...] = (
-    Rule(path="spec.defaults.resources", cel=_fit("self"), message=_FITS, check=fits),
-    Rule(path="spec.defaults.resources", cel=_suffice("self"), message=_SUFFICES, check=suffices),
-    _of_each(
-        f"!has(s.resources) || ({_fit('s.resources')})",
-        f"{_FITS} (by default requests are 50m and 160Mi, the limit 384Mi)",
-        lambda _, service: fits(service["resources"]) if "resources" in service else True,
+    Rule(
+        path="spec.defaults.resources",
+        cel=_within_limits_cel("self"),
+        message=_LIMITS_MESSAGE,
+        check=is_within_limits,
     ),
-    _of_each(
-        f"!has(s.resources) || {_suffice('s.resources')}",
-        f"resources: {_SUFFICES}",
-        lambda _, service: suffices(service["resources"]) if "resources" in service else True,
+    Rule(
+        path="spec.defaults.resources",
+        cel=_enough_memory_cel("self"),
+        message=_MEMORY_MESSAGE,
+        check=has_enough_memory,
     ),
-    _of_each(
+    _for_each_service(
+        f"!has(s.resources) || ({_within_limits_cel('s.resources')})",
+        f"{_LIMITS_MESSAGE} (by default requests are 50m and 160Mi, the limit 384Mi)",
+        lambda _, service: (
+            is_within_limits(service["resources"]) if "resources" in service else True
+        ),
+    ),
+    _for_each_service(
+        f"!has(s.resources) || {_enough_memory_cel('s.resources')}",
+        f"resources: {_MEMORY_MESSAGE}",
+        lambda _, service: (
+            has_enough_memory(service["resources"]) if "resources" in service else True
+        ),
+    ),
+    _for_each_service(
         f"!has({_BUDGET}) || {_PODS} == 0 || {_BUDGET}.minAvailable <= {_PODS}",
-        "podDisruptionBudget.minAvailable is above the number of pods",
+        "podDisruptionBudget.minAvailable must not exceed the number of pods",
         _is_satisfiable,
     ),
-    _of_each(
+    _for_each_service(
         f"!has(s.autoscaling) || (has(s.resources) ? {_OWN} : {_DEFAULT})",
-        "autoscaling needs requests.cpu, which the load is measured against",
-        _is_measured,
+        "autoscaling needs requests.cpu to calculate CPU utilization",
+        _has_cpu_request,
     ),
-    _of_each(
+    _for_each_service(
         f"!(s.name in {list(TAKEN_NAMES)})",
         f"services cannot be named {', '.join(TAKEN_NAMES)}",
         lambda _, service: service["name"] not in TAKEN_NAMES,
     ),
-    _of_each(
+    _for_each_service(
         "!s.name.endsWith('-metrics')",
-        "names of services must not end in -metrics, as do the Services that Prometheus asks",
+        "service names must not end in -metrics, which is reserved for metrics Services",
         lambda _, service: not service["name"].endswith("-metrics"),
     ),
     *SCALING_RULES,

@@ -1,4 +1,4 @@
-"""The services: how many, of which image, and how the world reaches them."""
+"""Types for the services' images, replicas, resources, autoscaling and gateway."""
 
 from typing import Annotated, Literal
 
@@ -6,10 +6,10 @@ from msgspec import Meta, field
 
 from eventonight_operator.spec.value_types import (
     Camel,
+    CpuQuantity,
     Image,
     Memory,
     PortNumber,
-    Processor,
     PublicHost,
     Replicas,
     SecretRef,
@@ -18,96 +18,120 @@ from eventonight_operator.spec.value_types import (
 
 
 class Amounts(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Processor and memory."""
+    """CPU and memory quantities."""
 
-    cpu: Annotated[Processor, Meta(description="Processor time, e.g. 100m.")] | None = None
+    cpu: Annotated[CpuQuantity, Meta(description="CPU quantity, e.g. 100m.")] | None = None
     memory: Annotated[Memory, Meta(description="Memory, e.g. 256Mi.")] | None = None
 
 
 class Resources(Camel, frozen=True, kw_only=True, rename="camel"):
-    """What a service's pod asks for and may use at most."""
+    """Resource requests and limits of a service's container."""
 
-    requests: Annotated[Amounts, Meta(description="Set aside for the pod.")] = Amounts(
-        cpu="50m", memory="160Mi"
+    requests: Annotated[Amounts, Meta(description="CPU and memory reserved for the pod.")] = (
+        Amounts(cpu="50m", memory="160Mi")
     )
-    limits: Annotated[Amounts, Meta(description="Never exceeded.")] = Amounts(memory="384Mi")
+    limits: Annotated[Amounts, Meta(description="Maximum CPU and memory the pod may use.")] = (
+        Amounts(memory="384Mi")
+    )
 
 
 class Toleration(Camel, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A taint of nodes that pods bear, as in a pod's own spec."""
+    """A toleration for a node taint, as in a Kubernetes pod spec."""
 
-    key: Annotated[str, Meta(max_length=317, description="Of the taint; empty for any.")] = ""
+    key: Annotated[
+        str, Meta(max_length=317, description="Taint key to match. Empty matches all keys.")
+    ] = ""
     operator: Annotated[
-        Literal["", "Equal", "Exists"], Meta(description="Whether the value has to be the same.")
+        Literal["", "Equal", "Exists"],
+        Meta(description="Equal compares the taint value. Exists matches any value."),
     ] = "Equal"
-    value: Annotated[str, Meta(max_length=63, description="Of the taint.")] = ""
+    value: Annotated[str, Meta(max_length=63, description="Taint value to match.")] = ""
     effect: Annotated[
         Literal["", "NoSchedule", "PreferNoSchedule", "NoExecute"],
-        Meta(description="Of the taint; empty for any."),
+        Meta(description="Taint effect to match. Empty matches all effects."),
     ] = ""
     toleration_seconds: (
-        Annotated[int, Meta(ge=0, le=2**31 - 1, description="For how long NoExecute is borne.")]
+        Annotated[
+            int,
+            Meta(
+                ge=0,
+                le=2**31 - 1,
+                description="Seconds to tolerate a NoExecute taint before eviction.",
+            ),
+        ]
         | None
     ) = None
 
 
 class Defaults(Camel, frozen=True, kw_only=True, rename="camel"):
-    """What services take when they say nothing."""
+    """Settings for services that do not override them."""
 
-    replicas: Annotated[Replicas, Meta(description="Target of the scale subresource.")] = 2
-    image: Annotated[Image, Meta(description="Image of every service.")] | None = None
+    replicas: Annotated[
+        Replicas, Meta(description="Default number of pods per service. Set by kubectl scale.")
+    ] = 2
+    image: Annotated[Image, Meta(description="Default container image of the services.")] | None = (
+        None
+    )
     image_pull_policy: Annotated[
-        Literal["Always", "IfNotPresent", "Never"], Meta(description="When images are pulled.")
+        Literal["Always", "IfNotPresent", "Never"],
+        Meta(description="Image pull policy of the services."),
     ] = "IfNotPresent"
     image_pull_secrets: Annotated[
         list[SecretRef], Meta(max_length=4, description="Secrets for the image registry.")
     ] = field(default_factory=list)
-    resources: Annotated[Resources, Meta(description="Processor and memory.")] = Resources()
+    resources: Annotated[Resources, Meta(description="Default resource requests and limits.")] = (
+        Resources()
+    )
     node_selector: Annotated[
         dict[str, Annotated[str, Meta(max_length=63)]],
         Meta(max_length=16, description="Labels of the nodes that pods may run on."),
     ] = field(default_factory=dict)
     tolerations: Annotated[
-        list[Toleration], Meta(max_length=16, description="Taints of nodes that pods bear.")
+        list[Toleration], Meta(max_length=16, description="Tolerations of the service pods.")
     ] = field(default_factory=list)
 
 
 class Gateway(Camel, frozen=True, kw_only=True, rename="camel"):
-    """How the world reaches the product."""
+    """Public host name, rate limits and proxy settings of the gateway."""
 
     host: Annotated[
         PublicHost,
-        Meta(description="Public host, with the port where it is not the scheme's own."),
+        Meta(description="Public host name, including the port if it is not the default."),
     ]
-    scheme: Annotated[Literal["http", "https"], Meta(description="Public scheme.")] = "http"
+    scheme: Annotated[Literal["http", "https"], Meta(description="Scheme of public URLs.")] = "http"
     requests_per_second: Annotated[
-        int, Meta(ge=1, le=100_000, description="Average allowed per client address.")
+        int,
+        Meta(
+            ge=1,
+            le=100_000,
+            description="Average requests per second allowed per client IP address.",
+        ),
     ] = 100
     burst: Annotated[
-        int, Meta(ge=1, le=100_000, description="Requests a client may make at once.")
+        int, Meta(ge=1, le=100_000, description="Maximum burst of requests per client.")
     ] = 200
     identity_admin: Annotated[
         bool,
-        Meta(description="Whether the world reaches Keycloak's administration and its own realm."),
+        Meta(description="Expose Keycloak's admin console and master realm publicly."),
     ] = False
     trusted_hops: Annotated[
         int,
         Meta(
             ge=0,
             le=10,
-            description="Proxies in front of the gateway whose X-Forwarded-For it believes.",
+            description="Number of proxies before the gateway whose X-Forwarded-For is trusted.",
         ),
     ] = 0
 
 
 class ScalingMetric(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Something that pods are added for besides processor time."""
+    """An autoscaling metric used in addition to CPU utilization."""
 
     name: Annotated[
         Literal["queueDepth", "sockets", "holdsPerSecond"],
         Meta(
-            description="Messages that wait for the service (queueDepth), clients that are "
-            "connected to it (sockets), purchases that get their tickets in a second "
+            description="Metric to scale on: messages waiting in the service's queues "
+            "(queueDepth), connected clients (sockets) or ticket reservations per second "
             "(holdsPerSecond)."
         ),
     ]
@@ -117,8 +141,8 @@ class ScalingMetric(Camel, frozen=True, kw_only=True, rename="camel"):
             Meta(
                 ge=1,
                 le=1_000_000,
-                description="How much of it there is to be per pod; by default 1000 messages, "
-                "2000 clients or 50 purchases.",
+                description="Target value per pod. Defaults to 1000 for queueDepth, 2000 for "
+                "sockets and 50 for holdsPerSecond.",
             ),
         ]
         | None
@@ -126,62 +150,77 @@ class ScalingMetric(Camel, frozen=True, kw_only=True, rename="camel"):
 
 
 class Autoscaling(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Replicas by load; excludes `replicas`."""
+    """HorizontalPodAutoscaler settings. Mutually exclusive with `replicas`."""
 
-    min_replicas: Annotated[int, Meta(ge=1, le=100, description="Never fewer.")] = 2
-    max_replicas: Annotated[int, Meta(ge=1, le=100, description="Never more.")]
+    min_replicas: Annotated[int, Meta(ge=1, le=100, description="Minimum number of pods.")] = 2
+    max_replicas: Annotated[int, Meta(ge=1, le=100, description="Maximum number of pods.")]
     target_cpu_utilization_percentage: Annotated[
-        int, Meta(ge=1, le=100, description="Average that replicas are added above.")
+        int,
+        Meta(ge=1, le=100, description="Target average CPU usage, in percent of the CPU request."),
     ] = field(default=70, name="targetCPUUtilizationPercentage")
     metrics: Annotated[
         list[ScalingMetric],
         Meta(
             max_length=3,
-            description="What counts besides the processor: whatever asks for most pods decides.",
+            description="Metrics in addition to CPU. The one that requires the most pods wins.",
         ),
     ] = field(default_factory=list)
 
 
 class DisruptionBudget(Camel, frozen=True, kw_only=True, rename="camel"):
-    """What voluntary disruptions must leave."""
+    """PodDisruptionBudget settings of a service."""
 
     min_available: Annotated[
-        int, Meta(ge=0, le=100, description="Pods that stay up; at most as many as there are.")
+        int,
+        Meta(
+            ge=0, le=100, description="Pods that must stay available during voluntary disruptions."
+        ),
     ] = 1
 
 
-# What a service may need besides broker, database and cache.
+# Optional capabilities of a service, in addition to the broker, database and cache.
 Need = Literal["host", "mail", "objectStore", "payments", "sockets", "uploads", "wallet"]
 
 
 class ServiceSpec(Camel, frozen=True, kw_only=True, rename="camel"):
-    """One service of the product."""
+    """Deployment settings of one application service."""
 
     name: Annotated[
-        ServiceName, Meta(description="Name of the service, a DNS-1035 label, unique here.")
+        ServiceName, Meta(description="Unique name of the service. Must be a DNS-1035 label.")
     ]
-    port: Annotated[PortNumber, Meta(description="Port it listens on.")]
+    port: Annotated[PortNumber, Meta(description="Port that the service listens on.")]
     needs: Annotated[
         list[Need],
         Meta(
             max_length=7,
-            description="What it needs besides: the public host itself, whose pages it serves "
-            "(host); the server that takes the realm's mail (mail); the "
-            "object store's keys (objectStore); the payment provider's (payments); connections "
-            "that stay open, each client on one pod (sockets); wider limits at the gateway, as "
-            "pages load many pictures at once (uploads); what signs passes (wallet).",
+            description="Optional capabilities of the service. host: serves the web app on the "
+            "public host. mail: gets the SMTP settings. objectStore: gets the S3 credentials. "
+            "payments: gets the payment provider's credentials. sockets: uses long-lived, sticky "
+            "connections. uploads: gets higher gateway limits for images. wallet: gets the Apple "
+            "Wallet signing key.",
         ),
     ] = field(default_factory=list)
-    image: Annotated[Image, Meta(description="Image, where it is not the default.")] | None = None
+    image: (
+        Annotated[Image, Meta(description="Container image. Overrides defaults.image.")] | None
+    ) = None
     replicas: Annotated[Replicas, Meta(description="Fixed number of pods.")] | None = None
-    autoscaling: Annotated[Autoscaling, Meta(description="Number of pods by load.")] | None = None
+    autoscaling: (
+        Annotated[
+            Autoscaling, Meta(description="Autoscaling settings. Cannot be combined with replicas.")
+        ]
+        | None
+    ) = None
     pod_disruption_budget: (
         Annotated[
             DisruptionBudget,
-            Meta(description="Limits voluntary disruptions; by default one of several pods stays."),
+            Meta(
+                description="PodDisruptionBudget settings. Services with several pods default to "
+                "minAvailable 1."
+            ),
         ]
         | None
     ) = None
     resources: (
-        Annotated[Resources, Meta(description="Processor and memory, if not the default.")] | None
+        Annotated[Resources, Meta(description="Requests and limits. Overrides defaults.resources.")]
+        | None
     ) = None

@@ -1,4 +1,4 @@
-"""What the resource's status says: conditions with closed reasons, summary, drift, inventory."""
+"""Types of the resource status: conditions, summary, drift and inventory."""
 
 from collections.abc import Mapping
 from typing import Annotated, Any, Literal, get_args
@@ -49,115 +49,130 @@ ConditionType = Literal[
     "DriftDetected",
     "DeletionBlocked",
 ]
-Verdict = Literal["True", "False", "Unknown"]
+ConditionStatus = Literal["True", "False", "Unknown"]
 REASONS: tuple[str, ...] = get_args(Reason)
 CONDITION_TYPES: tuple[str, ...] = get_args(ConditionType)
 
 Label = Annotated[str, Meta(max_length=256)]
 Count = Annotated[int, Meta(ge=0, extra_json_schema={"format": "int64"})]
-Moment = Annotated[str, Meta(extra_json_schema={"format": "date-time"})]
+Timestamp = Annotated[str, Meta(extra_json_schema={"format": "date-time"})]
 ObjectName = Annotated[str, Meta(max_length=512)]
 
 
-class Part(Struct, frozen=True, kw_only=True, rename="camel"):
-    """Fields are named as in Kubernetes; what an older operator wrote is not refused."""
+class StatusStruct(Struct, frozen=True, kw_only=True, rename="camel"):
+    """Base class of status types: camelCase field names, and unknown fields are ignored."""
 
 
-class Condition(Part, frozen=True, kw_only=True, rename="camel"):
-    """One statement about the installation."""
+class Condition(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """A standard Kubernetes status condition."""
 
-    type: Annotated[ConditionType, Meta(description="What is told of.")]
-    status: Annotated[Verdict, Meta(description="Whether it holds.")]
-    reason: Annotated[Reason, Meta(description="Why, one word of a closed list.")]
-    message: Annotated[str, Meta(max_length=MAX_TEXT, description="Why, for people.")]
-    observed_generation: Annotated[Count, Meta(description="Generation it speaks of.")] = 0
-    last_transition_time: Annotated[Moment, Meta(description="When the status changed last.")]
-
-
-class Summary(Part, frozen=True, kw_only=True, rename="camel"):
-    """Short texts for people."""
-
-    services: Annotated[Label, Meta(description="Services with all their pods, of all.")] = ""
-    queues: Annotated[Label, Meta(description="Queues with a quorum, of all.")] = ""
-    realm: Annotated[Label, Meta(description="The realm, once it is there.")] = ""
-    mongo: Annotated[Label, Meta(description="Healthy members, of all.")] = ""
+    type: Annotated[ConditionType, Meta(description="Type of the condition.")]
+    status: Annotated[ConditionStatus, Meta(description="Status of the condition.")]
+    reason: Annotated[Reason, Meta(description="Machine-readable reason for the status.")]
+    message: Annotated[
+        str, Meta(max_length=MAX_TEXT, description="Human-readable explanation of the status.")
+    ]
+    observed_generation: Annotated[
+        Count, Meta(description="Resource generation that the condition is based on.")
+    ] = 0
+    last_transition_time: Annotated[Timestamp, Meta(description="Time of the last status change.")]
 
 
-class ServiceStatus(Part, frozen=True, kw_only=True, rename="camel"):
-    """The pods of one service."""
+class Summary(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """Short values for the columns of `kubectl get`."""
+
+    services: Annotated[Label, Meta(description="Fully rolled-out services, as ready/total.")] = ""
+    queues: Annotated[Label, Meta(description="Queues with a quorum, as ready/total.")] = ""
+    realm: Annotated[Label, Meta(description="Name of the Keycloak realm, once it is ready.")] = ""
+    mongo: Annotated[Label, Meta(description="Healthy MongoDB members, as ready/total.")] = ""
+
+
+class ServiceStatus(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """Ready and desired pod counts of one service."""
 
     name: Annotated[Label, Meta(description="Name of the service.")]
-    ready: Annotated[Count, Meta(description="Available pods of the newest kind.")]
-    wanted: Annotated[Count, Meta(description="Desired pods.")]
+    ready: Annotated[Count, Meta(description="Number of available pods of the latest revision.")]
+    wanted: Annotated[Count, Meta(description="Desired number of pods.")]
 
 
-class Converged(Part, frozen=True, kw_only=True, rename="camel"):
-    """Generation that was once wholly in place, per system; later differences are drift."""
+class Converged(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """Last fully applied generation of each system. Later differences count as drift."""
 
-    secrets: Annotated[Count, Meta(description="Credentials.")] = 0
-    mongodb: Annotated[Count, Meta(description="Databases.")] = 0
-    rabbitmq: Annotated[Count, Meta(description="Broker.")] = 0
-    keycloak: Annotated[Count, Meta(description="Realm.")] = 0
-    workloads: Annotated[Count, Meta(description="Services.")] = 0
+    secrets: Annotated[Count, Meta(description="Last generation fully applied to Secrets.")] = 0
+    mongodb: Annotated[Count, Meta(description="Last generation fully applied to MongoDB.")] = 0
+    rabbitmq: Annotated[Count, Meta(description="Last generation fully applied to RabbitMQ.")] = 0
+    keycloak: Annotated[Count, Meta(description="Last generation fully applied to Keycloak.")] = 0
+    workloads: Annotated[Count, Meta(description="Last generation fully applied to workloads.")] = 0
 
 
-class Drift(Part, frozen=True, kw_only=True, rename="camel"):
-    """What was found to differ from the resource without a change of the resource."""
+class Drift(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """Record of changes made to managed objects outside the operator."""
 
-    last_detected: Annotated[Moment, Meta(description="When it was seen last.")] | None = None
-    last_corrected: Annotated[Moment, Meta(description="When it was repaired last.")] | None = None
-    corrections: Annotated[Count, Meta(description="Repairs so far.")] = 0
+    last_detected: (
+        Annotated[Timestamp, Meta(description="Time when drift was last detected.")] | None
+    ) = None
+    last_corrected: (
+        Annotated[Timestamp, Meta(description="Time when drift was last corrected.")] | None
+    ) = None
+    corrections: Annotated[Count, Meta(description="Total number of drift corrections.")] = 0
     objects: Annotated[
-        list[ObjectName], Meta(max_length=MAX_DRIFT, description="The latest, as kind/name.")
+        list[ObjectName],
+        Meta(max_length=MAX_DRIFT, description="Most recently drifted objects, as kind/name."),
     ] = field(default_factory=list)
 
 
-class Status(Part, frozen=True, kw_only=True, rename="camel"):
-    """What was observed."""
+class Status(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """Observed state of an EvenToNight installation."""
 
-    observed_generation: Annotated[Count, Meta(description="Generation it speaks of.")] = 0
+    observed_generation: Annotated[
+        Count, Meta(description="Resource generation that the status is based on.")
+    ] = 0
     operator_version: Annotated[Label, Meta(description="Version of the operator.")] = ""
-    replicas: Annotated[Count, Meta(description="Pods of all services.")] = 0
-    selector: Annotated[Label, Meta(description="Label selector of these pods.")] = ""
+    replicas: Annotated[Count, Meta(description="Total number of service pods.")] = 0
+    selector: Annotated[Label, Meta(description="Label selector of the service pods.")] = ""
     conditions: Annotated[
-        list[Condition], Meta(max_length=16, description="Conditions as Kubernetes knows them.")
+        list[Condition], Meta(max_length=16, description="Standard Kubernetes status conditions.")
     ] = field(default_factory=list)
-    summary: Annotated[Summary, Meta(description="Short texts for people.")] = Summary()
+    summary: Annotated[Summary, Meta(description="Values for the columns of kubectl get.")] = (
+        Summary()
+    )
     services: Annotated[
-        list[ServiceStatus], Meta(max_length=16, description="Pods per service.")
+        list[ServiceStatus], Meta(max_length=16, description="Pod counts of each service.")
     ] = field(default_factory=list)
-    converged: Annotated[Converged, Meta(description="What was once in place.")] = Converged()
-    drift: Annotated[Drift, Meta(description="What was found to differ.")] = Drift()
+    converged: Annotated[
+        Converged, Meta(description="Last fully applied generation of each system.")
+    ] = Converged()
+    drift: Annotated[Drift, Meta(description="Changes made outside the operator.")] = Drift()
     data_loss: Annotated[
         str,
         Meta(
             max_length=MAX_TEXT,
-            description="What was found gone with all in it, and when.",
+            description="Databases, realms or vhosts that were lost and re-created empty.",
         ),
     ] = ""
     inventory: Annotated[
         list[ObjectName],
         Meta(
             max_length=MAX_INVENTORY,
-            description="What was adopted, or made outside the cluster, as system/kind/name.",
+            description="Adopted objects and created external objects, as system/kind/name.",
         ),
     ] = field(default_factory=list)
     servers: Annotated[
         list[Annotated[str, Meta(max_length=4_096)]],
         Meta(
             max_length=MAX_INVENTORY,
-            description="The servers that the inventory speaks of, as system/server/host:port.",
+            description="Servers that host the inventory's objects, as system/server/host:port.",
         ),
     ] = field(default_factory=list)
     adopted: Annotated[
         list[ObjectName],
         Meta(
             max_length=MAX_INVENTORY,
-            description="What of the inventory was there before: it is never deleted.",
+            description="Inventory entries that were adopted. The operator never deletes them.",
         ),
     ] = field(default_factory=list)
 
 
 def read(document: Mapping[str, Any]) -> Status:
-    """Return the status of a resource, empty where there is none."""
+    """Parse the status of a resource document. A missing status yields default values."""
     return msgspec.convert(document.get("status") or {}, Status, strict=False)

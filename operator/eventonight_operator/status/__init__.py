@@ -1,1 +1,1 @@
-"""The resource's status: conditions, summary, losses, and how it is stored."""
+"""Computes and stores the resource status: conditions, summary, drift and data loss."""

@@ -1,4 +1,4 @@
-"""What the installation's conditions are: pure, from how each system fares."""
+"""Computes the status conditions from each system's reconcile results."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Literal
@@ -6,46 +6,46 @@ from typing import Literal
 import msgspec
 
 from eventonight_operator.reconcile import Outcome
-from eventonight_operator.spec.status import Condition, ConditionType, Reason, Verdict
-from eventonight_operator.status import losses
+from eventonight_operator.spec.status import Condition, ConditionStatus, ConditionType, Reason
+from eventonight_operator.status import lost_data
 
-OF_SYSTEM: Mapping[str, ConditionType] = {
+CONDITION_BY_SYSTEM: Mapping[str, ConditionType] = {
     "secrets": "CredentialsSynced",
     "mongodb": "DatabaseReady",
     "rabbitmq": "MessagingReady",
     "keycloak": "IdentityReady",
     "workloads": "ServicesAvailable",
 }
-# What passes by itself; everything else is something that is wrong.
-PASSING: frozenset[Reason] = frozenset(
+# Reasons that are part of normal operation. Any other reason sets Degraded.
+NORMAL_REASONS: frozenset[Reason] = frozenset(
     {"AllReady", "Progressing", "ScalingInProgress", "ScaledToZero", "Deleting"}
 )
-# Not ready, although everything is as the resource says.
+# Reasons for which the installation is not Ready although it matches the spec.
 AS_DESIRED: frozenset[Reason] = frozenset({"ScaledToZero"})
-# Conditions that are told as warnings when they come to hold, and by which reason.
+# Conditions that emit a Warning event when True, each with an optional event reason override.
 WARNINGS: Mapping[ConditionType, str] = {
     "Degraded": "",
     "DeletionBlocked": "",
     "DriftDetected": "DriftDetected",
 }
-LISTED = 5
-# What a system's part in a deletion ends with.
-SETTLED = frozenset({"removed", "kept"})
+MAX_LISTED = 5
+# Final states of a system during deletion.
+SETTLED = frozenset({"removed", "retained"})
 EventKind = Literal["Normal", "Warning"]
 
 
 class LastResult(msgspec.Struct, frozen=True):
-    """How a system fared last, and for which generation of the resource."""
+    """A system's latest reconcile outcome and the resource generation it applies to."""
 
     generation: int
     outcome: Outcome
 
 
 class ConditionDraft(msgspec.Struct, frozen=True):
-    """One condition, as yet without time."""
+    """A status condition that has no ``lastTransitionTime`` yet."""
 
     type: ConditionType
-    status: Verdict
+    status: ConditionStatus
     reason: Reason = "AllReady"
     message: str = ""
     generation: int = 0
@@ -61,56 +61,66 @@ def conditions_for(
     drift: Sequence[str] = (),
     data_loss: str = "",
 ) -> list[ConditionDraft]:
-    """Return every condition.
+    """Compute all status conditions of an installation.
 
     Args:
-        generation: of the resource now.
-        results: how each system fared last; of those not tried yet, the old conditions stay.
-        old: the conditions so far.
-        paused: whether nothing is done.
-        rotated: whether credentials were just made anew.
-        drift: what differs and is only reported.
-        data_loss: what was found gone with all that was in it, and when.
+        generation: Current generation of the resource.
+        results: Latest result of each system. Systems without one retain their old condition.
+        old: The previous conditions.
+        paused: Whether reconciliation is paused.
+        rotated: Whether credentials have just been rotated.
+        drift: Differences that are reported but not corrected.
+        data_loss: Value of ``status.dataLoss``.
     """
-    before = {one.type: _kept(one) for one in old}
-    each = [
-        _of_system(name, results.get(name), before, generation, losses.of_system(name, data_loss))
-        for name in OF_SYSTEM
+    before = {condition.type: _to_draft(condition) for condition in old}
+    system_conditions = [
+        _of_system(
+            name, results.get(name), before, generation, lost_data.of_system(name, data_loss)
+        )
+        for name in CONDITION_BY_SYSTEM
     ]
-    reconciled = _reconciled(generation, each, results, before)
+    reconciled = _reconciled(generation, system_conditions, results, before)
     if paused or rotated:
-        # It stays so until every system was looked at, and Ready waits for it.
-        words = f"not looked at since the {'pause' if paused else 'rotation'} began"
-        reconciled = ConditionDraft("Reconciled", "Unknown", "Progressing", words, generation)
+        # Reconciled stays Unknown, and blocks Ready, until every system is reconciled again.
+        message = f"not reconciled since the {'pause' if paused else 'rotation'} started"
+        reconciled = ConditionDraft("Reconciled", "Unknown", "Progressing", message, generation)
     return [
-        _ready(generation, [*each, reconciled], paused=paused),
+        _ready(generation, [*system_conditions, reconciled], paused=paused),
         reconciled,
-        *each,
-        _flag("Degraded", generation, _first_trouble(each)),
-        _flag("Paused", generation, ("ReconcilePaused", "nothing is done") if paused else None),
+        *system_conditions,
+        _flag("Degraded", generation, _first_failure(system_conditions)),
+        _flag(
+            "Paused",
+            generation,
+            ("ReconcilePaused", "reconciliation is paused") if paused else None,
+        ),
         _flag("DriftDetected", generation, ("Progressing", _list(drift)) if drift else None),
         _flag("DeletionBlocked", generation, None),
     ]
 
 
-def of_deletion(
+def for_deletion(
     generation: int, parts: Mapping[str, str], blocked: str = ""
 ) -> list[ConditionDraft]:
-    """Return the conditions of an installation that is being deleted: what it waits for.
+    """Compute the conditions of an installation that is being deleted.
 
     Args:
-        generation: of the resource now.
-        parts: per system, what became of it; of those that are missing, nothing yet.
-        blocked: what holds the deletion up until somebody decides.
+        generation: Current generation of the resource.
+        parts: Deletion state by system. Missing systems have not been processed yet.
+        blocked: Reason why an administrator must intervene, or empty.
     """
-    states = {name: parts.get(name, "waits for its turn") for name in OF_SYSTEM}
-    open_ = [f"{name}: {state}" for name, state in states.items() if state not in SETTLED]
-    words = f"is being deleted; waits for {'; '.join(open_)}" if open_ else "is being deleted"
+    states = {name: parts.get(name, "not started") for name in CONDITION_BY_SYSTEM}
+    pending = [f"{name}: {state}" for name, state in states.items() if state not in SETTLED]
+    message = (
+        f"deletion in progress; waiting for {'; '.join(pending)}"
+        if pending
+        else "deletion in progress"
+    )
     return [
-        ConditionDraft("Ready", "False", "Deleting", words, generation),
-        ConditionDraft("Reconciled", "False", "Deleting", words, generation),
+        ConditionDraft("Ready", "False", "Deleting", message, generation),
+        ConditionDraft("Reconciled", "False", "Deleting", message, generation),
         *(
-            ConditionDraft(OF_SYSTEM[name], "False", "Deleting", state, generation)
+            ConditionDraft(CONDITION_BY_SYSTEM[name], "False", "Deleting", state, generation)
             for name, state in states.items()
         ),
         _flag("Degraded", generation, None),
@@ -120,72 +130,90 @@ def of_deletion(
     ]
 
 
-def unreadable(generation: int, old: Iterable[Condition], words: str) -> list[ConditionDraft]:
-    """Return the conditions of a resource that breaks a rule; what was known of it stays."""
-    kept = [_kept(one) for one in old if one.type != "Ready"]
-    return [ConditionDraft("Ready", "False", "InvalidReference", words, generation), *kept]
+def for_invalid_resource(
+    generation: int, old: Iterable[Condition], message: str
+) -> list[ConditionDraft]:
+    """Set Ready to False for an invalid resource and preserve its other conditions."""
+    preserved = [_to_draft(condition) for condition in old if condition.type != "Ready"]
+    return [ConditionDraft("Ready", "False", "InvalidReference", message, generation), *preserved]
 
 
 def merged(old: Iterable[Condition], drafts: Iterable[ConditionDraft], now: str) -> list[Condition]:
-    """Return the conditions with their times: a time changes only with the status."""
-    before = {one.type: one for one in old}
-    found = []
-    for one in drafts:
-        known = before.get(one.type)
-        since = known.last_transition_time if known and known.status == one.status else now
-        found.append(
+    """Add ``lastTransitionTime`` to the conditions, updating it only if the status changed."""
+    before = {condition.type: condition for condition in old}
+    conditions = []
+    for draft in drafts:
+        known = before.get(draft.type)
+        since = known.last_transition_time if known and known.status == draft.status else now
+        conditions.append(
             Condition(
-                type=one.type,
-                status=one.status,
-                reason=one.reason,
-                message=one.message,
-                observed_generation=one.generation,
+                type=draft.type,
+                status=draft.status,
+                reason=draft.reason,
+                message=draft.message,
+                observed_generation=draft.generation,
                 last_transition_time=since,
             )
         )
-    return found
+    return conditions
 
 
 def transitions(
     old: Iterable[Condition], new: Iterable[Condition]
 ) -> list[tuple[EventKind, str, str]]:
-    """Return the events that tell of what has become different: kind, reason and note."""
-    before = {one.type: one for one in old}
-    found: list[tuple[EventKind, str, str]] = []
-    for one in new:
-        known = before.get(one.type)
-        was = (known.status, known.reason) if known else ("False", "AllReady")
-        if (one.status, one.reason) == was:
+    """Return a Kubernetes event (type, reason, message) for each notable condition change."""
+    before = {condition.type: condition for condition in old}
+    events: list[tuple[EventKind, str, str]] = []
+    for condition in new:
+        known = before.get(condition.type)
+        previous = (known.status, known.reason) if known else ("False", "AllReady")
+        if (condition.status, condition.reason) == previous:
             continue
-        if one.type == "Ready" and one.status == "True":
-            found.append(("Normal", one.reason, "everything is as the resource says"))
-        elif one.type in WARNINGS and one.status == "True":
-            found.append(("Warning", WARNINGS[one.type] or one.reason, one.message))
-        elif one.type == "Paused" and (one.status == "True" or known is not None):
-            words = (
-                ("ReconcilePaused", "paused") if one.status == "True" else ("Resumed", "goes on")
+        if condition.type == "Ready" and condition.status == "True":
+            events.append(
+                ("Normal", condition.reason, "all components are ready and match the spec")
             )
-            found.append(("Normal", *words))
-    return found
+        elif condition.type in WARNINGS and condition.status == "True":
+            events.append(
+                ("Warning", WARNINGS[condition.type] or condition.reason, condition.message)
+            )
+        elif condition.type == "Paused" and (condition.status == "True" or known is not None):
+            event = (
+                ("ReconcilePaused", "reconciliation paused")
+                if condition.status == "True"
+                else ("Resumed", "reconciliation resumed")
+            )
+            events.append(("Normal", *event))
+    return events
 
 
 def problem(outcome: Outcome) -> tuple[Reason, str] | None:
-    """Return why a system is not ready, ``None`` if it is."""
+    """Return the reason and message if a system is not ready, else ``None``."""
     if outcome.reason != "AllReady":
         return outcome.reason, outcome.message
     if outcome.health is not None and outcome.health.reason != "AllReady":
         return outcome.health.reason, outcome.health.message
-    left = [str(one) for one in outcome.left if one.verb != "notice"]
-    return ("Progressing", f"differs and is only reported: {_list(left)}") if left else None
+    left = [str(action) for action in outcome.remaining if action.verb != "notice"]
+    return ("Progressing", f"drift reported but not corrected: {_list(left)}") if left else None
 
 
-def _kept(one: Condition) -> ConditionDraft:
-    return ConditionDraft(one.type, one.status, one.reason, one.message, one.observed_generation)
+def _to_draft(condition: Condition) -> ConditionDraft:
+    return ConditionDraft(
+        condition.type,
+        condition.status,
+        condition.reason,
+        condition.message,
+        condition.observed_generation,
+    )
 
 
-def _first_trouble(each: Iterable[ConditionDraft]) -> tuple[Reason, str] | None:
-    lasting = (one for one in each if one.status == "False" and one.reason not in PASSING)
-    return next(((one.reason, one.message) for one in lasting), None)
+def _first_failure(system_conditions: Iterable[ConditionDraft]) -> tuple[Reason, str] | None:
+    failures = (
+        draft
+        for draft in system_conditions
+        if draft.status == "False" and draft.reason not in NORMAL_REASONS
+    )
+    return next(((failure.reason, failure.message) for failure in failures), None)
 
 
 def _of_system(
@@ -195,40 +223,44 @@ def _of_system(
     generation: int,
     note: str,
 ) -> ConditionDraft:
-    kind = OF_SYSTEM[name]
+    kind = CONDITION_BY_SYSTEM[name]
     if results is None:
-        unknown = ConditionDraft(kind, "Unknown", "Progressing", "not looked at yet", generation)
+        unknown = ConditionDraft(kind, "Unknown", "Progressing", "not reconciled yet", generation)
         return before.get(kind, unknown)
     outcome = results.outcome
-    wrong = problem(outcome)
+    failure = problem(outcome)
     working = outcome.settled and outcome.health is not None and outcome.health.working
-    if wrong is None or (name == "workloads" and working and wrong[0] == "Progressing"):
-        advised = [str(one) for one in outcome.left if one.verb == "notice"]
-        notice = _list([note, *advised] if note else advised)
+    if failure is None or (name == "workloads" and working and failure[0] == "Progressing"):
+        notices = [str(action) for action in outcome.remaining if action.verb == "notice"]
+        notice = _list([note, *notices] if note else notices)
         return ConditionDraft(
-            kind, "True", "AllReady", wrong[1] if wrong else notice, results.generation
+            kind, "True", "AllReady", failure[1] if failure else notice, results.generation
         )
-    return ConditionDraft(kind, "False", *wrong, results.generation)
+    return ConditionDraft(kind, "False", *failure, results.generation)
 
 
 def _reconciled(
     generation: int,
-    each: Sequence[ConditionDraft],
+    system_conditions: Sequence[ConditionDraft],
     results: Mapping[str, LastResult],
     before: Mapping[ConditionType, ConditionDraft],
 ) -> ConditionDraft:
     kind: ConditionType = "Reconciled"
-    if trouble := _first_trouble(each):
-        return ConditionDraft(kind, "False", *trouble, generation)
-    late = [one.type for one in each if one.generation < generation or one.status == "Unknown"]
-    if late:
-        words = f"to be looked at for generation {generation}: {', '.join(late)}"
-        return ConditionDraft(kind, "False", "Progressing", words, generation)
-    for one in results.values():
-        wrong = problem(one.outcome)
-        if wrong is not None and wrong[0] not in AS_DESIRED:
-            return ConditionDraft(kind, "False", *wrong, generation)
-    untried = OF_SYSTEM.keys() - results.keys()
+    if failure := _first_failure(system_conditions):
+        return ConditionDraft(kind, "False", *failure, generation)
+    outdated = [
+        draft.type
+        for draft in system_conditions
+        if draft.generation < generation or draft.status == "Unknown"
+    ]
+    if outdated:
+        message = f"not yet reconciled for generation {generation}: {', '.join(outdated)}"
+        return ConditionDraft(kind, "False", "Progressing", message, generation)
+    for result in results.values():
+        failure = problem(result.outcome)
+        if failure is not None and failure[0] not in AS_DESIRED:
+            return ConditionDraft(kind, "False", *failure, generation)
+    untried = CONDITION_BY_SYSTEM.keys() - results.keys()
     return (
         before[kind]
         if untried and kind in before
@@ -240,21 +272,21 @@ def _ready(generation: int, others: Sequence[ConditionDraft], *, paused: bool) -
     kind: ConditionType = "Ready"
     if paused:
         return ConditionDraft(
-            kind, "Unknown", "ReconcilePaused", "nothing is looked at", generation
+            kind, "Unknown", "ReconcilePaused", "reconciliation is paused", generation
         )
-    failing = [one for one in others if one.status != "True"]
+    failing = [draft for draft in others if draft.status != "True"]
     if not failing:
         return ConditionDraft(kind, "True", generation=generation)
-    worst = min(failing, key=lambda one: one.reason in PASSING)
+    worst = min(failing, key=lambda draft: draft.reason in NORMAL_REASONS)
     return ConditionDraft(kind, "False", worst.reason, f"{worst.type}: {worst.message}", generation)
 
 
-def _flag(kind: ConditionType, generation: int, why: tuple[Reason, str] | None) -> ConditionDraft:
-    if why is None:
+def _flag(kind: ConditionType, generation: int, cause: tuple[Reason, str] | None) -> ConditionDraft:
+    if cause is None:
         return ConditionDraft(kind, "False", generation=generation)
-    return ConditionDraft(kind, "True", *why, generation)
+    return ConditionDraft(kind, "True", *cause, generation)
 
 
-def _list(words: Sequence[str]) -> str:
-    more = f" and {len(words) - LISTED} more" if len(words) > LISTED else ""
-    return "; ".join(words[:LISTED]) + more
+def _list(messages: Sequence[str]) -> str:
+    more = f" and {len(messages) - MAX_LISTED} more" if len(messages) > MAX_LISTED else ""
+    return "; ".join(messages[:MAX_LISTED]) + more

@@ -1,4 +1,4 @@
-"""The resource's status: assembled purely, and what of it has to be written."""
+"""Builds the fields of the resource status and the merge patch that updates it."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -18,34 +18,34 @@ from eventonight_operator.status.conditions import LastResult
 
 UNKNOWN = "unknown"
 APPLIED_HASH = "metadata.annotations.eventonight.io/applied"
-# Steps of a scaling under way are no repair of what others did.
-OF_SCALING = frozenset({"pods", "member", "vote", "primary", "group"})
-# Nor is what we note for ourselves, or the end of a rotation.
-UNCOUNTED = OF_SCALING | {"owner", "client-rotation"}
-# What a rotation makes anew.
+# Actions of these kinds are scaling steps, not drift corrections.
+SCALING_KINDS = frozenset({"pods", "member", "vote", "primary", "group"})
+# Updating owner markers and completing a rotation are not drift corrections either.
+NON_DRIFT_KINDS = SCALING_KINDS | {"owner", "client-rotation"}
+# Kinds of objects that a credential rotation creates.
 ACCOUNTS = frozenset({"user", "permission"})
 Document = dict[str, Any]
 
 
-def written(status: Status) -> Document:
-    """Return a status as Kubernetes stores it."""
-    found: Document = _present(msgspec.to_builtins(status))
-    return found
+def to_document(status: Status) -> Document:
+    """Serialize a status to a dictionary without null values, as Kubernetes stores it."""
+    document: Document = _without_nulls(msgspec.to_builtins(status))
+    return document
 
 
-def change(old: Any, new: Any) -> Any:
-    """Return the merge patch that makes one document the other; empty when they are equal."""
+def merge_patch(old: Any, new: Any) -> Any:
+    """Return the JSON merge patch from ``old`` to ``new``, which is empty if they are equal."""
     if not isinstance(old, Mapping) or not isinstance(new, Mapping):
         return new
-    found: Document = {key: None for key in old if key not in new}
+    patch: Document = {key: None for key in old if key not in new}
     for key, value in new.items():
         if key not in old or old[key] != value:
-            found[key] = change(old.get(key), value)
-    return found
+            patch[key] = merge_patch(old.get(key), value)
+    return patch
 
 
 def summary(results: Mapping[str, LastResult], old: Summary, realm: str) -> Summary:
-    """Return the short texts; of a system that cannot be asked, nothing is claimed."""
+    """Build the status summary. Unreachable systems are shown as ``unknown``."""
     return Summary(
         services=_counted(results.get("workloads"), old.services),
         queues=_counted(results.get("rabbitmq"), old.queues),
@@ -55,33 +55,33 @@ def summary(results: Mapping[str, LastResult], old: Summary, realm: str) -> Summ
 
 
 def summary_of_deletion(parts: Mapping[str, str]) -> Summary:
-    """Return the short texts while the resource is being deleted: a word per system."""
-    word = {name: state.partition(":")[0] for name, state in parts.items()}
+    """Build the status summary during deletion, with a one-word state for each system."""
+    states = {name: state.partition(":")[0] for name, state in parts.items()}
     return Summary(
-        services=word.get("workloads", "waits"),
-        queues=word.get("rabbitmq", "waits"),
-        realm=word.get("keycloak", "waits"),
-        mongo=word.get("mongodb", "waits"),
+        services=states.get("workloads", "waiting"),
+        queues=states.get("rabbitmq", "waiting"),
+        realm=states.get("keycloak", "waiting"),
+        mongo=states.get("mongodb", "waiting"),
     )
 
 
 def services(results: LastResult | None, old: list[ServiceStatus]) -> list[ServiceStatus]:
-    """Return the pods of each service, as last seen."""
+    """Return the most recently observed pod counts of each service."""
     if results is None or results.outcome.health is None:
         return old
     return [ServiceStatus(name=n, ready=r, wanted=w) for n, r, w in results.outcome.health.parts]
 
 
 def converged(old: Converged, system: str, generation: int) -> Converged:
-    """Return what was once in place, a system being so now."""
+    """Return ``status.converged`` with the system set to the given generation."""
     return msgspec.structs.replace(old, **{system: generation})
 
 
 def drifted(old: Drift, actions: list[Action], now: str, *, corrected: bool) -> Drift:
-    """Return the drift with these differences noted, the newest first."""
+    """Return ``status.drift`` with the actions' objects added, newest first."""
     if not actions:
         return old
-    fresh = [f"{one.kind}/{one.name}" for one in actions]
+    fresh = [f"{action.kind}/{action.name}" for action in actions]
     objects = [*dict.fromkeys([*reversed(fresh), *old.objects])][:MAX_DRIFT]
     return Drift(
         last_detected=now,
@@ -92,17 +92,19 @@ def drifted(old: Drift, actions: list[Action], now: str, *, corrected: bool) -> 
 
 
 def is_repair(action: Action, *, secret_changed: bool) -> bool:
-    """Tell whether a step undoes what others did, the system having been as desired before.
+    """Return whether an action on a converged system counts as a drift correction.
 
     Args:
-        action: the step.
-        secret_changed: whether credentials are new, so that passing them on is no repair.
+        action: The planned or applied action.
+        secret_changed: Whether credentials have changed. Applying new ones is not drift.
     """
-    if action.kind in UNCOUNTED or ROTATED in action.changes:
+    if action.kind in NON_DRIFT_KINDS or ROTATED in action.changes:
         return False
     if action.secret_only or (action.verb == "create" and action.kind in ACCOUNTS):
         return not secret_changed
-    return not any(one.startswith((APPLIED_HASH, RETIRED)) for one in action.changes)
+    return not any(
+        merge_patch.startswith((APPLIED_HASH, RETIRED)) for merge_patch in action.changes
+    )
 
 
 def _counted(results: LastResult | None, old: str) -> str:
@@ -121,10 +123,10 @@ def _realm(results: LastResult | None, old: str, name: str) -> str:
     return name if health.ready else ""
 
 
-def _present(value: Any) -> Any:
-    """Return a document without what is not there."""
+def _without_nulls(value: Any) -> Any:
+    """Recursively remove dictionary entries whose value is ``None``."""
     if isinstance(value, dict):
-        return {key: _present(one) for key, one in value.items() if one is not None}
+        return {key: _without_nulls(item) for key, item in value.items() if item is not None}
     if isinstance(value, list | tuple):
-        return [_present(one) for one in value]
+        return [_without_nulls(item) for item in value]
     return value

@@ -1,4 +1,4 @@
-"""The resource's status as it is kept: its inventory is written at once, the rest if changed."""
+"""Persists the resource status. Inventory changes are written immediately."""
 
 import asyncio
 from typing import Any
@@ -14,13 +14,7 @@ Document = dict[str, Any]
 
 
 class StatusStore:
-    """The status of one resource; also the inventory of what is its own.
-
-    Args:
-        kube: the API.
-        name: the resource's name.
-        document: the resource as read.
-    """
+    """Reads and writes one resource's status, which also holds its inventory of owned objects."""
 
     def __init__(self, kube: Kube, name: str, document: Document) -> None:
         self._kube = kube
@@ -30,55 +24,57 @@ class StatusStore:
         self.status: Status = read(document)
 
     def refreshed(self, document: Document) -> None:
-        """Note the resource as it was read now, whoever changed it."""
+        """Use the status of a freshly read resource as the base for the next patch."""
         self._stored = document.get("status") or {}
 
     async def entries(self) -> frozenset[str]:
-        """Return what is ours, made or adopted."""
+        """Return the inventory entries of all created and adopted objects."""
         return frozenset(self.status.inventory)
 
     async def adopted(self) -> frozenset[str]:
-        """Return what of it was adopted."""
+        """Return the inventory entries of adopted objects."""
         return frozenset(self.status.adopted)
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Remember exactly these of a system, and which were adopted; what others own stays."""
+        """Replace one system's owned and adopted inventory entries and persist them."""
         async with self._lock:
-            remembered = {
+            fields = {
                 "inventory": sorted(replaced(await self.entries(), system, own)),
                 "adopted": sorted(replaced(await self.adopted(), system, adopted)),
             }
-            await self._remember(remembered)
+            await self._patch(fields)
 
-    def is_elsewhere(self, servers: frozenset[str], system: str) -> bool:
-        """Tell whether a system's entries speak of other servers than these, or of none yet."""
+    def servers_changed(self, servers: frozenset[str], system: str) -> bool:
+        """Return whether a system's servers differ from those recorded in the status."""
         return of_system(self.status.servers, system) != of_system(servers, system)
 
-    async def point_at(self, servers: frozenset[str], system: str) -> None:
-        """Remember that a system's entries speak of its part of these servers."""
+    async def record_servers(self, servers: frozenset[str], system: str) -> None:
+        """Record in the status which servers host a system's inventory."""
         async with self._lock:
             known = replaced(frozenset(self.status.servers), system, of_system(servers, system))
-            await self._remember({"servers": sorted(known)})
+            await self._patch({"servers": sorted(known)})
 
-    async def _remember(self, fields: dict[str, list[str]]) -> None:
-        found = await self._kube.merge("EvenToNight", self._name, {"status": fields}, part="status")
-        self._stored = found.get("status") or {}
+    async def _patch(self, fields: dict[str, list[str]]) -> None:
+        document = await self._kube.merge(
+            "EvenToNight", self._name, {"status": fields}, subresource="status"
+        )
+        self._stored = document.get("status") or {}
         self.status = msgspec.structs.replace(self.status, **fields)
 
-    async def save(self, wanted: Status) -> bool:
-        """Write the status if it is not what is stored; return whether it was written."""
+    async def save(self, status: Status) -> bool:
+        """Write the status if it has changed. Return whether it was written."""
         async with self._lock:
-            wanted = msgspec.structs.replace(
-                wanted,
+            status = msgspec.structs.replace(
+                status,
                 inventory=self.status.inventory,
                 adopted=self.status.adopted,
                 servers=self.status.servers,
             )
-            change = status_fields.change(self._stored, status_fields.written(wanted))
-            self.status = wanted
+            change = status_fields.merge_patch(self._stored, status_fields.to_document(status))
+            self.status = status
             if not change:
                 return False
             body = {"status": change}
-            found = await self._kube.merge("EvenToNight", self._name, body, part="status")
-            self._stored = found.get("status") or {}
+            document = await self._kube.merge("EvenToNight", self._name, body, subresource="status")
+            self._stored = document.get("status") or {}
             return True

@@ -1,1 +1,1 @@
-"""One module per outside system: observe it, plan purely, apply."""
+"""The managed systems. Each one observes its current state, plans actions and applies them."""

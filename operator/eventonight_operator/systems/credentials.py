@@ -1,4 +1,4 @@
-"""The Secrets of services' accounts: made when missing, looked over, never overwritten."""
+"""Generates, validates and rotates the Secrets of service accounts."""
 
 import re
 from collections.abc import Collection, Mapping
@@ -7,211 +7,209 @@ from typing import NamedTuple
 import msgspec
 
 from eventonight_operator.engine import ownership
-from eventonight_operator.engine.errors import ObjectRefusedError
+from eventonight_operator.engine.errors import ObjectRejectedError
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry
-from eventonight_operator.engine.ownership import Mark
+from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects
 from eventonight_operator.engine.secretstore import (
+    ALTERNATE_SUFFIX,
     PEM_KEYS,
-    SECOND,
     Account,
+    CredentialUsage,
     Group,
-    MadeSecret,
-    OwnSecrets,
-    Pods,
+    ManagedSecret,
+    ManagedSecretStore,
     accepted_secret,
     accounts,
-    problem,
+    validation_error,
 )
-from eventonight_operator.runtime.authorities import CA_KEY
+from eventonight_operator.runtime.ca_bundles import CA_KEY
 from eventonight_operator.spec import Spec
 from eventonight_operator.spec.status import Reason
 from eventonight_operator.spec.value_types import SecretRef
 
 NAME = "secrets"
 KIND = "secret"
-MADE = "made"
+MANAGED = "made"
 FORMER = "former"
-# What goes into an address must not need quoting there: Kubernetes puts it in as it is.
-PLAIN = re.compile(r"[A-Za-z0-9._~-]+")
+# Kubernetes substitutes credentials into URLs without encoding, so they must be URL-safe.
+URL_SAFE = re.compile(r"[A-Za-z0-9._~-]+")
 USABLE = "usable"
-FIXED = "it is never rotated, and a node that has seen it goes on with its value"
+IMMUTABLE_NOTICE = "it cannot be rotated, and nodes keep using its cached value"
 GROUPS: tuple[Group, ...] = ("messaging", "identity", "mongodb")
 
 
 class Rotation(NamedTuple):
-    """The Secrets with a new password, and why others are as they were."""
+    """Result of a credential rotation: the rotated Secrets and a message per skipped Secret."""
 
     new: list[str]
-    left: list[str]
+    skipped: list[str]
 
 
 class Credentials:
-    """Makes the Secrets that are missing and tells of those that cannot be used.
+    """Creates missing account Secrets and reports invalid ones.
 
     Args:
-        spec: the resource.
-        secrets: where they are.
-        pods: tells which of them are in use.
+        spec: The resource spec.
+        secrets: The secret store.
+        pods: Checks which credentials the running pods use.
     """
 
     name = NAME
-    marked = False
+    uses_markers = False
 
-    def __init__(self, spec: Spec, secrets: OwnSecrets, pods: Pods) -> None:
-        self._accounts = {one.secret: one for one in accounts(spec)}
-        self._given = given(spec)
+    def __init__(self, spec: Spec, secrets: ManagedSecretStore, pods: CredentialUsage) -> None:
+        self._accounts = {account.secret: account for account in accounts(spec)}
+        self._provided = provided_secrets(spec)
         self._broker_admin = spec.messaging.connection.admin_secret_ref.name
-        # Of what others give, only Redis' credentials go into an address.
+        # Redis credentials are the only user-provided values that are embedded in a URL.
         cache = spec.cache and spec.cache.secret_ref
-        self._in_address = {cache.name} if cache else set[str]()
+        self._used_in_url = {cache.name} if cache else set[str]()
         self._secrets = secrets
         self._pods = pods
 
     async def desired(self) -> Objects:
-        """Return every Secret that should be there.
+        """Return all Secrets that should exist.
 
-        None is for a user that is called like the broker's administrator: it is never made.
+        A broker user with the administrator's name is never created, so it gets no Secret.
         """
         administrator = (await self._secrets.get(self._broker_admin) or {}).get("username")
         names = [
             name
-            for name, one in self._accounts.items()
-            if one.group != "messaging" or administrator not in one.names
+            for name, account in self._accounts.items()
+            if account.group != "messaging" or administrator not in account.names
         ]
-        return {(KIND, name): {"state": USABLE} for name in [*self._given, *names]}
+        return {(KIND, name): {"state": USABLE} for name in [*self._provided, *names]}
 
     async def observe(self) -> Objects:
-        """Return every declared Secret that is there, and whether it can be used."""
-        found: dict[Key, Fields] = {}
-        for name, keys in self._given.items():
+        """Return the existing Secrets and whether each one is valid."""
+        observed: dict[Key, Fields] = {}
+        for name, keys in self._provided.items():
             data = await self._secrets.get(name)
             if data is not None:
-                plain = keys if name in self._in_address else ()
-                found[KIND, name] = {"state": _state(data, keys, plain)}
+                plain = keys if name in self._used_in_url else ()
+                observed[KIND, name] = {"state": _state(data, keys, plain)}
         for name, account in self._accounts.items():
             data = await self._secrets.get(name)
             if data is not None:
-                found[KIND, name] = {"state": _account_state(data, account)}
-        made = await self._secrets.made()
-        for name, one in made.items():
-            found[MADE, name] = msgspec.structs.asdict(one)
-        for name, account in self._former(made).items():
+                observed[KIND, name] = {"state": _account_state(data, account)}
+        managed = await self._secrets.list_managed()
+        for name, secret in managed.items():
+            observed[MANAGED, name] = msgspec.structs.asdict(secret)
+        for name, account in self._former(managed).items():
             data = await self._secrets.get(name) or {}
-            found[FORMER, name] = {
+            observed[FORMER, name] = {
                 "successor": account.secret,
                 "whole": _account_state(data, account) == USABLE,
                 "used": not await self._pods.are_current(account.secret),
             }
-        return found
+        return observed
 
-    def _former(self, made: Mapping[str, MadeSecret]) -> dict[str, Account]:
-        """Return the Secrets that accounts had before the resource named another for them."""
-        known = {*self._given, *self._accounts, *map(accepted_secret, self._accounts)}
+    def _former(self, managed: Mapping[str, ManagedSecret]) -> dict[str, Account]:
+        """Return the generated Secrets that are obsolete because a ``secretRef`` was renamed."""
+        known = {*self._provided, *self._accounts, *map(accepted_secret, self._accounts)}
         holders = {account.entry: account for account in self._accounts.values()}
         return {
-            name: holders[one.account]
-            for name, one in made.items()
-            if name not in known and one.account in holders
+            name: holders[secret.account]
+            for name, secret in managed.items()
+            if name not in known and secret.account in holders
         }
 
-    def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - Secrets carry our label instead
-        """Return what makes missing Secrets; those that others give are only told of; pure."""
+    def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - Secrets are tracked by label.
+        """Plan the creation and cleanup of account Secrets, and report unusable Secrets."""
         steps = []
         former = {name: fields for (kind, name), fields in observed.items() if kind == FORMER}
-        origins = {one["successor"]: name for name, one in former.items() if one["whole"]}
+        origins = {fields["successor"]: name for name, fields in former.items() if fields["whole"]}
         for key in desired:
             state = observed.get(key, {}).get("state")
             if state is None and key[1] in self._accounts:
-                # With the password of before, pods that have it go on.
+                # Copy the password from the renamed Secret so that running pods keep working.
                 origin = {"origin": origins[key[1]]} if key[1] in origins else {}
                 steps.append(Action(NAME, "create", *key, fields=origin))
             elif state is None:
-                steps.append(_blocked(key, "SecretMissing", "is missing; it is not made here"))
+                steps.append(
+                    _blocked(key, "SecretMissing", "is missing and must be created manually")
+                )
             elif state != USABLE:
                 steps.append(_blocked(key, "SecretInvalid", state))
         steps += [
             Action(NAME, "delete", KIND, name)
-            for name, one in former.items()
-            if (KIND, one["successor"]) in observed and not one["used"]
+            for name, fields in former.items()
+            if (KIND, fields["successor"]) in observed and not fields["used"]
         ]
-        return [*steps, *self._notes(observed), *self._fixed(observed)]
+        return [*steps, *self._annotation_updates(observed), *self._immutable_notices(observed)]
 
-    def _notes(self, observed: Objects) -> list[Action]:
-        """Return what notes the account of each Secret that was made here."""
+    def _annotation_updates(self, observed: Objects) -> list[Action]:
+        """Return the actions that correct the account annotation of generated Secrets."""
         return [
             Action(NAME, "update", ownership.KIND, name, fields={"account": account.entry})
             for name, account in self._accounts.items()
-            if observed.get((MADE, name), {}).get("account", account.entry) != account.entry
+            if observed.get((MANAGED, name), {}).get("account", account.entry) != account.entry
         ]
 
-    def _fixed(self, observed: Objects) -> list[Action]:
-        """Return what tells of Secrets that no rotation can change."""
+    def _immutable_notices(self, observed: Objects) -> list[Action]:
+        """Return a notice for each immutable Secret, which cannot be rotated."""
         return [
-            Action(NAME, "notice", KIND, name, ("is immutable", FIXED))
+            Action(NAME, "notice", KIND, name, ("is immutable", IMMUTABLE_NOTICE))
             for name in self._accounts
-            if observed.get((MADE, name), {}).get("immutable")
+            if observed.get((MANAGED, name), {}).get("immutable")
         ]
 
-    def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - a Secret goes with its account
-        """Return nothing: a Secret goes with its account."""
+    def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - Required by System.
+        """Return no actions, because each Secret is deleted together with its account."""
         return []
 
     def declared_entries(self) -> frozenset[str]:
-        """Return nothing for the inventory: Secrets carry our label instead."""
+        """Return no inventory entries, because Secrets are tracked by label."""
         return frozenset()
 
-    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Secrets given by others are used as they are
-        """Return nothing: what others give is used and left as it is."""
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Required by System.
+        """Return no entries, because user-provided Secrets are used without being adopted."""
         return frozenset()
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
-        """Return the Secrets to be made, of which none has a mark: who declared them first has."""
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
+        """List missing Secrets as unmarked, so that the oldest declaring resource creates them."""
         names = [name for name in self._accounts if (KIND, name) not in observed]
         return dict.fromkeys(entry(NAME, KIND, name) for name in names)
 
-    def unit(self, claim: str) -> str:
-        """Return that each Secret stands for itself."""
-        return claim
+    def marker_entry(self, entry_id: str) -> str:
+        """Return the inventory entry unchanged, because each Secret is owned individually."""
+        return entry_id
 
-    def owning_entry(self, action: Action) -> str | None:  # noqa: ARG002 - never disputed
-        """Return that no Secret is disputed."""
+    def owning_entry(self, action: Action) -> str | None:  # noqa: ARG002 - Required by System.
+        """Return ``None``, because Secrets are not subject to the adoption policy."""
         return None
 
     def health(self, observed: Objects) -> SystemHealth:
-        """Return how many Secrets can be used; pure."""
+        """Return the number of valid Secrets and the number required."""
         usable = sum(fields.get("state") == USABLE for fields in observed.values())
-        return SystemHealth(usable, len(self._accounts) + len(self._given))
+        return SystemHealth(usable, len(self._accounts) + len(self._provided))
 
     async def check(self, action: Action) -> None:
-        """Refuse nothing: no step here needs an account."""
+        """Do nothing, because actions on Secrets need no dry-run validation."""
 
     async def apply(self, action: Action) -> None:
-        """Make a Secret, note which account it is for, or remove it."""
+        """Create, annotate or delete a Secret."""
         if action.verb == "delete":
             await self._secrets.remove(action.name)
             return
         account = self._accounts[action.name]
         if action.kind == ownership.KIND:
-            await self._secrets.note(action.name, account.entry)
+            await self._secrets.set_account(action.name, account.entry)
         else:
             origin = action.fields.get("origin")
             data = await self._secrets.get(origin) if origin else None
             await self._secrets.create(action.name, data or account.fresh(), account.entry)
 
     async def forget(self, entries: frozenset[str]) -> None:
-        """Remove the Secrets that were made here for accounts that are gone.
-
-        Args:
-            entries: the inventory's entries of what is gone.
-        """
-        # Of a user that is no longer declared, either account may have been in force.
-        users = {one.removesuffix(SECOND) for one in entries}
-        for name, made in (await self._secrets.made() if entries else {}).items():
+        """Delete the generated Secrets of the deleted accounts with these inventory entries."""
+        # A removed user may have been using either of its two alternating accounts.
+        users = {entry_id.removesuffix(ALTERNATE_SUFFIX) for entry_id in entries}
+        for name, managed in (await self._secrets.list_managed() if entries else {}).items():
             account = self._accounts.get(name)
             if account is None:
-                gone = made.account in users
+                gone = managed.account in users
             else:
                 gone = account.entry_of(await self._secrets.get(name) or {}) in entries
             if gone:
@@ -219,104 +217,105 @@ class Credentials:
 
     def of_groups(self, groups: Collection[str]) -> list[str]:
         """Return the names of the accounts' Secrets in these groups."""
-        return [one.secret for one in self._accounts.values() if one.group in groups]
+        return [account.secret for account in self._accounts.values() if account.group in groups]
 
-    def is_rotating(self, held: Collection[str]) -> bool:
-        """Tell whether pods may still have the accounts of before the last rotation.
-
-        Args:
-            held: the inventory's entries of what there is.
-        """
-        users = [one for one in self._accounts.values() if len(one.names) > 1]
-        return any(set(one.entries) <= set(held) for one in users)
+    def is_rotating(self, owned: Collection[str]) -> bool:
+        """Return whether a rotation is in progress: a user's old and new account both exist."""
+        users = [account for account in self._accounts.values() if len(account.names) > 1]
+        return any(set(user.entries) <= set(owned) for user in users)
 
     async def rotate(
-        self, group: str, adopted: Collection[str] = (), held: Collection[str] = ()
+        self, group: str, adopted: Collection[str] = (), owned: Collection[str] = ()
     ) -> Rotation:
-        """Give every account of a group, or of ``all``, a new password; each stands for itself.
+        """Write new passwords to the Secrets of a group of accounts.
 
         Args:
-            group: which accounts.
-            adopted: entries of accounts that were there before us: as these are never deleted, they
-                keep their name, and their password changes at once.
-            held: the inventory's entries. A Secret that names the other account than it has was
-                rotated by an attempt that broke off: once more would take the account of the pods.
+            group: ``messaging``, ``identity``, ``mongodb`` or ``all``.
+            adopted: Inventory entries of adopted accounts. These are never deleted, so their
+                password is changed in place.
+            owned: All inventory entries. A Secret that already names the alternate account was
+                rotated by an interrupted attempt. Rotating it again would overwrite the account
+                that pods are using.
 
         Raises:
-            ValueError: there is no such group.
+            ValueError: The group is unknown.
         """
         if group not in {*GROUPS, "all"}:
             raise ValueError(f"expected one of {', '.join(GROUPS)} or all, got {group!r}")
-        made = await self._secrets.made()
-        done = Rotation([], [])
+        managed = await self._secrets.list_managed()
+        rotation = Rotation([], [])
         for name in self.of_groups(GROUPS if group == "all" else (group,)):
-            if name not in made:
-                done.left.append(f"secret {name} was not made here")
+            if name not in managed:
+                rotation.skipped.append(f"secret {name} is not managed by the operator")
                 continue
             account = self._accounts[name]
             data = await self._secrets.get(name) or {}
-            if account.entry_of(data) not in held and not set(account.entries).isdisjoint(held):
-                done.new.append(name)
+            if account.entry_of(data) not in owned and not set(account.entries).isdisjoint(owned):
+                rotation.new.append(name)
                 continue
-            stays = account.entry_of(data) in adopted
+            is_adopted = account.entry_of(data) in adopted
             try:
-                await self._secrets.put(name, account.fresh() if stays else account.rotated(data))
-            except ObjectRefusedError as error:
-                done.left.append(error.message)
+                await self._secrets.put(
+                    name, account.fresh() if is_adopted else account.rotated(data)
+                )
+            except ObjectRejectedError as error:
+                rotation.skipped.append(error.message)
             else:
-                done.new.append(name)
-        return done
+                rotation.new.append(name)
+        return rotation
 
 
-def given(spec: Spec) -> dict[str, tuple[str, ...]]:
-    """Return the Secrets that others give, and the keys that are read."""
+def provided_secrets(spec: Spec) -> dict[str, tuple[str, ...]]:
+    """Return the required keys of each user-provided Secret, by Secret name."""
     login = ("username", "password")
     broker = spec.messaging.connection
     keycloak = spec.identity.keycloak
     store = spec.object_store
     cache = spec.cache
-    read: list[tuple[SecretRef | None, tuple[str, ...]]] = [
+    required: list[tuple[SecretRef | None, tuple[str, ...]]] = [
         (broker.admin_secret_ref, login),
         (keycloak.admin_secret_ref, login),
         (store.secret_ref, ("accessKey", "secretKey")),
-        *((one.admin_secret_ref, login) for one in spec.mongodb.replica_sets),
-        *((one.ca_secret_ref, (CA_KEY,)) for one in (broker, keycloak, store)),
-        *((one.ca_secret_ref, (CA_KEY,)) for one in spec.mongodb.replica_sets),
+        *((replica_set.admin_secret_ref, login) for replica_set in spec.mongodb.replica_sets),
+        *((server.ca_secret_ref, (CA_KEY,)) for server in (broker, keycloak, store)),
+        *((replica_set.ca_secret_ref, (CA_KEY,)) for replica_set in spec.mongodb.replica_sets),
     ]
     if spec.payments.provider != "none":
-        read.append((spec.payments.secret_ref, ("secretKey", "webhookSecret")))
+        required.append((spec.payments.secret_ref, ("secretKey", "webhookSecret")))
     if spec.wallet is not None:
-        read.append((spec.wallet.secret_ref, PEM_KEYS))
+        required.append((spec.wallet.secret_ref, PEM_KEYS))
     if cache is not None:
-        read += [(cache.secret_ref, login), (cache.ca_secret_ref, (CA_KEY,))]
-    found: dict[str, tuple[str, ...]] = {}
-    for reference, keys in read:
+        required += [(cache.secret_ref, login), (cache.ca_secret_ref, (CA_KEY,))]
+    keys_by_secret: dict[str, tuple[str, ...]] = {}
+    for reference, keys in required:
         if reference is not None:
-            # One Secret may serve several parts.
-            known = found.get(reference.name, ())
-            found[reference.name] = (*known, *(key for key in keys if key not in known))
-    return found
+            # Merge the required keys, because several dependencies may share one Secret.
+            known = keys_by_secret.get(reference.name, ())
+            keys_by_secret[reference.name] = (*known, *(key for key in keys if key not in known))
+    return keys_by_secret
 
 
 def _state(data: Mapping[str, str], keys: tuple[str, ...], plain: tuple[str, ...] = ()) -> str:
-    """Return why a Secret cannot be used, or that it can; ``plain`` keys go into addresses."""
-    problems = [problem(data, key) for key in keys]
-    problems += [_quoting(key, data.get(key, "")) for key in plain if key != CA_KEY]
+    """Return `USABLE` or a Secret's first validation error. ``plain`` keys must be URL-safe."""
+    problems = [validation_error(data, key) for key in keys]
+    problems += [_url_safety_error(key, data.get(key, "")) for key in plain if key != CA_KEY]
     return next(filter(None, problems), USABLE)
 
 
-def _quoting(key: str, value: str) -> str:
-    """Return why a value cannot go into an address, empty if it can."""
-    return "" if PLAIN.fullmatch(value) else f"{key} may only have letters, digits and . _ ~ -"
+def _url_safety_error(key: str, value: str) -> str:
+    """Return an error message if a Secret value is not URL-safe, else an empty string."""
+    return (
+        "" if URL_SAFE.fullmatch(value) else f"{key} may only contain letters, digits and . _ ~ -"
+    )
 
 
 def _account_state(data: Mapping[str, str], account: Account) -> str:
     key, value = account.identity
-    state = _state(data, (key, account.proof), (account.proof,))
+    state = _state(data, (key, account.password_key), (account.password_key,))
     if state == USABLE and data[key] not in account.names:
         return f"{key} must be {value}"
     return state
 
 
-def _blocked(key: Key, reason: Reason, words: str) -> Action:
-    return Action(NAME, "blocked", *key, (words,), reason=reason)
+def _blocked(key: Key, reason: Reason, message: str) -> Action:
+    return Action(NAME, "blocked", *key, (message,), reason=reason)

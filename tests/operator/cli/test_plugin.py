@@ -81,7 +81,7 @@ async def test_an_installation_is_looked_at_and_given_orders(
     for word in ("● dev", "users 1/1", "users_queue", "primary", installation.mark, "AllReady"):
         assert word in done.stdout, done.stdout
     done = await call("diff", NAME)
-    assert (done.returncode, done.stdout) == (0, "Nothing differs.\n"), done.stdout
+    assert (done.returncode, done.stdout) == (0, "No differences.\n"), done.stdout
     assert "paused" not in done.stdout
     done = await call("pause")
     assert done.returncode == 0, done.stderr
@@ -98,8 +98,8 @@ async def test_an_installation_is_looked_at_and_given_orders(
     assert installation.writes(before) == []
     assert (await call("status")).returncode == 1
     done = await call("rotate", "messaging")
-    assert (done.returncode, "the order waits" in done.stderr) == (0, True)
-    assert "messaging still waits" in (await call("rotate", "identity")).stderr
+    assert (done.returncode, "rotation is pending" in done.stderr) == (0, True)
+    assert "messaging is still pending" in (await call("rotate", "identity")).stderr
     assert (await call("resume")).returncode == 0
     await installation.records("CredentialsRotated")
     done = await call("dlq", "list")
@@ -142,9 +142,13 @@ async def _is_free_of_secrets(installation: Installation, path: Path) -> None:
             for one in found
             if (content := found.extractfile(one)) is not None
         }
-    assert {"resource.json", "operator.log", "events.txt", "secrets.json", "look.json"} <= set(
-        texts
-    )
+    assert {
+        "resource.json",
+        "operator.log",
+        "events.txt",
+        "secrets.json",
+        "inspection.json",
+    } <= set(texts)
     whole = "\n".join(texts.values())
     for value in support_bundle.values(await installation.items("secrets")):
         assert value not in whole

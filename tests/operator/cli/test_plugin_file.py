@@ -118,7 +118,7 @@ def test_without_an_operator_every_command_says_so_at_once(
     started = time.monotonic()
     done = call(file, tmp_path, *words)
     assert time.monotonic() - started < 15
-    assert "no operator runs" in done.stderr
+    assert "the operator is not running" in done.stderr
     assert not any(one.startswith("exec") for one in (tmp_path / "calls").read_text().splitlines())
     assert done.returncode == {"diff": 2, "dlq": 2, "status": 1, "pause": 0}[words[0]]
 
@@ -134,7 +134,7 @@ SALE = {
             "severity": "critical",
             "isFiring": True,
             "since": "2026-12-20T21:04:05.123456789Z",
-            "page": "https://git.example/etn/docs/alerts/people.md#eventonightsalefailing",
+            "page": "https://git.example/etn/docs/alerts/slo.md#eventonightsalefailing",
         }
     ],
     "consoles": {"Grafana": "https://grafana.example/"},
@@ -148,8 +148,8 @@ def test_tonights_sale_is_told_as_the_web_apps_page_tells_it(file: Path, tmp_pat
     lines = done.stdout.splitlines()
     assert max(map(len, lines)) <= 80
     assert lines[0] == "● red: Tickets cannot be bought, or not by everybody."
-    assert "sales     ·▁▅█  now 14, most 14" in lines[1]
-    assert "nothing known" in lines[2]
+    assert "sales     ·▁▅█  now 14, max 14" in lines[1]
+    assert "no data" in lines[2]
     assert "critical: people cannot buy tickets" in done.stdout
     assert "deployment/frontend -- python -m services tonight" in (tmp_path / "calls").read_text()
     (tmp_path / "exec").write_text(json.dumps(SALE | {"state": "green", "alerts": []}))

@@ -15,7 +15,7 @@ FINE = Outcome("x", health=SystemHealth(1, 1))
 
 @given(st.integers(0, 40), st.floats(0, 1))
 def test_a_pause_is_bounded(failures: int, dice: float) -> None:
-    seconds = backoff.pause(failures, lambda: dice)
+    seconds = backoff.delay_after(failures, lambda: dice)
     assert seconds <= backoff.MAX_SECONDS
     assert (seconds == 0) == (failures == 0)
     assert failures == 0 or seconds >= backoff.FIRST_SECONDS * backoff.MIN_SHARE
@@ -30,7 +30,7 @@ def test_at_most_twelve_attempts_in_five_minutes(seed: int) -> None:
     while now <= 300:
         attempts = attempts + 1
         failures = failures + 1
-        now += backoff.pause(failures, dice.random)
+        now += backoff.delay_after(failures, dice.random)
     assert attempts <= 12
 
 

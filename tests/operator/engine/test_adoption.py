@@ -22,7 +22,7 @@ def test_what_is_not_ours_is_left_unless_it_matches() -> None:
     adoption.check("IfMatching", [], foreign, root)
     adoption.check("IfMatching", [step], set(), root)
     extra = Action("x", "delete", "vhost-limit", "max-queues")
-    with pytest.raises(SystemFaultError, match="vhost-limit max-queues was there before"):
+    with pytest.raises(SystemFaultError, match="vhost-limit max-queues already exists"):
         adoption.check("IfMatching", [extra], foreign, root)
     adoption.check("IfMatching", [extra], set(), root)
 
@@ -34,5 +34,5 @@ def test_of_a_users_two_accounts_each_is_ours_where_the_other_is() -> None:
     for known, other in ((first, second), (second, first)):
         assert adoption.unowned([other], seen, {known}) == frozenset()
     assert adoption.unowned([first], seen, set()) == {first}
-    assert adoption.was_found(first)
-    assert not adoption.was_found(second)
+    assert adoption.is_adoptable(first)
+    assert not adoption.is_adoptable(second)

@@ -13,9 +13,9 @@ import pytest
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.external_metrics import api, certificate
 from eventonight_operator.external_metrics.front_proxy import FrontProxy
-from eventonight_operator.external_metrics.pods import number
+from eventonight_operator.external_metrics.pods import sum_metric
 from eventonight_operator.external_metrics.rates import MAX_SECONDS, Rates
-from eventonight_operator.external_metrics.readings import NoMetricError, Readings, Value, Values
+from eventonight_operator.external_metrics.reader import MetricReader, NoMetricError, Value, Values
 from eventonight_operator.external_metrics.server import MetricsServer, TlsSettings, serving_metrics
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec import external_metric_names
@@ -26,14 +26,14 @@ HOST = "eventonight-operator.ns.svc"
 
 
 def test_a_selector_wants_equal_labels_and_nothing_else() -> None:
-    assert api.selected("service=chat,installation==etn") == {
+    assert api.parse_selector("service=chat,installation==etn") == {
         "service": "chat",
         "installation": "etn",
     }
-    assert api.selected("") == {}
+    assert api.parse_selector("") == {}
     for selector in ("service!=chat", "service in (chat)", "service"):
         with pytest.raises(ValueError, match="expected label=value"):
-            api.selected(selector)
+            api.parse_selector(selector)
 
 
 @pytest.mark.parametrize(("amount", "text"), [(0, "0"), (20_000, "20000"), (1.25, "1250m")])
@@ -43,8 +43,8 @@ def test_amounts_are_whole_or_in_thousandths(amount: float, text: str) -> None:
 
 def test_a_metric_of_a_page_is_summed_over_its_labels_and_is_missed_if_it_is_not_there() -> None:
     page = '# HELP a_b x\na_b{c="1"} 2.0\na_b{c="2"} 3.0\na_b_total 7.0\n'
-    assert (number(page, "a_b"), number(page, "a_b_total")) == (5, 7)
-    assert number(page, "a") is None
+    assert (sum_metric(page, "a_b"), sum_metric(page, "a_b_total")) == (5, 7)
+    assert sum_metric(page, "a") is None
 
 
 def test_a_rate_is_of_the_last_minute_and_unknown_at_first() -> None:
@@ -68,11 +68,11 @@ def test_a_young_process_began_with_nothing() -> None:
 
 
 def test_the_certificate_is_of_the_service_and_ends() -> None:
-    made = certificate.make(HOST)
+    made = certificate.generate(HOST)
     now = dt.datetime.now(dt.UTC)
-    assert certificate.ends(made.certificate) > now + certificate.RESERVE
-    assert certificate.ends("") < now
-    assert certificate.ends("no certificate") < now
+    assert certificate.expires_at(made.certificate) > now + certificate.RENEW_BEFORE
+    assert certificate.expires_at("") < now
+    assert certificate.expires_at("no certificate") < now
 
 
 class FakeSource:
@@ -107,7 +107,7 @@ class Served:
     def __init__(self, folder: Path) -> None:
         self.authority = Authority(folder / "front-proxy")
         self.source = FakeSource()
-        self.own = certificate.make(HOST)
+        self.own = certificate.generate(HOST)
         self.port = free_port()
 
     def tls(self) -> TlsSettings:
@@ -134,8 +134,8 @@ async def served(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterat
     async def look(_: MetricsServer) -> TlsSettings:
         return made.tls()
 
-    monkeypatch.setattr(MetricsServer, "_look", look)
-    monkeypatch.setattr("eventonight_operator.external_metrics.server.LOOK_SECONDS", 0.05)
+    monkeypatch.setattr(MetricsServer, "_load_tls", look)
+    monkeypatch.setattr("eventonight_operator.external_metrics.server.POLL_SECONDS", 0.05)
     monkeypatch.setattr(
         "eventonight_operator.external_metrics.server.Readings", lambda _: made.source
     )
@@ -177,7 +177,7 @@ async def test_the_api_server_is_told_values_and_what_there_is(served: Served) -
         (
             f"elsewhere/{external_metric_names.QUEUE_DEPTH}",
             404,
-            "only installations of namespace ns",
+            "only served for namespace ns",
         ),
         ("ns/luck", 404, "nothing here has it"),
         (
@@ -214,7 +214,7 @@ async def test_nobody_but_the_api_server_is_answered(served: Served, tmp_path: P
 
 
 async def test_another_certificate_is_served_with_as_soon_as_it_is_there(served: Served) -> None:
-    served.own = certificate.make(HOST)
+    served.own = certificate.generate(HOST)
     await until_served(served)
 
 
@@ -229,9 +229,9 @@ async def test_who_asks_at_the_same_time_waits_for_one_reading() -> None:
         return count
 
     kube = cast("Kube", None)
-    readings = Readings(kube, lambda: now)
-    assert await asyncio.gather(*(readings._fresh(("a",), read) for _ in range(3))) == [1, 1, 1]
-    assert await readings._fresh(("b",), read) == 2
+    readings = MetricReader(kube, lambda: now)
+    assert await asyncio.gather(*(readings._cached(("a",), read) for _ in range(3))) == [1, 1, 1]
+    assert await readings._cached(("b",), read) == 2
     now = 10.0
-    assert await readings._fresh(("a",), read) == 3
+    assert await readings._cached(("a",), read) == 3
     await readings.close()

@@ -197,7 +197,7 @@ async def test_pods_are_asked_and_silence_is_no_zero(served: Installation) -> No
 
     answer = await eventually(failing, seconds=30)
     assert answer.status_code == HTTPStatus.SERVICE_UNAVAILABLE
-    assert f"pod {pod} does not tell its metrics" in answer.json()["message"]
+    assert f"cannot scrape pod {pod}" in answer.json()["message"]
 
 
 async def test_who_may_not_read_metrics_is_refused_by_the_api_server(served: Installation) -> None:
@@ -226,7 +226,7 @@ async def test_a_service_that_nobody_tells_metrics_of_is_named(installation: Ins
     await installation.create()
     installation.operator()
     await installation.holds("ServicesAvailable", "True")
-    assert "nobody serves external metrics here" in await said(installation)
+    assert "the external metrics API is not enabled" in await said(installation)
     other = {
         "metadata": {"name": external_metric_names.API_SERVICE},
         "spec": {
@@ -241,7 +241,7 @@ async def test_a_service_that_nobody_tells_metrics_of_is_named(installation: Ins
     try:
 
         async def named() -> bool:
-            return "keda/adapter serves the external metrics" in await said(installation)
+            return "keda/adapter already serves external metrics" in await said(installation)
 
         await eventually(named, seconds=40)
     finally:

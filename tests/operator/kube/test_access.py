@@ -80,7 +80,7 @@ async def test_login_program_is_run_again_only_when_its_token_has_ended(
 
 async def test_login_program_that_fails_is_told_of(api: ApiServer, tmp_path: Path) -> None:
     path = kubeconfig(api, tmp_path, program(tmp_path, {}, "raise SystemExit('sign in first')"))
-    with pytest.raises(AccessError, match="gives no credentials"):
+    with pytest.raises(AccessError, match="returned no credentials"):
         await find({"KUBECONFIG": path})
 
 

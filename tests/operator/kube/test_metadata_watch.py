@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from cluster.apiserver import ApiServer
-from eventonight_operator.kube.access import of_kubeconfig
+from eventonight_operator.kube.access import from_kubeconfig
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.kube.metadata import Change, changes
 
@@ -19,7 +19,7 @@ async def test_watch_tells_of_every_change_and_never_reads_a_value(api: ApiServe
     told: list[Change] = []
     body = {"metadata": {"name": "given"}, "stringData": {"password": "hunter2"}}
     api.http.post(PATH, json=body).raise_for_status()
-    async with Kube(await of_kubeconfig(str(api.kubeconfig))) as kube, asyncio.timeout(SECONDS):
+    async with Kube(await from_kubeconfig(str(api.kubeconfig))) as kube, asyncio.timeout(SECONDS):
         async for change in changes(kube, "Secret"):
             told.append(change)
             if len(told) == 1:

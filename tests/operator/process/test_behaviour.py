@@ -300,7 +300,7 @@ async def test_drift_that_is_only_reported_stays(installation: Installation) -> 
 async def test_an_outage_holds_up_nobody_else_and_is_not_hammered_at(
     installation: Installation,
 ) -> None:
-    door = Door(installation.servers.setup.site.ports["keycloak"])
+    door = Door(installation.servers.setup.paths.ports["keycloak"])
     await door.open()
     spec = installation.document["spec"]
     spec["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{door.port}"

@@ -30,7 +30,7 @@ async def values(installation: Installation, name: str) -> dict[str, str]:
 
 
 async def broker_accepts(installation: Installation, keys: dict[str, str]) -> bool:
-    port = installation.servers.setup.site.ports["rabbitmq"]
+    port = installation.servers.setup.paths.ports["rabbitmq"]
     login = f"{keys['username']}:{keys['password']}"
     try:
         async with await aio_pika.connect(
@@ -42,7 +42,7 @@ async def broker_accepts(installation: Installation, keys: dict[str, str]) -> bo
 
 
 async def database_accepts(installation: Installation, keys: dict[str, str]) -> bool:
-    port = installation.servers.setup.site.ports["mongod"]
+    port = installation.servers.setup.paths.ports["mongod"]
     client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
         f"127.0.0.1:{port}",
         username=keys["username"],
@@ -209,7 +209,7 @@ async def test_rotation_changes_one_group_and_takes_the_annotation_off(
 
 
 WRONG = [
-    ("users-rabbitmq", {"password": "trailing\n"}, "stray white space"),
+    ("users-rabbitmq", {"password": "trailing\n"}, "stray whitespace"),
     ("users-rabbitmq", {"password": "pass/word@"}, "letters, digits"),
     ("users-mongodb", {"username": "somebody"}, "must be users"),
     ("users-client", {"clientSecret": ""}, "clientSecret is missing"),
@@ -250,6 +250,6 @@ async def test_a_missing_administrator_is_told_of(installation: Installation) ->
     await installation.holds("CredentialsSynced", "False", "SecretMissing")
     await installation.holds("MessagingReady", "False", "SecretMissing")
     await installation.holds("IdentityReady", "True")
-    keys = installation.servers.setup.site.secrets.read("rabbitmq-admin") or {}
+    keys = installation.servers.setup.paths.secrets.read("rabbitmq-admin") or {}
     await installation.secret("rabbitmq-admin", keys)
     await installation.holds("Ready", "True", seconds=100)

@@ -8,7 +8,7 @@ import pytest
 
 from client import eventually
 from cluster.installation import GIVEN, NAME, Door, Installation
-from eventonight_operator.systems.rabbitmq import marks
+from eventonight_operator.systems.rabbitmq import owner_markers
 
 pytestmark = pytest.mark.apiserver
 
@@ -132,7 +132,7 @@ async def test_a_deletion_goes_on_after_a_restart(installation: Installation) ->
 
 
 async def test_backends_that_are_gone_are_given_up(installation: Installation) -> None:
-    ports = installation.servers.setup.site.ports
+    ports = installation.servers.setup.paths.ports
     spec = installation.document["spec"]
     doors = [Door(ports["keycloak"]), Door(ports["rabbitmq_management"])]
     for door in doors:
@@ -155,7 +155,7 @@ async def test_backends_that_are_gone_are_given_up(installation: Installation) -
 
 async def test_a_namespace_that_ends_waits_for_nobody(installation: Installation) -> None:
     """No controller empties the namespace here, so the pods' end is played: SIGTERM."""
-    door = Door(installation.servers.setup.site.ports["keycloak"])
+    door = Door(installation.servers.setup.paths.ports["keycloak"])
     await door.open()
     installation.document["spec"]["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{door.port}"
     await ready(installation)
@@ -220,7 +220,7 @@ async def test_at_another_address_only_what_is_marked_as_ours_goes(
     vhost = installation.mark
     if not is_ours:  # as on another broker, which has a vhost of this name
         async with await installation.servers.rabbitmq() as broker:
-            (await broker.delete(marks.path(f"vhost/{vhost}"))).raise_for_status()
+            (await broker.delete(owner_markers.path(f"vhost/{vhost}"))).raise_for_status()
     url = installation.document["spec"]["messaging"]["connection"]["managementURL"]
     other = {"managementURL": url.replace("127.0.0.1", "localhost")}
     await installation.edit({"messaging": {"connection": other}})

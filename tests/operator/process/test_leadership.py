@@ -52,21 +52,21 @@ async def test_writing_ends_before_another_may_begin() -> None:
     gate.set_fence(one.check)
     with pytest.raises(LeadershipLostError):
         gate.check("x")
-    assert await one._try()
-    assert not await other._try()
+    assert await one._try_acquire_or_renew()
+    assert not await other._try_acquire_or_renew()
     gate.check("x")
     leases.down = True
     now[0] = RENEW_SECONDS - 0.1
-    await one._try()
+    await one._try_acquire_or_renew()
     gate.check("x")
     now[0] = RENEW_SECONDS + 0.1
     with pytest.raises(LeadershipLostError):
         gate.check("x")
     leases.down = False
-    assert not await other._try()
+    assert not await other._try_acquire_or_renew()
     now[0] = LEASE_SECONDS + 0.1
-    assert await other._try()
-    assert not await one._try()
+    assert await other._try_acquire_or_renew()
+    assert not await one._try_acquire_or_renew()
     # Without the fence, the first would write on: that is what it is for.
     WriteFence().check("x")
 
@@ -75,13 +75,13 @@ async def test_a_restart_in_place_need_not_wait_and_a_release_is_taken_at_once()
     now = [0.0]
     leases = FakeLeases()
     one = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
-    assert await one._try()
+    assert await one._try_acquire_or_renew()
     again = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
-    assert await again._try()
+    assert await again._try_acquire_or_renew()
     other = Election(cast("Kube", leases), "lease", "other", lambda: now[0])
-    assert not await other._try()
+    assert not await other._try_acquire_or_renew()
     await again.release()
-    assert await other._try()
+    assert await other._try_acquire_or_renew()
 
 
 def test_kopf_names_its_watches_as_they_are_counted() -> None:

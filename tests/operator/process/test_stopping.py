@@ -27,7 +27,7 @@ async def test_a_run_ends_with_a_pause() -> None:
     runs = SystemRuns(time.monotonic, AsyncMock())
     begun = asyncio.Event()
     task = asyncio.create_task(lose_a_cancellation(begun))
-    runs._work["mongodb"] = Run(1, settled=False, reporting=False, task=task)
+    runs._runs["mongodb"] = Run(1, settled=False, reporting=False, task=task)
     await begun.wait()
     await runs.stop()
     assert task.cancelled()
@@ -43,7 +43,7 @@ async def test_a_reconciler_ends_with_its_leader(monkeypatch: pytest.MonkeyPatch
     await asyncio.wait({leading})
     assert leading.cancelled()
     leader.resource_event(RESOURCE)  # the watches end later
-    assert not leader.beats
+    assert not leader.heartbeats
 
 
 async def test_a_rest_loses_no_cancellation_at_any_step() -> None:

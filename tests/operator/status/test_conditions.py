@@ -15,7 +15,7 @@ FINE = Outcome("x", health=SystemHealth(1, 1))
 
 
 def all_fine(generation: int = 1) -> dict[str, LastResult]:
-    return {name: LastResult(generation, FINE) for name in conditions.OF_SYSTEM}
+    return {name: LastResult(generation, FINE) for name in conditions.CONDITION_BY_SYSTEM}
 
 
 def said(results: dict[str, LastResult], **given: Any) -> dict[str, tuple[str, str]]:

@@ -34,7 +34,7 @@ def applied(old: Any, change: Any) -> Any:
     st.dictionaries(st.text("ab", max_size=2), documents, max_size=4),
 )
 def test_a_status_change_is_exact_and_empty_for_equals(old: Any, new: Any) -> None:
-    change = status_fields.change(old, new)
+    change = status_fields.merge_patch(old, new)
     assert (change == {}) == (old == new)
     assert applied(old, change) == new
 

@@ -15,7 +15,7 @@ import pytest
 from client import eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.systems.rabbitmq import RabbitMQ, policies, topology
 from servers import Servers
 from services import catalogue
@@ -39,17 +39,19 @@ async def broker(servers: Servers) -> AsyncIterator[httpx.AsyncClient]:
 
 def system(servers: Servers) -> RabbitMQ:
     spec = servers.setup.resource.spec
-    return RabbitMQ(spec.messaging, spec.unsafe, servers.setup.site.secrets)
+    return RabbitMQ(spec.messaging, spec.unsafe, servers.setup.paths.secrets)
 
 
 async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
-    outcome = await attempt(system(servers), Terms(InMemoryInventory(), OWNER), apply=apply)
+    outcome = await attempt(
+        system(servers), ReconcileContext(InMemoryInventory(), OWNER), apply=apply
+    )
     assert not outcome.message, outcome
     return outcome
 
 
 async def told(servers: Servers) -> list[str]:
-    return [str(one) for one in (await passed(servers, apply=False)).left]
+    return [str(one) for one in (await passed(servers, apply=False)).remaining]
 
 
 async def by_hand(broker: httpx.AsyncClient, method: str, path: str, body: Any = None) -> None:
@@ -127,7 +129,7 @@ async def test_broker_pass_repairs_exactly_what_was_changed(
     outcome = await passed(servers)
     (line,) = map(str, outcome.done)
     assert line.startswith(f"rabbitmq: {named}")
-    assert outcome.left == ()
+    assert outcome.remaining == ()
 
 
 async def test_a_limit_that_forbids_a_missing_queue_goes_first(
@@ -135,12 +137,12 @@ async def test_a_limit_that_forbids_a_missing_queue_goes_first(
 ) -> None:
     await by_hand(broker, "PUT", "vhost-limits/eventonight/max-queues", {"value": 1})
     await by_hand(broker, "DELETE", "queues/eventonight/media_queue.dlq", None)
-    assert (await passed(servers)).left == ()
+    assert (await passed(servers)).remaining == ()
 
 
 @pytest.mark.usefixtures("broker")
 async def test_an_alarm_that_holds_back_publishers_is_told_of(servers: Servers) -> None:
-    node = servers.supervisor.parts["rabbitmq"]
+    node = servers.supervisor.components["rabbitmq"]
     control = str(Path(node.command[0]).with_name("rabbitmqctl"))
     environment = {"PATH": os.environ["PATH"], **node.environment}
     for share, expected in (("0.00001", "BrokerUnreachable"), ("0.6", "AllReady")):
@@ -182,7 +184,7 @@ async def test_broker_user_gets_the_password_of_its_secret_again(
 async def test_passwords_of_every_hashing_algorithm_are_recognised(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    password = (await servers.setup.site.secrets.get("events-rabbitmq") or {})["password"]
+    password = (await servers.setup.paths.secrets.get("events-rabbitmq") or {})["password"]
     salted = bytes(4) + password.encode()
     for name in ("sha512", "sha256"):
         hashed = base64.b64encode(bytes(4) + hashlib.new(name, salted).digest()).decode()
@@ -253,7 +255,7 @@ async def test_policies_of_others_never_reach_a_declared_queue(
         await eventually(undisturbed)
         outcome = await passed(servers)
         assert outcome.done == ()
-        assert ["rival" in str(one) for one in outcome.left] == [True]
+        assert ["rival" in str(one) for one in outcome.remaining] == [True]
         assert (await broker.get(f"{kind}/eventonight/rival")).is_success
     finally:
         await by_hand(broker, "DELETE", f"{kind}/eventonight/rival")
@@ -354,7 +356,7 @@ async def test_broker_bindings_that_copy_messages_away_are_told_of(
     try:
         outcome = await passed(servers)
         assert outcome.done == ()
-        (line,) = map(str, outcome.left)
+        (line,) = map(str, outcome.remaining)
         assert line.startswith(f"rabbitmq: notice binding eventonight -> {target} [#] (is not")
     finally:
         await by_hand(broker, "DELETE", f"{path}/%23")
@@ -371,7 +373,7 @@ async def test_broker_binding_that_brings_messages_in_is_told_of(
     try:
         (line,) = await told(servers)
         assert line.endswith(
-            "amq.topic -> eventonight [#] (is not declared and brings messages in)"
+            "amq.topic -> eventonight [#] (is not declared and routes messages to a managed object)"
         )
     finally:
         await by_hand(broker, "DELETE", f"{path}/%23")
@@ -393,12 +395,12 @@ async def test_a_user_called_like_the_administrator_holds_up_no_repair(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
     spec = servers.setup.resource.spec
-    site = servers.setup.site
+    site = servers.setup.paths
     name = site.secret("rabbitmq-admin")["username"]
     namesake = msgspec.structs.replace(spec.messaging.users[0], name=name)
     wanted = msgspec.structs.replace(spec.messaging, users=[namesake, *spec.messaging.users])
     await by_hand(broker, "PUT", "permissions/eventonight/events", EVERYTHING)
-    terms = Terms(InMemoryInventory(), OWNER)
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
     outcome = await attempt(RabbitMQ(wanted, spec.unsafe, site.secrets), terms)
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
     assert f"user {name}" in outcome.message

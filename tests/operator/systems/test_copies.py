@@ -12,7 +12,7 @@ from pymongo import AsyncMongoClient
 from client import eventually
 from cluster.installation import NAME, Installation
 from eventonight_operator.engine.ownership import ATTRIBUTE
-from eventonight_operator.systems.mongodb.accounts import MARKS
+from eventonight_operator.systems.mongodb.accounts import MARKER_COLLECTION
 
 pytestmark = pytest.mark.apiserver
 COPY = "copy"
@@ -21,9 +21,9 @@ OUTSIDE = ("IdentityReady", "MessagingReady", "DatabaseReady")
 
 @contextlib.asynccontextmanager
 async def databases(installation: Installation) -> AsyncIterator[AsyncMongoClient[dict[str, Any]]]:
-    keys = installation.servers.setup.site.secrets.read("mongodb-admin") or {}
+    keys = installation.servers.setup.paths.secrets.read("mongodb-admin") or {}
     client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
-        f"127.0.0.1:{installation.servers.setup.site.ports['mongod']}",
+        f"127.0.0.1:{installation.servers.setup.paths.ports['mongod']}",
         directConnection=True,
         username=keys["username"],
         password=keys["password"],
@@ -77,7 +77,7 @@ async def marks(installation: Installation) -> dict[str, dict[str, Any]]:
         vhost = rows.get(f"{ATTRIBUTE}/vhost/{installation.mark}")
         found |= {"vhost": vhost} if vhost else {}
     async with databases(installation) as client:
-        kept = await client[events_of(installation)][MARKS].find_one({}, {"_id": False})
+        kept = await client[events_of(installation)][MARKER_COLLECTION].find_one({}, {"_id": False})
         found |= {"database": kept} if kept else {}
     return found
 
@@ -96,7 +96,7 @@ async def unmark(installation: Installation) -> None:
                 (await broker.delete(f"global-parameters/{name}")).raise_for_status()
     async with databases(installation) as client:
         for name in databases_of(installation):
-            await client[name].drop_collection(MARKS)
+            await client[name].drop_collection(MARKER_COLLECTION)
     assert await marks(installation) == {}
 
 

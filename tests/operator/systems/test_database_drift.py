@@ -10,7 +10,7 @@ from pymongo import AsyncMongoClient
 
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.systems.mongodb import Mongo
 from servers import Servers
 
@@ -31,7 +31,8 @@ async def client(servers: Servers) -> AsyncIterator[Client]:
 async def passed(servers: Servers) -> Outcome:
     setup = servers.setup
     outcome = await attempt(
-        Mongo(setup.resource.spec.mongodb, setup.site.secrets), Terms(InMemoryInventory(), OWNER)
+        Mongo(setup.resource.spec.mongodb, setup.paths.secrets),
+        ReconcileContext(InMemoryInventory(), OWNER),
     )
     assert not outcome.message, outcome
     return outcome
@@ -53,20 +54,20 @@ async def test_a_service_logs_in_as_declared_again(
     assert str(step).startswith("mongodb: update user rs0/eventonight_events/events (")
     assert named in str(step)
     outcome = await passed(servers)
-    assert outcome.done == outcome.left == ()
+    assert outcome.done == outcome.remaining == ()
 
 
 async def test_a_database_that_was_dropped_is_made_anew_as_a_loss(
     servers: Servers, client: Client
 ) -> None:
     spec = servers.setup.resource.spec
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     (replica_set,) = spec.mongodb.replica_sets
     events = next(one for one in replica_set.databases if one.name == DATABASE)
     gone = msgspec.structs.replace(events, name=f"gone_{uuid.uuid4().hex[:8]}")
     wanted = msgspec.structs.replace(replica_set, databases=[gone])
     system = Mongo(msgspec.structs.replace(spec.mongodb, replica_sets=[wanted]), secrets)
-    terms = Terms(InMemoryInventory(), OWNER)
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
     lost = ("create", "database", f"rs0/{gone.name}")
     for expected in (False, True):
         outcome = await attempt(system, terms)
@@ -81,7 +82,7 @@ async def test_a_database_that_cannot_be_made_holds_up_no_repair(
     servers: Servers, client: Client
 ) -> None:
     wanted = servers.setup.resource.spec.mongodb
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     (replica_set,) = wanted.replica_sets
     theirs = f"theirs_{uuid.uuid4().hex[:8]}"
     await client[theirs].create_collection("things")
@@ -89,10 +90,10 @@ async def test_a_database_that_cannot_be_made_holds_up_no_repair(
     more = msgspec.structs.replace(replica_set, databases=[twin, *replica_set.databases])
     system = Mongo(msgspec.structs.replace(wanted, replica_sets=[more]), secrets)
     await client[DATABASE].command("updateUser", "events", roles=["dbOwner"])
-    terms = Terms(InMemoryInventory(), OWNER)
-    words = f"has {theirs}, and case makes no other"
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
+    words = f"has {theirs}, which differs only in case"
     foreseen = await attempt(system, terms, apply=False)
-    assert any(one.verb == "blocked" and words in str(one) for one in foreseen.left)
+    assert any(one.verb == "blocked" and words in str(one) for one in foreseen.remaining)
     outcome = await attempt(system, terms)
     await client[twin.name].command("dropAllUsersFromDatabase")
     await client.drop_database(theirs)
@@ -105,13 +106,13 @@ async def test_a_set_that_calls_itself_otherwise_is_no_reference(servers: Server
     """By another name its databases would look like nobody's, and go with whoever declared them."""
     await servers.mongodb()
     wanted = servers.setup.resource.spec.mongodb
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     (replica_set,) = wanted.replica_sets
     renamed = msgspec.structs.replace(replica_set, name="rs1")
     system = Mongo(msgspec.structs.replace(wanted, replica_sets=[renamed]), secrets)
-    outcome = await attempt(system, Terms(InMemoryInventory(), OWNER))
+    outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER))
     assert (outcome.reason, outcome.done) == ("InvalidReference", ())
-    assert "rs1 calls itself rs0" in outcome.message
+    assert "rs1 is actually named rs0" in outcome.message
 
 
 BLOCKS: list[tuple[dict[str, Any], dict[str, Any], str]] = [
@@ -135,7 +136,7 @@ async def test_blocked_writes_are_told_of(
     assert held
     assert free
     assert (held.reason, free.reason) == ("NoPrimary", "AllReady")
-    assert held.message.endswith(f"end it by {name}")
+    assert held.message.endswith(f"unblock them with {name}")
 
 
 async def test_accounts_of_others_that_reach_our_databases_are_told_of(
@@ -154,7 +155,7 @@ async def test_accounts_of_others_that_reach_our_databases_are_told_of(
         outcome = await passed(servers)
         assert outcome.ready
         assert outcome.done == ()
-        assert sorted(map(str, outcome.left)) == [
+        assert sorted(map(str, outcome.remaining)) == [
             f"mongodb: notice user rs0/{one}"
             for one in (
                 "admin/mallory (is not declared; root@admin)",
@@ -165,4 +166,4 @@ async def test_accounts_of_others_that_reach_our_databases_are_told_of(
     finally:
         for database, user in made:
             await client[database].command("dropUser", user)
-    assert (await passed(servers)).left == ()
+    assert (await passed(servers)).remaining == ()

@@ -14,7 +14,7 @@ from eventonight_operator.engine.inventory import InMemoryInventory, entry
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import Account
 from eventonight_operator.engine.system import System
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.systems.mongodb import Mongo
 from eventonight_operator.systems.rabbitmq import RabbitMQ
@@ -29,7 +29,7 @@ class Store:
     """The stack's Secrets, and one of the test's own."""
 
     def __init__(self, servers: Servers) -> None:
-        self._given = servers.setup.site.secrets
+        self._given = servers.setup.paths.secrets
         self.own: Mapping[str, str] = {}
 
     async def get(self, name: str) -> Mapping[str, str] | None:
@@ -75,7 +75,7 @@ class Broker:
         return RabbitMQ(wanted, spec.unsafe, store, pods=pods)
 
     async def accepts(self, login: Mapping[str, str]) -> bool:
-        port = self._servers.setup.site.ports["rabbitmq"]
+        port = self._servers.setup.paths.ports["rabbitmq"]
         address = f"{login['username']}:{login['password']}@127.0.0.1:{port}/{self.name}"
         try:
             async with await aio_pika.connect(f"amqp://{address}", timeout=10):
@@ -110,7 +110,7 @@ class Database:
         return Mongo(mongodb, store, pods=pods)
 
     async def accepts(self, login: Mapping[str, str]) -> bool:
-        place = f"127.0.0.1:{self._servers.setup.site.ports['mongod']}"
+        place = f"127.0.0.1:{self._servers.setup.paths.ports['mongod']}"
         client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
             place,
             username=login["username"],
@@ -126,7 +126,7 @@ class Database:
         return True
 
 
-async def passed(system: System, terms: Terms) -> Outcome:
+async def passed(system: System, terms: ReconcileContext) -> Outcome:
     outcome = await attempt(system, terms)
     assert not outcome.fault, outcome
     return outcome
@@ -143,7 +143,7 @@ async def test_account_of_before_is_good_until_no_pod_has_it(
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods if overlap else None)
-    terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
     assert (await passed(system, terms)).settled
     for _ in range(2):
@@ -172,7 +172,7 @@ async def test_a_secret_that_names_somebody_else_changes_nothing(
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods)
-    terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
     await passed(system, terms)
     for _ in range(2):
@@ -181,8 +181,8 @@ async def test_a_secret_that_names_somebody_else_changes_nothing(
         # Nobody can tell whether pods have what was in force before.
         pods.current = False
         foreseen = await attempt(system, terms, apply=False)
-        assert [one for one in foreseen.left if one.verb == "blocked"]
-        assert not [one for one in foreseen.left if one.doable]
+        assert [one for one in foreseen.remaining if one.verb == "blocked"]
+        assert not [one for one in foreseen.remaining if one.is_executable]
         outcome = await passed(system, terms)
         assert outcome.done == ()
         assert await server.accepts(right)
@@ -198,7 +198,7 @@ async def test_a_user_that_is_no_longer_declared_is_let_in_no_more(servers: Serv
     store = Store(servers)
     await servers.need(server.part)
     await servers.provision("rabbitmq")
-    terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
     system = server.system(store, None)
     assert isinstance(system, RabbitMQ)
@@ -218,7 +218,7 @@ async def test_a_renamed_account_stays_while_its_secret_names_it(
     store = Store(servers)
     await servers.need(server.part)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
-    terms = Terms(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = old = server.account.rotated({})
     await passed(server.system(store, None), terms)
     renamed = server.system(store, None, "x")

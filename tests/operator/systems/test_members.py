@@ -7,16 +7,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from eventonight_operator.engine.pods import Pods
+from eventonight_operator.engine.pod_counts import PodCounts
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.kube.scaling import KubeScaler
 from eventonight_operator.systems.mongodb.members import (
     HEALTHY,
     ReplicaSetView,
     health,
+    initiation_prerequisites,
     is_critical,
     next_step,
-    not_yet,
 )
 
 HOSTS = [f"m-{n}:1" for n in range(7)]
@@ -37,14 +37,14 @@ def test_members_come_and_go_one_by_one_and_a_majority_stays(
     states = dict.fromkeys(HOSTS[:start], "SECONDARY") | {HOSTS[0]: "PRIMARY"}
     desired = present = start
     for _ in range(200):
-        pods = Pods(desired, present) if with_pods else None
+        pods = PodCounts(desired, present) if with_pods else None
         reachable = HOSTS[:present] if with_pods else HOSTS
         outside = tuple(host for host in reachable if host not in states)
         before = dict(states)
         seen = ReplicaSetView(dict(states), outside, pods)
         found = next_step("rs", HOSTS[:goal], seen)
         assert len(found) <= 1
-        for step in (one for one in found if one.doable):
+        for step in (one for one in found if one.is_executable):
             host = step.name.partition("/")[2]
             if step.kind == "pods":
                 assert abs(int(step.fields["replicas"]) - desired) == 1
@@ -88,14 +88,19 @@ def test_without_a_primary_nothing_moves() -> None:
 @pytest.mark.parametrize("goal", [1, 3, 5])
 def test_configured_members_get_their_pods_back_before_all_else(goal: int) -> None:
     states = dict.fromkeys(HOSTS[:3], "DOWN") | {HOSTS[0]: "SECONDARY"}
-    (step,) = next_step("rs", HOSTS[:goal], ReplicaSetView(states, pods=Pods(1, 1), pods_needed=3))
+    (step,) = next_step(
+        "rs", HOSTS[:goal], ReplicaSetView(states, pods=PodCounts(1, 1), pods_needed=3)
+    )
     assert (step.fields, step.prerequisite) == ({"replicas": 3}, True)
-    stranded = ReplicaSetView(pods=Pods(1, 1), stranded=HOSTS[0], pods_needed=3)
-    assert not_yet("rs", HOSTS[:goal], stranded) == [step]
+    stranded = ReplicaSetView(pods=PodCounts(1, 1), stranded=HOSTS[0], pods_needed=3)
+    assert initiation_prerequisites("rs", HOSTS[:goal], stranded) == [step]
 
 
 def test_no_pod_goes_while_the_members_are_not_known() -> None:
-    assert next_step("rs", HOSTS[:1], ReplicaSetView({HOSTS[0]: "UNKNOWN"}, pods=Pods(3, 3))) == []
+    assert (
+        next_step("rs", HOSTS[:1], ReplicaSetView({HOSTS[0]: "UNKNOWN"}, pods=PodCounts(3, 3)))
+        == []
+    )
 
 
 def test_a_dead_member_leaves_before_a_healthy_one() -> None:
@@ -132,7 +137,7 @@ def test_a_member_counts_once_it_votes() -> None:
 
 @pytest.mark.parametrize(("goal", "told"), [(1, 0), (3, 1)])
 def test_members_are_left_to_who_declared_their_pods_first(goal: int, told: int) -> None:
-    seen = ReplicaSetView({HOSTS[0]: "PRIMARY"}, pods=Pods(1, 1, "EvenToNight default/first"))
+    seen = ReplicaSetView({HOSTS[0]: "PRIMARY"}, pods=PodCounts(1, 1, "EvenToNight default/first"))
     steps = next_step("rs", HOSTS[:goal], seen)
     assert [(one.verb, one.reason) for one in steps] == [("blocked", "AdoptionConflict")] * told
 
@@ -166,12 +171,19 @@ async def test_a_stateful_set_is_its_first_declarers() -> None:
 
 def test_a_set_is_not_made_twice_because_its_members_are_away() -> None:
     # A new StatefulSet may stand on old volumes.
-    (step,) = not_yet("rs", HOSTS[:3], ReplicaSetView({}, (HOSTS[0],), Pods(1, 1)))
+    (step,) = initiation_prerequisites(
+        "rs", HOSTS[:3], ReplicaSetView({}, (HOSTS[0],), PodCounts(1, 1))
+    )
     assert step.fields == {"replicas": 3}
-    assert not_yet("rs", HOSTS[:3], ReplicaSetView({}, tuple(HOSTS[:3]), Pods(3, 3))) == []
+    assert (
+        initiation_prerequisites(
+            "rs", HOSTS[:3], ReplicaSetView({}, tuple(HOSTS[:3]), PodCounts(3, 3))
+        )
+        == []
+    )
     # Three pods were desired, so a set was there; the one that answers has lost its disk.
-    emptied = ReplicaSetView({}, (HOSTS[0],), Pods(3, 3))
-    (step,) = not_yet("rs", HOSTS[:3], emptied)
+    emptied = ReplicaSetView({}, (HOSTS[0],), PodCounts(3, 3))
+    (step,) = initiation_prerequisites("rs", HOSTS[:3], emptied)
     assert step.verb == "waiting"
 
 

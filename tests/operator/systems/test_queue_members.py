@@ -79,13 +79,13 @@ def about(queue: str, plan: list[Action]) -> list[Action]:
 
 @pytest.mark.parametrize("online", [[], ["n"]])
 def test_what_stays_silent_is_made_anew_before_anything_is_told_to_it(online: list[str]) -> None:
-    queue, plan = with_first_queue(online=online, silent=planning.SILENT_SECONDS)
+    queue, plan = with_first_queue(online=online, silent=planning.UNRESPONSIVE_SECONDS)
     assert (plan[0].verb, plan[0].name) == ("update", queue)
     assert about(queue, plan) == plan[:1]
 
 
 def test_what_is_silent_for_a_moment_is_waited_for_and_told_nothing() -> None:
-    queue, plan = with_first_queue(online=["n"], silent=planning.SILENT_SECONDS - 1)
+    queue, plan = with_first_queue(online=["n"], silent=planning.UNRESPONSIVE_SECONDS - 1)
     assert [one.verb for one in about(queue, plan)] == ["waiting"]
 
 
@@ -101,12 +101,12 @@ def test_silence_counts_only_while_every_member_runs(running: str, *, counts: bo
     key = ("queue", "q")
     seen: dict[Key, Any] = {key: {"members": list("abc"), "unbound": 99.0}}
     seen[planning.BROKER] = {"running": list(running)}
-    assert planning.is_doubtful(seen, key) is counts
+    assert planning.needs_probe(seen, key) is counts
 
 
 def test_nodes_that_groups_want_and_the_broker_lacks_are_told_of() -> None:
     (step,) = rabbit(1, 1, "4.1.0", 3, name="nodes")
-    assert (step.verb, "1 running, queues want 3" in str(step)) == ("notice", True)
+    assert (step.verb, "1 running, queues need 3" in str(step)) == ("notice", True)
     assert rabbit(3, 3, "4.1.0", 3, name="nodes") == []
 
 
@@ -141,7 +141,7 @@ def plan_without(*missing: Key, also: dict[Key, Any]) -> list[Action]:
 HALF_MADE: dict[Key, Any] = {("queue", "media_queue"): {"members": ["n"], "silent": 1.0}}
 RETIRED: dict[Key, Any] = {
     ("user", "chat~2"): {"used": True},
-    ("permission", "chat~2"): topology.EVERYTHING,
+    ("permission", "chat~2"): topology.FULL_ACCESS,
 }
 
 
@@ -152,7 +152,7 @@ def test_no_service_is_let_in_while_a_queue_cannot_be_bound() -> None:
 
 def test_a_rotation_goes_on_beside_it_and_is_no_drift_to_an_operator_that_just_started() -> None:
     plan = plan_without(("user", "chat"), ("permission", "chat"), also=HALF_MADE | RETIRED)
-    steps = [one for one in plan if one.doable and not is_repair(one, secret_changed=False)]
+    steps = [one for one in plan if one.is_executable and not is_repair(one, secret_changed=False)]
     assert [(one.kind, one.name) for one in steps] == [("user", "chat"), ("permission", "chat")]
 
 

@@ -17,14 +17,14 @@ from eventonight_operator.engine.fencing import FENCE, LeadershipLostError
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import SecretStore
-from eventonight_operator.reconcile import Outcome, Terms, attempt
-from eventonight_operator.runtime import authorities
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
+from eventonight_operator.runtime import ca_bundles
 from eventonight_operator.spec import Client, Mail
 from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.api import Admin, ExistsError
 from eventonight_operator.systems.keycloak.built_in import POLICY_PROVIDER
-from eventonight_operator.systems.keycloak.rights import KEY_PROVIDER, Rights, removals
+from eventonight_operator.systems.keycloak.privileges import KEY_PROVIDER, PrivilegeReader, removals
 from servers import Servers
 from stand_ins.mail_server import LOGIN, mail_server
 
@@ -44,7 +44,7 @@ HARDCODED: dict[str, Any] = {
 
 
 def system(servers: Servers) -> Keycloak:
-    return Keycloak(servers.setup.resource.spec.identity, servers.setup.site.secrets)
+    return Keycloak(servers.setup.resource.spec.identity, servers.setup.paths.secrets)
 
 
 @pytest.fixture
@@ -54,13 +54,15 @@ async def realm(with_realm: Servers) -> AsyncIterator[Admin]:
 
 
 async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
-    outcome = await attempt(system(servers), Terms(InMemoryInventory(), OWNER), apply=apply)
+    outcome = await attempt(
+        system(servers), ReconcileContext(InMemoryInventory(), OWNER), apply=apply
+    )
     assert not outcome.message, outcome
     return outcome
 
 
 async def told(servers: Servers) -> list[str]:
-    return [str(one) for one in (await passed(servers, apply=False)).left]
+    return [str(one) for one in (await passed(servers, apply=False)).remaining]
 
 
 async def client(realm: Admin, client_id: str = "events-service") -> str:
@@ -272,7 +274,7 @@ STRICT = {
     "conditions": [{"condition": "client-roles", "configuration": {"roles": ["nobody's"]}}],
     "profiles": ["fapi-2-security-profile"],
 }
-SERVES = "may do what services do: service"
+SERVES = "has service privileges: service"
 CLIENT = "update client events-service"
 REALM = "update realm eventonight"
 CHANGES = [
@@ -460,7 +462,7 @@ async def test_realm_pass_repairs_exactly_what_was_changed(
     assert set(lines) == {f"keycloak: {subject}" for subject, _, _ in expected}
     for subject, _, field in expected:
         assert field in lines[f"keycloak: {subject}"]
-    assert outcome.left == ()
+    assert outcome.remaining == ()
 
 
 async def test_a_client_without_its_account_holds_up_no_other_repair(
@@ -469,7 +471,7 @@ async def test_a_client_without_its_account_holds_up_no_other_repair(
     await client_field(serviceAccountsEnabled=False)(realm)
     await composite("member")(realm)
     outcome = await passed(servers)
-    assert outcome.left == ()
+    assert outcome.remaining == ()
     lines = " ".join(map(str, outcome.done))
     for one in (f"{CLIENT} (serviceAccountsEnabled: ", "delete composite member/realm-management"):
         assert one in lines
@@ -480,13 +482,13 @@ async def test_a_scope_that_every_token_needs_is_made_anew(servers: Servers, rea
     for name in ("basic", "roles"):
         await realm.call("DELETE", await scope(realm, name))
     outcome = await passed(servers)
-    assert outcome.left == ()
+    assert outcome.remaining == ()
     account = servers.setup.resource.spec.identity
-    secret = servers.setup.site.secrets
+    secret = servers.setup.paths.secrets
     login = secret.read("events-client") or {}
     place = f"{account.keycloak.url}/realms/eventonight/protocol/openid-connect/token"
     form = {"grant_type": "client_credentials", "client_id": login["clientId"]}
-    async with httpx.AsyncClient(verify=authorities.public()) as http:
+    async with httpx.AsyncClient(verify=ca_bundles.public()) as http:
         answer = await http.post(place, data={**form, "client_secret": login["clientSecret"]})
     payload = answer.json()["access_token"].split(".")[1]
     claims = msgspec.json.decode(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
@@ -517,7 +519,7 @@ async def test_strangers_register_no_clients(servers: Servers, realm: Admin) -> 
     trusting = {"trusted-hosts": ["127.0.0.1", "localhost"], "client-uris-must-match": ["false"]}
     await realm.call("PUT", f"components/{policy['id']}", {**policy, "config": trusting})
     answers = []
-    async with httpx.AsyncClient(verify=authorities.public()) as stranger:
+    async with httpx.AsyncClient(verify=ca_bundles.public()) as stranger:
         for _ in range(2):
             body = {"client_name": "till", "redirect_uris": ["http://a.example/*"]}
             answer = await stranger.post(f"{place}/clients-registrations/openid-connect", json=body)
@@ -563,7 +565,7 @@ async def test_a_role_of_administration_that_brings_others_is_repaired(servers: 
 
     admin: Any = SimpleNamespace(a_get_client_roles=roles, a_get_role_composites_by_id=composites)
     wanted = servers.setup.resource.spec.identity
-    found = await Rights(admin, wanted, {"realm-management": management})._management()
+    found = await PrivilegeReader(admin, wanted, {"realm-management": management})._management()
     (action,) = removals({}, found)
     assert action.name == "realm-management:view-users/realm-management:realm-admin"
     assert [one["name"] for one in action.fields["body"]] == ["realm-admin"]
@@ -597,10 +599,10 @@ async def test_realm_outsiders_with_rights_are_told_of(servers: Servers, realm: 
             for one in (
                 "administrating-role chief (is not declared; administers the realm: manage-users)",
                 "client kiosk (is not declared; services accept its tokens)",
-                "client till (is not declared; anybody may try passwords with it)",
+                "client till (is not declared; allows password guessing without a client secret)",
                 "group /crew (is not declared; administers the realm: manage-users)",
                 f"group /crew/inner (is not declared; {SERVES})",
-                "identity-provider theirs (is not declared; lets people in)",
+                "identity-provider theirs (is not declared; allows users to sign in)",
                 f"user boss (is not declared; {SERVES}; administers the realm: manage-users)",
             )
         ]
@@ -640,7 +642,7 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     await secrets.put("broken", {"clientId": "stall"})
     wrong, right = (
         Client(client_id=name, secret_ref=SecretRef(name=secret))
@@ -648,9 +650,9 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
     )
     await secrets.put("booth-client", {"clientId": "booth", "clientSecret": "x" * 30})
     wanted = msgspec.structs.replace(identity, clients=[*identity.clients, wrong, right])
-    terms = Terms(InMemoryInventory(), OWNER)
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
     foreseen = await attempt(Keycloak(wanted, secrets), terms, apply=False)
-    verbs = {one.name: one.verb for one in foreseen.left if one.kind == "client"}
+    verbs = {one.name: one.verb for one in foreseen.remaining if one.kind == "client"}
     assert verbs == {"stall": "blocked", "booth": "create"}
     outcome = await attempt(Keycloak(wanted, secrets), terms)
     try:
@@ -665,12 +667,12 @@ async def test_a_client_that_cannot_be_made_holds_up_no_repair(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     await secrets.put("twin-client", {"clientId": "Events-Service", "clientSecret": "x" * 30})
     twin = Client(client_id="Events-Service", secret_ref=SecretRef(name="twin-client"))
     wanted = msgspec.structs.replace(identity, clients=[twin, *identity.clients])
     await composite("member")(realm)
-    terms = Terms(InMemoryInventory(), OWNER)
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
     outcome = await attempt(Keycloak(wanted, secrets), terms)
     assert (await attempt(system(servers), terms)).settled
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
@@ -681,11 +683,11 @@ async def test_a_role_that_was_adopted_outlives_a_reinstallation(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     await make(realm, "roles", {"name": "legacy"})
     wanted = msgspec.structs.replace(identity, roles=[*identity.roles, "legacy", "ours"])
     for _ in ("installed", "installed again"):
-        terms = Terms(InMemoryInventory(), OWNER)
+        terms = ReconcileContext(InMemoryInventory(), OWNER)
         assert (await attempt(Keycloak(wanted, secrets), terms)).settled
     assert (await attempt(system(servers), terms)).settled
     roles = {one["name"] for one in await realm.a_get_realm_roles()}
@@ -731,12 +733,12 @@ async def test_mail_that_is_no_longer_declared_is_sent_no_more(
     silent = msgspec.structs.replace(
         identity, realm=msgspec.structs.replace(identity.realm, mail=None)
     )
-    quiet = Keycloak(silent, servers.setup.site.secrets)
-    outcome = await attempt(quiet, Terms(InMemoryInventory(), OWNER))
+    quiet = Keycloak(silent, servers.setup.paths.secrets)
+    outcome = await attempt(quiet, ReconcileContext(InMemoryInventory(), OWNER))
     assert [one.kind for one in outcome.done] == ["realm"]
     assert (await realm.read(""))["smtpServer"] == {}
-    outcome = await attempt(quiet, Terms(InMemoryInventory(), OWNER))
-    assert outcome.done == outcome.left == ()
+    outcome = await attempt(quiet, ReconcileContext(InMemoryInventory(), OWNER))
+    assert outcome.done == outcome.remaining == ()
     await passed(servers)
     assert (await realm.read(""))["smtpServer"]["host"] == "127.0.0.1"
     assert await told(servers) == []
@@ -760,11 +762,11 @@ async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
-    secrets = WithMail(servers.setup.site.secrets)
+    secrets = WithMail(servers.setup.paths.secrets)
     username, password = LOGIN
 
     async def passes() -> tuple[list[str], str]:
-        outcome = await attempt(sending, Terms(InMemoryInventory(), OWNER))
+        outcome = await attempt(sending, ReconcileContext(InMemoryInventory(), OWNER))
         return [one.subject for one in outcome.done], outcome.reason
 
     async with mail_server() as (port, taken):
@@ -792,19 +794,20 @@ async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
 
 async def test_a_user_in_the_way_of_a_client_is_named(servers: Servers, realm: Admin) -> None:
     identity = servers.setup.resource.spec.identity
-    await servers.setup.site.secrets.put("late", {"clientId": "late", "clientSecret": "x" * 30})
+    await servers.setup.paths.secrets.put("late", {"clientId": "late", "clientSecret": "x" * 30})
     new = Client(client_id="late", secret_ref=SecretRef(name="late"))
     wanted = msgspec.structs.replace(identity, clients=[*identity.clients, new])
     user = await realm.a_create_user({"username": "service-account-late", "email": "l@example.com"})
     try:
         outcome = await attempt(
-            Keycloak(wanted, servers.setup.site.secrets), Terms(InMemoryInventory(), OWNER)
+            Keycloak(wanted, servers.setup.paths.secrets),
+            ReconcileContext(InMemoryInventory(), OWNER),
         )
     finally:
         await realm.a_delete_user(user)
         await passed(servers)
     assert outcome.reason == "InvalidReference"
-    assert "the user service-account-late is in the way" in outcome.message
+    assert "the user service-account-late already exists" in outcome.message
 
 
 async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
@@ -818,7 +821,8 @@ async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
             identity, realm=msgspec.structs.replace(identity.realm, password_policy=policy)
         )
         outcome = await attempt(
-            Keycloak(wrong, servers.setup.site.secrets), Terms(InMemoryInventory(), OWNER)
+            Keycloak(wrong, servers.setup.paths.secrets),
+            ReconcileContext(InMemoryInventory(), OWNER),
         )
         assert outcome.reason == "InvalidReference"
         assert re.search(r"realm eventonight \(.*passwordPolicy:", outcome.message)

@@ -10,16 +10,16 @@ import msgspec
 import pytest
 
 from cluster.resource_samples import DOCUMENT
-from eventonight_operator.engine.errors import SystemFaultError, about
+from eventonight_operator.engine.errors import SystemFaultError, rejecting_object
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Action, Objects
 from eventonight_operator.engine.secretstore import account_password
-from eventonight_operator.reconcile import Outcome, Terms, attempt
-from eventonight_operator.runtime import unreachable
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
+from eventonight_operator.runtime import connection_errors
 from eventonight_operator.spec import EvenToNight, decode
 from eventonight_operator.systems.keycloak import Keycloak
-from eventonight_operator.systems.keycloak.api import Admin, Connection, if_any
+from eventonight_operator.systems.keycloak.api import Admin, Connection, none_if_missing
 from eventonight_operator.systems.mongodb import Mongo
 from eventonight_operator.systems.rabbitmq import RabbitMQ, api
 
@@ -51,28 +51,28 @@ def responding(status: int, **said: Any) -> Callable[[httpx.Request], httpx.Resp
             "overview",
             responding(401, json={"error": "not_authorized", "reason": "Login failed"}),
             "BrokerUnauthorized",
-            f"{BROKER} refuses the administrator: Login failed",
+            f"{BROKER} rejected the administrator: Login failed",
         ),
         (
             "PUT",
             "users/x",
             responding(401, json={"error": "not_authorised", "reason": "Not administrator user"}),
             "BrokerUnauthorized",
-            f"{BROKER} refuses the administrator PUT users/x: Not administrator user",
+            f"{BROKER} rejected the administrator for PUT users/x: Not administrator user",
         ),
         (
             "PUT",
             "exchanges/v/amq.x",
             responding(401, json={"error": "not_authorised", "reason": "Access refused."}),
             "InvalidReference",
-            f"{BROKER} refuses PUT exchanges/v/amq.x: Access refused.",
+            f"{BROKER} rejected PUT exchanges/v/amq.x: Access refused.",
         ),
         (
             "PUT",
             "permissions/v/x",
             responding(400, json={"reason": ["invalid_regexp", [40], MISSING_BRACKET]}),
             "InvalidReference",
-            f"{BROKER} refuses PUT permissions/v/x: invalid_regexp ( missing ) 1",
+            f"{BROKER} rejected PUT permissions/v/x: invalid_regexp ( missing ) 1",
         ),
         (
             "PUT",
@@ -86,14 +86,14 @@ def responding(status: int, **said: Any) -> Callable[[httpx.Request], httpx.Resp
             "users",
             responding(404, text="nothing here"),
             "BrokerUnreachable",
-            f"{BROKER} responds to GET users with status 404: nothing here",
+            f"{BROKER} responded to GET users with status 404: nothing here",
         ),
         (
             "GET",
             "users",
             responding(200, text="<html>"),
             "BrokerUnreachable",
-            f"{BROKER} responds to GET users with no JSON: is it a management API?",
+            f"{BROKER} responded to GET users with a non-JSON body: is this the management API?",
         ),
     ],
 )
@@ -133,22 +133,22 @@ async def administrator(response: Any) -> AsyncIterator[Admin]:
         (
             responding(401, json={"error": "invalid_grant", "error_description": "Invalid user"}),
             "KeycloakUnauthorized",
-            f"{KEYCLOAK} refuses the administrator: Invalid user",
+            f"{KEYCLOAK} rejected the administrator: Invalid user",
         ),
         (
             responding(405, text="no POST here"),
             "KeycloakUnreachable",
-            f"{KEYCLOAK} responds to {TOKENS} with status 405: is Keycloak there?",
+            f"{KEYCLOAK} responded to {TOKENS} with status 405: is this a Keycloak URL?",
         ),
         (
             keycloak(400, json={"errorMessage": "Password policy not found"}),
             "InvalidReference",
-            f"{KEYCLOAK} refuses PUT /admin/realms/r: Password policy not found",
+            f"{KEYCLOAK} rejected PUT /admin/realms/r: Password policy not found",
         ),
         (
             keycloak(403, json={"error": "no right"}),
             "KeycloakUnauthorized",
-            f"{KEYCLOAK} refuses the administrator PUT /admin/realms/r: no right",
+            f"{KEYCLOAK} rejected the administrator for PUT /admin/realms/r: no right",
         ),
         (
             keycloak(503, text="starting"),
@@ -166,10 +166,10 @@ async def test_keycloak_refusals_are_told_in_words(response: Any, reason: str, w
 
 async def test_a_server_without_keycloak_is_not_one_without_the_realm() -> None:
     async with administrator(responding(404)) as admin:
-        with pytest.raises(SystemFaultError, match="is Keycloak there"):
-            await if_any(admin.a_get_realm("r"))
+        with pytest.raises(SystemFaultError, match="is this a Keycloak URL"):
+            await none_if_missing(admin.a_get_realm("r"))
     async with administrator(keycloak(404)) as admin:
-        assert await if_any(admin.a_get_realm("r")) is None
+        assert await none_if_missing(admin.a_get_realm("r")) is None
 
 
 def resource(url: str) -> EvenToNight:
@@ -185,7 +185,10 @@ async def both(url: str) -> list[Outcome]:
         RabbitMQ(spec.messaging, spec.unsafe, Secrets()),
         Keycloak(spec.identity, Secrets()),
     )
-    return [await attempt(one, Terms(InMemoryInventory(), OWNER), apply=False) for one in systems]
+    return [
+        await attempt(one, ReconcileContext(InMemoryInventory(), OWNER), apply=False)
+        for one in systems
+    ]
 
 
 @pytest.mark.parametrize("login", ["users", "users~2"])
@@ -230,55 +233,53 @@ async def test_unknown_hosts_are_named() -> None:
     url = "http://no-such-host.invalid:9000"
     for outcome in await both(url):
         assert outcome.reason in {"BrokerUnreachable", "KeycloakUnreachable"}
-        assert outcome.message == f"{url}: the host name no-such-host.invalid is not known"
+        assert outcome.message == f"{url}: the host name no-such-host.invalid cannot be resolved"
 
 
 @pytest.mark.system
 @pytest.mark.parametrize(
     ("host", "words"),
     [
-        ("no-such-host.invalid:27017", "the host name is not known"),
-        ("127.0.0.1:1", "nothing listens there (connection refused)"),
+        ("no-such-host.invalid:27017", "the host name cannot be resolved"),
+        ("127.0.0.1:1", "connection refused"),
     ],
 )
 async def test_why_a_database_does_not_answer_is_told(host: str, words: str) -> None:
     mongodb = resource(BROKER).spec.mongodb
     sets = [msgspec.structs.replace(mongodb.replica_sets[0], hosts=[host])]
     system = Mongo(msgspec.structs.replace(mongodb, replica_sets=sets), Secrets())
-    outcome = await attempt(system, Terms(InMemoryInventory(), OWNER), apply=False)
+    outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER), apply=False)
     assert outcome.reason == "DatabaseUnreachable"
     assert outcome.message.endswith(f"{host}: {words}")
 
 
 async def test_ports_where_nothing_listens_are_named() -> None:
     for outcome in await both("http://127.0.0.1:1"):
-        assert outcome.message == (
-            "http://127.0.0.1:1: nothing listens at port 1 (connection refused)"
-        )
+        assert outcome.message == ("http://127.0.0.1:1: connection refused on port 1")
 
 
 @pytest.mark.parametrize(
     ("error", "words"),
     [
-        (httpx.ConnectTimeout("x"), "https://h.example: no connection in time"),
-        (httpx.ReadTimeout("x"), "https://h.example: no response in time"),
+        (httpx.ConnectTimeout("x"), "https://h.example: connection timed out"),
+        (httpx.ReadTimeout("x"), "https://h.example: response timed out"),
         (
             httpx.ReadError(""),
-            "https://h.example: the connection ends without a response; is it the port of HTTP?",
+            "https://h.example: connection closed without a response; is this an HTTP port?",
         ),
         (httpx.RemoteProtocolError("cut"), "https://h.example: RemoteProtocolError cut"),
     ],
 )
 def test_other_failures_start_with_the_address(error: httpx.HTTPError, words: str) -> None:
-    assert unreachable.in_words("https://h.example", error) == words
+    assert connection_errors.describe("https://h.example", error) == words
 
 
 def test_faults_that_only_another_resource_mends_name_the_object() -> None:
     action = Action("keycloak", "update", "realm", "r", ("passwordPolicy: a -> b",))
     with (
         pytest.raises(SystemFaultError, match=r"realm r \(passwordPolicy: a -> b\): no"),
-        about(action),
+        rejecting_object(action),
     ):
         raise SystemFaultError("InvalidReference", "no")
-    with pytest.raises(SystemFaultError, match=r"^later$"), about(action):
+    with pytest.raises(SystemFaultError, match=r"^later$"), rejecting_object(action):
         raise SystemFaultError("Progressing", "later")

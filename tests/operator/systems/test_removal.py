@@ -16,7 +16,7 @@ from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.inventory import entry, key_of
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Fields, Key
-from eventonight_operator.engine.pods import Pods
+from eventonight_operator.engine.pod_counts import PodCounts
 from eventonight_operator.engine.secretstore import accounts
 from eventonight_operator.kube.client import MANAGER, Kube, KubeError
 from eventonight_operator.kube.secrets import ACCOUNT, KubeSecrets
@@ -124,7 +124,9 @@ async def test_rotation_writes_only_secrets_that_were_made_here(group: str) -> N
     cluster.add(given, manager="kubectl", labels={})
     cluster.add(copied, manager="kubectl")
     rotation = await credentials(cluster).rotate(group)
-    assert sorted(rotation.left) == [f"secret {one} was not made here" for one in (given, copied)]
+    assert sorted(rotation.skipped) == [
+        f"secret {one} is not managed by the operator" for one in (given, copied)
+    ]
     assert cluster.changed() == set(rotation.new) == chosen - {given, copied}
 
 
@@ -135,7 +137,7 @@ async def test_a_secret_that_cannot_be_changed_holds_up_no_other() -> None:
     fixed = next(one.secret for one in ACCOUNTS.values() if one.group == "messaging")
     cluster.immutable = {fixed}
     rotation = await credentials(cluster).rotate("all")
-    assert rotation.left == [f"secret {fixed}: field is immutable"]
+    assert rotation.skipped == [f"secret {fixed}: field is immutable"]
     assert cluster.changed() == set(rotation.new) == set(ACCOUNTS) - {fixed}
 
 
@@ -210,7 +212,7 @@ async def test_an_account_keeps_its_password_when_its_secret_gets_another_name(
         for _ in range(2):
             system = credentials(cluster, wanted, rolled=rolled)
             for step in system.plan(await system.desired(), await system.observe(), ()):
-                if step.doable and step.name in {"moved", old}:
+                if step.is_executable and step.name in {"moved", old}:
                     await system.apply(step)
     assert set(cluster.secrets) == {*ACCOUNTS, "moved"} - {old}
     if not given:
@@ -250,7 +252,7 @@ async def test_a_secret_of_somebody_else_is_neither_written_nor_deleted_though_a
     cluster.add("theirs", manager, labels)
     store = KubeSecrets(cast("Kube", cluster), LABELS)
     await store.remove("theirs")
-    with pytest.raises(SystemFaultError, match="theirs was not made here"):
+    with pytest.raises(SystemFaultError, match="theirs is not managed by the operator"):
         await store.put("theirs", {"password": "new"})
     assert set(cluster.secrets) == {"theirs"}
     assert cluster.changed() == set()
@@ -301,8 +303,8 @@ def test_what_is_the_database_servers_own_is_released_whatever_the_status_says()
 class NoPods:
     """A StatefulSet that somebody scaled to nothing."""
 
-    async def pods(self, _: str) -> Pods:
-        return Pods(1, 0)
+    async def pods(self, _: str) -> PodCounts:
+        return PodCounts(1, 0)
 
     async def scale(self, stateful_set: str, replicas: int) -> None:
         raise AssertionError((stateful_set, replicas))
@@ -346,9 +348,9 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     await store.replace("mongodb", mongo.declared_entries(), frozenset())
     place = cast("Installation", Leaving(mongo, credentials(cluster)))
     progress = await deletion.advance(place, store, 1.0)
-    assert "no member is in the set" in progress.waiting
-    assert progress.parts["mongodb"].startswith("waits")
-    progress = await deletion.advance(place, store, deletion.GIVE_UP_SECONDS + 1)
+    assert "the replica set has no active member" in progress.waiting
+    assert progress.parts["mongodb"].startswith("waiting")
+    progress = await deletion.advance(place, store, deletion.ORPHAN_AFTER_SECONDS + 1)
     assert progress.done
     assert set(progress.orphans) == mongo.declared_entries()
     assert set(cluster.secrets) == set(ACCOUNTS)
@@ -386,6 +388,6 @@ async def test_a_rotation_that_is_begun_again_leaves_the_pods_their_account() ->
         cluster.add(name)
     user = next(one for one in ACCOUNTS.values() if one.group == "messaging")
     for _ in range(2):
-        await credentials(cluster).rotate("messaging", held={user.entry})
+        await credentials(cluster).rotate("messaging", owned={user.entry})
     secret = await KubeSecrets(cast("Kube", cluster), LABELS).get(user.secret) or {}
     assert secret["username"] == f"{user.identity[1]}~2"

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 from client import eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.engine.secretstore import MadeSecret, accepted_secret
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.engine.secretstore import ManagedSecret, accepted_secret
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
@@ -29,7 +29,7 @@ class Store:
     """Secrets of the stack, copied, so that others keep theirs."""
 
     def __init__(self, servers: Servers) -> None:
-        self._given = servers.setup.site.secrets
+        self._given = servers.setup.paths.secrets
         self.own: dict[str, Mapping[str, str]] = {}
 
     async def get(self, name: str) -> Mapping[str, str] | None:
@@ -43,10 +43,10 @@ class Store:
         assert name == accepted_secret(client.replace("-service", "-client"))
         self.own[name] = data
 
-    async def made(self) -> Mapping[str, MadeSecret]:
-        return dict.fromkeys(self.own, MadeSecret())
+    async def list_managed(self) -> Mapping[str, ManagedSecret]:
+        return dict.fromkeys(self.own, ManagedSecret())
 
-    async def note(self, name: str, account: str) -> None:
+    async def set_account(self, name: str, account: str) -> None:
         raise AssertionError((name, account))
 
     async def remove(self, name: str) -> None:
@@ -105,7 +105,9 @@ class Pod:
 
 
 async def passed(system: Keycloak) -> Outcome:
-    outcome = await attempt(system, Terms(InMemoryInventory(), Ownership("default/local")))
+    outcome = await attempt(
+        system, ReconcileContext(InMemoryInventory(), Ownership("default/local"))
+    )
     assert not outcome.fault, outcome
     return outcome
 
@@ -150,7 +152,7 @@ async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
 async def test_a_renamed_client_stays_while_its_secret_names_it(servers: Servers) -> None:
     store = Store(servers)
     identity = servers.setup.resource.spec.identity
-    terms = Terms(InMemoryInventory(), Ownership("default/local"))
+    terms = ReconcileContext(InMemoryInventory(), Ownership("default/local"))
     store.own["extra"] = {"clientId": "old", "clientSecret": "its-secret"}
     extra = replace(identity.clients[0], secret_ref=SecretRef(name="extra"))
 

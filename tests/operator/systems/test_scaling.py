@@ -18,8 +18,8 @@ from pymongo.errors import PyMongoError
 from client import eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.engine.pods import Pods
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.engine.pod_counts import PodCounts
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.spec import MongoDB
 from eventonight_operator.systems.mongodb import Mongo, connection
 from eventonight_operator.systems.mongodb.replicaset import MAX_LEARNER_LAG
@@ -46,8 +46,8 @@ class Pods5:
         self.orphaned: list[str] = []
         self.options: tuple[str, ...] = ()
 
-    async def pods(self, _: str) -> Pods:
-        return Pods(self.desired[-1] if self.desired else 0, len(self.running))
+    async def pods(self, _: str) -> PodCounts:
+        return PodCounts(self.desired[-1] if self.desired else 0, len(self.running))
 
     async def scale(self, _: str, replicas: int) -> None:
         self.desired.append(replicas)
@@ -141,7 +141,7 @@ async def reach(
     outcomes = []
 
     async def settled() -> bool:
-        outcomes.append(await attempt(wanted, Terms(InMemoryInventory(), owner)))
+        outcomes.append(await attempt(wanted, ReconcileContext(InMemoryInventory(), owner)))
         return outcomes[-1].ready
 
     await eventually(settled, seconds=120, every=0.5)
@@ -236,7 +236,7 @@ async def test_a_member_on_an_old_volume_votes_only_once_it_has_caught_up(pods: 
 
         async def is_waited_for() -> bool:
             await rows.insert_one({})
-            outcome = await attempt(wanted, Terms(InMemoryInventory(), OWNER))
+            outcome = await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))
             assert not outcome.ready
             return outcome.health is not None and "CATCHING_UP" in outcome.health.message
 
@@ -320,9 +320,9 @@ async def test_members_that_did_not_find_themselves_go_on_with_their_data(
     async def is_foreseen() -> bool:
         inventory = InMemoryInventory()
         await inventory.replace("mongodb", frozenset({"mongodb/database/rs0/d"}), frozenset())
-        terms = Terms(inventory, OWNER)
+        terms = ReconcileContext(inventory, OWNER)
         outcome = await attempt(system(pods, store, members), terms, apply=False)
-        return [one.kind for one in outcome.left] == ["configuration"]
+        return [one.kind for one in outcome.remaining] == ["configuration"]
 
     await eventually(is_foreseen, seconds=60, every=0.5)
     only: Any = {**ADMIN, "directConnection": True}
@@ -346,18 +346,20 @@ async def test_a_set_that_was_left_before_its_first_user_gets_one_without_a_keyf
     wanted = system(pods, store, 1, keyfileSecretRef=None)
 
     async def is_ready() -> bool:
-        return (await attempt(wanted, Terms(InMemoryInventory(), OWNER))).ready
+        return (await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))).ready
 
     await eventually(is_ready, seconds=60, every=0.5)
     store.data["admin"] = ADMIN | {"password": "another-one"}
-    assert "DatabaseUnauthorized" in str(await attempt(wanted, Terms(InMemoryInventory(), OWNER)))
+    assert "DatabaseUnauthorized" in str(
+        await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))
+    )
 
 
 async def test_a_password_that_scram_forbids_is_named_and_holds_up_nothing(pods: Pods5) -> None:
     store = Secrets(pods.key)
     await reach(pods, store, 1)
     store.data["users"]["password"] = "party-\N{PARTY POPPER}"
-    outcome = await attempt(system(pods, store, 1), Terms(InMemoryInventory(), OWNER))
+    outcome = await attempt(system(pods, store, 1), ReconcileContext(InMemoryInventory(), OWNER))
     assert (outcome.reason, outcome.fault) == ("SecretInvalid", False)
     assert "secret users" in outcome.message
 
@@ -369,6 +371,6 @@ async def test_a_set_whose_members_recover_is_reached_but_has_no_primary(pods: P
     async with AsyncMongoClient[Any](pods.hosts[0], directConnection=True, **login) as client:
         await client.admin.command("replSetStepDown", 600, force=True)
         await client.admin.command("replSetMaintenance", value=True)
-    outcome = await attempt(system(pods, store, 1), Terms(InMemoryInventory(), OWNER))
+    outcome = await attempt(system(pods, store, 1), ReconcileContext(InMemoryInventory(), OWNER))
     assert outcome.reason == "NoPrimary"
     assert "is RECOVERING" in outcome.message

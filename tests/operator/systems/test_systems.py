@@ -20,12 +20,12 @@ from msgspec.structs import replace
 from client import Client, eventually
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.plan import MASK, Action, Fields, Key, diff
-from eventonight_operator.reconcile import Terms, attempt, dry_run, reconcile
+from eventonight_operator.reconcile import ReconcileContext, attempt, dry_run, reconcile
 from eventonight_operator.spec import Messaging
 from eventonight_operator.systems import keycloak
 from eventonight_operator.systems.rabbitmq import RabbitMQ, planning
 from eventonight_operator.systems.rabbitmq.api import is_responsive
-from eventonight_operator.systems.rabbitmq.planning import SILENT_SECONDS
+from eventonight_operator.systems.rabbitmq.planning import UNRESPONSIVE_SECONDS
 from eventonight_operator.systems.rabbitmq.topology import QUEUE_ARGUMENTS
 from servers import Servers
 from services.kit.messaging.broker import Broker
@@ -70,13 +70,13 @@ async def ready(product: Client) -> Servers:
 
 
 async def left(servers: Servers) -> list[str]:
-    found = await dry_run(servers.setup.resource, servers.setup.site.secrets)
+    found = await dry_run(servers.setup.resource, servers.setup.paths.secrets)
     assert not any(one.message for one in found)
-    return [str(action) for one in found for action in one.left]
+    return [str(action) for one in found for action in one.remaining]
 
 
 async def repaired(servers: Servers) -> None:
-    found = await reconcile(servers.setup.resource, servers.setup.site.secrets)
+    found = await reconcile(servers.setup.resource, servers.setup.paths.secrets)
     assert all(one.ready for one in found), found
     assert await left(servers) == []
 
@@ -150,7 +150,7 @@ async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
         monkeypatch.setattr(planning, "_grant_last", lambda _, steps, *__: steps)
     name = vhost.rpartition("/")[2]
     system = await with_account(servers, vhost)
-    terms = Terms(InMemoryInventory(), OWNER)
+    terms = ReconcileContext(InMemoryInventory(), OWNER)
     assert (await attempt(system, terms)).ready
     service = Broker(f"amqp://{name}:{name}@{vhost.partition('@')[2]}", service="test")
     send = partial(service.publish, "a.b", b"{}", message_id="m", key="k")
@@ -184,7 +184,7 @@ async def with_account(servers: Servers, vhost: str) -> RabbitMQ:
     """Return a broker with a queue and an account whose name and password are the vhost's name."""
     wanted = messaging_of(servers, vhost, [{"name": "read", "owner": "users"}])
     name = wanted.vhost
-    secrets = servers.setup.site.secrets
+    secrets = servers.setup.paths.secrets
     await secrets.put("publisher", {"username": name, "password": name})
     model = servers.setup.resource.spec.messaging.users[0]
     user = replace(model, name=name, secret_ref=replace(model.secret_ref, name="publisher"))
@@ -195,17 +195,17 @@ async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
     ready: Servers, vhost: str
 ) -> None:
     name = vhost.rpartition("/")[2]
-    secrets = ready.setup.site.secrets
+    secrets = ready.setup.paths.secrets
     clock = Clock()
     declared = [{"name": "kept", "owner": "users"}, {"name": "old", "owner": "users"}]
     store = InMemoryInventory()
     first = RabbitMQ(messaging_of(ready, vhost, declared), SINGLE, secrets)
-    assert (await attempt(first, Terms(store, OWNER))).ready
+    assert (await attempt(first, ReconcileContext(store, OWNER))).ready
     async with await ready.rabbitmq() as admin:
         await admin.put(f"queues/{name}/foreign", json={"durable": True})
         assert await publish(admin, f"{name}/eventonight")
         second = RabbitMQ(messaging_of(ready, vhost, declared[:1]), SINGLE, secrets, clock)
-        outcome = await attempt(second, Terms(store, OWNER))
+        outcome = await attempt(second, ReconcileContext(store, OWNER))
         assert [str(one) for one in outcome.done] == [
             "rabbitmq: delete binding eventonight -> old [#]",
             "rabbitmq: delete binding eventonight.dlx -> old.dlq [old.dlq]",
@@ -218,13 +218,13 @@ async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
         assert outcome.reason == "Progressing"
         await eventually(counted)
         clock.now += 60
-        outcome = await attempt(second, Terms(store, OWNER))
+        outcome = await attempt(second, ReconcileContext(store, OWNER))
         assert outcome.reason == "QueueNotEmpty"
         assert "holds 1 messages" in outcome.message
         await admin.delete(f"queues/{name}/old/contents")
 
         async def emptied() -> bool:
-            return (await attempt(second, Terms(store, OWNER))).ready
+            return (await attempt(second, ReconcileContext(store, OWNER))).ready
 
         await eventually(emptied, seconds=30, every=1)
         there = {one["name"] for one in (await admin.get(f"queues/{name}")).json()}
@@ -234,7 +234,7 @@ async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
 
 async def test_an_emptied_count_is_not_trusted_at_once(ready: Servers, vhost: str) -> None:
     wanted = messaging_of(ready, vhost, [{"name": "q", "owner": "users"}])
-    system = RabbitMQ(wanted, SINGLE, ready.setup.site.secrets, Clock())
+    system = RabbitMQ(wanted, SINGLE, ready.setup.paths.secrets, Clock())
     seen: dict[Key, Fields] = {("queue", "q"): {"messages": 0, "unbound": 1.0}}
     (action,) = system.removal(seen, ["rabbitmq/queue/q"])
     assert action.verb == "waiting"
@@ -250,7 +250,9 @@ async def test_a_queue_whose_making_was_cut_short_is_made_anew(ready: Servers, v
     name = vhost.rpartition("/")[2]
     clock = Clock()
     declared = [{"name": f"q{n}", "owner": "users"} for n in range(8)]
-    system = RabbitMQ(messaging_of(ready, vhost, declared), SINGLE, ready.setup.site.secrets, clock)
+    system = RabbitMQ(
+        messaging_of(ready, vhost, declared), SINGLE, ready.setup.paths.secrets, clock
+    )
     store = InMemoryInventory()
     async with await ready.rabbitmq() as admin:
 
@@ -271,20 +273,20 @@ async def test_a_queue_whose_making_was_cut_short_is_made_anew(ready: Servers, v
                 await admin.delete(path)
         else:
             pytest.fail("no queue was left half made")
-        assert (await attempt(system, Terms(store, OWNER))).reason == "Progressing"
-        clock.now += SILENT_SECONDS
-        assert (await attempt(system, Terms(store, OWNER))).ready
+        assert (await attempt(system, ReconcileContext(store, OWNER))).reason == "Progressing"
+        clock.now += UNRESPONSIVE_SECONDS
+        assert (await attempt(system, ReconcileContext(store, OWNER))).ready
         assert all([await is_responsive(admin, path) for path in paths])
 
 
 async def _cut_short(servers: Servers, path: str, seconds: float) -> None:
     """Ask for a queue, and hang up before it can be there."""
-    keys = servers.setup.site.secret("rabbitmq-admin")
+    keys = servers.setup.paths.secret("rabbitmq-admin")
     login = base64.b64encode(f"{keys['username']}:{keys['password']}".encode()).decode()
     arguments = {"x-queue-type": "quorum", "x-single-active-consumer": True}
     body = json.dumps({"durable": True, "auto_delete": False, "arguments": arguments})
     _, writer = await asyncio.open_connection(
-        "127.0.0.1", servers.setup.site.ports["rabbitmq_management"]
+        "127.0.0.1", servers.setup.paths.ports["rabbitmq_management"]
     )
     writer.write(
         f"PUT /api/queues/{path} HTTP/1.1\r\nHost: broker\r\nAuthorization: Basic {login}\r\n"
@@ -296,7 +298,7 @@ async def _cut_short(servers: Servers, path: str, seconds: float) -> None:
 
 
 async def _keycloak(servers: Servers, method: str, path: str, body: Any = None) -> Any:
-    system = keycloak.Keycloak(servers.setup.resource.spec.identity, servers.setup.site.secrets)
+    system = keycloak.Keycloak(servers.setup.resource.spec.identity, servers.setup.paths.secrets)
     async with system._admin() as admin:
         if method == "GET":
             return await admin.read(path)
@@ -328,15 +330,15 @@ async def test_two_passes_at_once_end_in_the_same_state(ready: Servers) -> None:
     async with await ready.rabbitmq() as admin:
         await admin.delete("queues/eventonight/users_queue.dlq")
     setup = ready.setup
-    await asyncio.gather(*(reconcile(setup.resource, setup.site.secrets) for _ in range(2)))
+    await asyncio.gather(*(reconcile(setup.resource, setup.paths.secrets) for _ in range(2)))
     assert await left(ready) == []
 
 
 async def test_partitions_share_the_keys(ready: Servers, vhost: str) -> None:
     name = vhost.rpartition("/")[2]
     messaging = messaging_of(ready, vhost, [{"name": "p", "owner": "users", "partitions": 3}])
-    system = RabbitMQ(messaging, SINGLE, ready.setup.site.secrets)
-    outcome = await attempt(system, Terms(InMemoryInventory(), OWNER))
+    system = RabbitMQ(messaging, SINGLE, ready.setup.paths.secrets)
+    outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER))
     assert outcome.ready, outcome
     async with await ready.rabbitmq() as admin:
         for n in range(90):
@@ -367,7 +369,7 @@ async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) ->
     broken = msgspec.structs.replace(
         resource, spec=msgspec.structs.replace(resource.spec, messaging=messaging)
     )
-    found = {one.system: one for one in await dry_run(broken, ready.setup.site.secrets)}
+    found = {one.system: one for one in await dry_run(broken, ready.setup.paths.secrets)}
     assert found["rabbitmq"].reason == "BrokerUnreachable"
     assert found["keycloak"].ready
     assert found["mongodb"].ready
@@ -378,13 +380,13 @@ async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
 ) -> None:
     name = vhost.rpartition("/")[2]
     store = InMemoryInventory()
-    secrets = ready.setup.site.secrets
+    secrets = ready.setup.paths.secrets
 
     def broker(**fields: object) -> RabbitMQ:
         queues: Any = [{"name": "used", "owner": "users", **fields}]
         return RabbitMQ(messaging_of(ready, vhost, queues), SINGLE, secrets)
 
-    assert (await attempt(broker(), Terms(store, OWNER))).ready
+    assert (await attempt(broker(), ReconcileContext(store, OWNER))).ready
     async with await ready.rabbitmq() as admin:
         assert await publish(admin, f"{name}/eventonight")
         await admin.delete(f"queues/{name}/used/contents")
@@ -395,7 +397,7 @@ async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
 
         await eventually(counted)
     monkeypatch.setitem(QUEUE_ARGUMENTS, "x-single-active-consumer", value=False)
-    outcome = await attempt(broker(), Terms(store, OWNER))
+    outcome = await attempt(broker(), ReconcileContext(store, OWNER))
     assert (outcome.reason, outcome.done) == ("QueueNotEmpty", ())
     partitions: Any = {("queue", "used.0"): {}}
     assert broker(partitions=2).unmanaged(partitions, ()) == {"rabbitmq/queue/used"}

@@ -12,11 +12,11 @@ import pytest
 
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
-from eventonight_operator.engine.environment import AUTHORITIES, resolve, variables_for
+from eventonight_operator.engine.environment import CA_DIRECTORY, resolve, variables_for
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
-from eventonight_operator.engine.secretstore import MadeSecret
-from eventonight_operator.reconcile import Outcome, Terms, attempt
+from eventonight_operator.engine.secretstore import ManagedSecret
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.spec import Messaging, MongoDB, Unsafe
 from eventonight_operator.spec.identity import Identity
 from eventonight_operator.systems.credentials import Credentials
@@ -53,7 +53,7 @@ class Secrets:
     async def put(self, name: str, data: Any) -> None:
         self.data[name] = dict(data)
 
-    async def made(self) -> dict[str, MadeSecret]:
+    async def list_managed(self) -> dict[str, ManagedSecret]:
         return {}
 
 
@@ -103,8 +103,8 @@ async def test_broker_is_managed_if_its_authority_vouches_for_it(
     servers: Servers, right: Trust
 ) -> None:
     await servers.need("rabbitmq")
-    right.secrets.data["admin"] = servers.setup.site.secret("rabbitmq-admin")
-    plain = servers.setup.site.ports["rabbitmq_management"]
+    right.secrets.data["admin"] = servers.setup.paths.secret("rabbitmq-admin")
+    plain = servers.setup.paths.ports["rabbitmq_management"]
     async with tls_front(plain, right.certificate) as port:
         assert await broker(port, right).observe()
 
@@ -126,7 +126,7 @@ async def nothing_there() -> AsyncIterator[int]:
 
 async def test_broker_that_nobody_vouches_for_is_refused(wrong: Trust) -> None:
     async with nothing_there() as plain, tls_front(plain, wrong.certificate) as port:
-        outcome = await attempt(broker(port, wrong), Terms(InMemoryInventory(), OWNER))
+        outcome = await attempt(broker(port, wrong), ReconcileContext(InMemoryInventory(), OWNER))
     assert_untrusted(outcome, f"https://127.0.0.1:{port}")
 
 
@@ -138,14 +138,14 @@ def keycloak(port: int, trust: Trust) -> Keycloak:
 
 async def test_keycloak_is_reached_if_its_authority_vouches_for_it(right: Trust) -> None:
     async with nothing_there() as plain, tls_front(plain, right.certificate) as port:
-        outcome = await attempt(keycloak(port, right), Terms(InMemoryInventory(), OWNER))
+        outcome = await attempt(keycloak(port, right), ReconcileContext(InMemoryInventory(), OWNER))
     assert "certificate" not in outcome.message
     assert "404" in outcome.message
 
 
 async def test_keycloak_that_nobody_vouches_for_is_refused(wrong: Trust) -> None:
     async with nothing_there() as plain, tls_front(plain, wrong.certificate) as port:
-        outcome = await attempt(keycloak(port, wrong), Terms(InMemoryInventory(), OWNER))
+        outcome = await attempt(keycloak(port, wrong), ReconcileContext(InMemoryInventory(), OWNER))
     assert_untrusted(outcome, f"https://127.0.0.1:{port}")
 
 
@@ -189,7 +189,7 @@ async def until_told(system: Mongo, words: str) -> Outcome:
     """Look until the member is up and the words are told, for at most a minute."""
     async with asyncio.timeout(60):
         while True:
-            outcome = await attempt(system, Terms(InMemoryInventory(), OWNER))
+            outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER))
             if words in outcome.message and (words or outcome.ready):
                 return outcome
             await asyncio.sleep(0.2)
@@ -209,7 +209,7 @@ async def test_set_is_made_and_used_by_tls_if_its_authority_vouches_for_it(
         await opened.ping()
         await opened.close()
         unencrypted = await attempt(
-            database(port, right, tls=False), Terms(InMemoryInventory(), OWNER)
+            database(port, right, tls=False), ReconcileContext(InMemoryInventory(), OWNER)
         )
         assert unencrypted.reason == "DatabaseUnreachable"
         assert f"127.0.0.1:{port}" in unencrypted.message
@@ -257,7 +257,7 @@ def test_pods_have_the_authorities_of_what_they_reach(service: str, files: set[s
     assert {one["items"][0]["path"] for one in sources} == files
     assert {(one["name"], one["items"][0]["key"]) for one in sources} == {("ca", "ca.crt")}
     mounts = {one["name"]: one["mountPath"] for one in pod["containers"][0]["volumeMounts"]}
-    assert mounts["authorities"] == AUTHORITIES
+    assert mounts["authorities"] == CA_DIRECTORY
 
 
 def test_services_are_told_where_the_authorities_are() -> None:
@@ -268,21 +268,21 @@ def test_services_are_told_where_the_authorities_are() -> None:
         variables = variables_for(wanted, service, address=lambda one: f"http://{one.name}")
         told |= resolve(variables, lambda _: dict.fromkeys(keys, "x"))
     assert told["AMQP_URL"].endswith(
-        f"@mq.example:5671/eventonight?cafile={AUTHORITIES}/rabbitmq.crt"
+        f"@mq.example:5671/eventonight?cafile={CA_DIRECTORY}/rabbitmq.crt"
     )
-    assert told["MONGO_URL"].endswith(f"&tls=true&tlsCAFile={AUTHORITIES}/mongodb.crt")
+    assert told["MONGO_URL"].endswith(f"&tls=true&tlsCAFile={CA_DIRECTORY}/mongodb.crt")
     for part in ("keycloak", "s3", "redis"):
-        assert told[f"{part.upper()}_CA_FILE"] == f"{AUTHORITIES}/{part}.crt"
+        assert told[f"{part.upper()}_CA_FILE"] == f"{CA_DIRECTORY}/{part}.crt"
 
 
 @pytest.mark.parametrize(
     ("content", "words"),
     [
         ({}, "key ca.crt is missing"),
-        ({"ca.crt": "a certificate"}, "ca.crt: expected certificates"),
+        ({"ca.crt": "a certificate"}, "ca.crt: expected CA certificates"),
         (
             {"ca.crt": "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"},
-            "ca.crt: expected certificates",
+            "ca.crt: expected CA certificates",
         ),
     ],
 )

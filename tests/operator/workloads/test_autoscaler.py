@@ -66,11 +66,11 @@ def served_by(namespace: str, name: str, status: str = "True") -> dict[str, Any]
 @pytest.mark.parametrize(
     ("found", "words"),
     [
-        (None, "nobody serves external metrics here: set externalMetrics.enabled"),
+        (None, "the external metrics API is not enabled: set externalMetrics.enabled"),
         (served_by("keda", "keda-operator-metrics-apiserver"), "keda/keda-operator-metrics"),
         (served_by("other", external_metric_names.SERVICE), "other/eventonight-operator serves"),
         (served_by("ns", external_metric_names.SERVICE, "False"), "no route"),
-        ({"spec": {}}, "a cluster has one"),
+        ({"spec": {}}, "a cluster can have only one"),
         (served_by("ns", external_metric_names.SERVICE), ""),
     ],
 )

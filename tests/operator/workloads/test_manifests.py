@@ -55,7 +55,7 @@ def test_every_pod_is_restricted_and_says_what_it_runs() -> None:
             "readOnlyRootFilesystem": True,
             "capabilities": {"drop": ["ALL"]},
         }
-        assert container["command"] == ["python", "-OO", "-m", "services"]
+        assert container["command"] == ["python", "-m", "services"]
         assert container["args"] == ["run", one["metadata"]["name"]]
         assert container["resources"]["limits"]["memory"]
 

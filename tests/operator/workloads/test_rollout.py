@@ -17,7 +17,7 @@ from eventonight_operator.spec.status import CONDITION_TYPES
 from eventonight_operator.status import conditions
 from eventonight_operator.status.conditions import LastResult
 from eventonight_operator.status.status_fields import summary_of_deletion
-from eventonight_operator.systems.workloads import manifests, pod_credentials, pod_reasons, rollout
+from eventonight_operator.systems.workloads import manifests, pod_credentials, pod_failures, rollout
 from eventonight_operator.systems.workloads.pod_credentials import PodCredentials
 
 LABELS = {"app.kubernetes.io/name": "users"}
@@ -70,7 +70,7 @@ TOLD = [
     (pod(containerStatuses=container(state={"terminated": OOM})), "OOMKilled: last exit", False),
     (
         pod(containerStatuses=container(state={"running": {}}, lastState={"terminated": OOM})),
-        "started again 3 times",
+        "restarted 3 times",
         False,
     ),
     (pod(phase="Failed", reason="Evicted", message="low on disk"), "Evicted: low on disk", False),
@@ -79,9 +79,9 @@ TOLD = [
 
 @pytest.mark.parametrize(("found", "words", "stuck"), TOLD, ids=[one[1] for one in TOLD])
 def test_a_rollout_tells_the_pods_own_reason(found: Document, words: str, *, stuck: bool) -> None:
-    told = pod_reasons.of_pods([found], "users")
+    told = pod_failures.of_pods([found], "users")
     assert words in told
-    assert pod_reasons.is_stuck(told) is stuck
+    assert pod_failures.is_stuck(told) is stuck
     health = rollout.health([rollout.of_deployment("users", None, 1, told)])
     assert words in health.message
     assert health.reason == ("RolloutStalled" if stuck else "Progressing")
@@ -146,11 +146,11 @@ async def test_only_running_pods_of_ours_keep_a_credential_of_before(
 
 def test_what_starts_as_usual_tells_nothing_and_the_newest_pod_is_told_of() -> None:
     creating = pod(containerStatuses=waiting("ContainerCreating"))
-    assert pod_reasons.of_pods([creating, pod()], "users") == ""
-    assert pod_reasons.of_pods([pod(conditions=[UNSCHEDULABLE])], "events") == ""
+    assert pod_failures.of_pods([creating, pod()], "users") == ""
+    assert pod_failures.of_pods([pod(conditions=[UNSCHEDULABLE])], "events") == ""
     old = pod(containerStatuses=waiting("CrashLoopBackOff"))
     new = pod("2026-02-01T00:00:00Z", containerStatuses=waiting("ErrImagePull", "denied"))
-    assert pod_reasons.of_pods([old, new], "users") == "ErrImagePull: denied"
+    assert pod_failures.of_pods([old, new], "users") == "ErrImagePull: denied"
 
 
 def deployment(pods: int) -> Document:
@@ -168,7 +168,8 @@ def test_services_of_no_pods_are_told_and_not_counted_as_ready() -> None:
     )
     assert (health.ready, health.wanted, health.reason) == (1, 2, "ScaledToZero")
     fine = {
-        name: LastResult(1, Outcome(name, health=SystemHealth())) for name in conditions.OF_SYSTEM
+        name: LastResult(1, Outcome(name, health=SystemHealth()))
+        for name in conditions.CONDITION_BY_SYSTEM
     }
     results = {**fine, "workloads": LastResult(1, Outcome("workloads", health=health))}
     told = {one.type: one for one in conditions.conditions_for(1, results)}
@@ -191,23 +192,23 @@ def test_a_deletion_says_what_it_waits_for_in_columns_and_conditions() -> None:
     blocked = Action("rabbitmq", "blocked", "queue", "media_queue", ("holds 3 messages",))
     outcomes = [
         Outcome("workloads"),
-        Outcome("rabbitmq", left=(blocked,), reason="QueueNotEmpty", message=str(blocked)),
+        Outcome("rabbitmq", remaining=(blocked,), reason="QueueNotEmpty", message=str(blocked)),
         Outcome("keycloak", reason="KeycloakUnreachable", message="no answer", fault=True),
     ]
     progress = Progress(blocked=str(blocked), parts=_parts(installation, outcomes))
-    said = conditions.of_deletion(3, progress.parts, progress.blocked)
+    said = conditions.for_deletion(3, progress.parts, progress.blocked)
     told = {one.type: one for one in said}
     assert set(told) == set(CONDITION_TYPES)
     assert (told["Ready"].status, told["Ready"].reason) == ("False", "Deleting")
     for word in ("media_queue", "no answer"):
         assert word in told["Ready"].message
     assert told["ServicesAvailable"].message == "removed"
-    assert told["DatabaseReady"].message == "kept"
+    assert told["DatabaseReady"].message == "retained"
     assert told["DeletionBlocked"].status == "True"
     summary = summary_of_deletion(progress.parts)
     assert (summary.services, summary.queues, summary.realm, summary.mongo) == (
         "removed",
         "blocked",
-        "waits",
-        "kept",
+        "waiting",
+        "retained",
     )

@@ -16,9 +16,9 @@ from eventonight_operator.engine.inventory import InMemoryInventory, key_of
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.plan import Action
 from eventonight_operator.engine.secretstore import accounts
-from eventonight_operator.kube.access import Access, of_kubeconfig
+from eventonight_operator.kube.access import Access, from_kubeconfig
 from eventonight_operator.kube.client import Kube
-from eventonight_operator.reconcile import Outcome, Terms, attempt, removal
+from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt, removal
 from eventonight_operator.spec import AdoptionPolicy
 from eventonight_operator.status import conditions
 from eventonight_operator.status.conditions import LastResult
@@ -95,7 +95,7 @@ class Place:
         return Workloads(spec.decode(self.document), self.kube, self.secrets)
 
     async def attempt(self, policy: AdoptionPolicy = "IfMatching") -> Outcome:
-        return await attempt(self.system, Terms(InMemoryInventory(), OWNER, policy))
+        return await attempt(self.system, ReconcileContext(InMemoryInventory(), OWNER, policy))
 
     def path(self, plural: str, name: str = "") -> str:
         return f"/{GROUPS[plural]}/namespaces/{self.namespace}/{plural}/{name}".rstrip("/")
@@ -124,7 +124,7 @@ class Place:
 async def place(api: ApiServer) -> AsyncIterator[Place]:
     namespace = f"w-{uuid.uuid4().hex[:8]}"
     kubeconfig = api.kubeconfig_of(TOKEN, f"kubeconfig-{namespace}", namespace)
-    found = Place(api, await of_kubeconfig(str(kubeconfig)))
+    found = Place(api, await from_kubeconfig(str(kubeconfig)))
     body = {"metadata": {"name": found.namespace}}
     (await found.http.post("/api/v1/namespaces", json=body)).raise_for_status()
     assert (await found.attempt()).reason == "AllReady"
@@ -228,15 +228,13 @@ async def test_an_autoscaler_of_others_sets_the_pods_and_is_told_of(place: Place
     await place.patch("deployments", "events", pod(hostNetwork=True), STRATEGIC)
     outcome = await place.attempt()
     assert [one.name for one in outcome.done] == ["events"]
-    (notice,) = outcome.left
-    assert "HorizontalPodAutoscaler theirs (is not declared; it sets the pods of events" in str(
-        notice
-    )
+    (notice,) = outcome.remaining
+    assert "HorizontalPodAutoscaler theirs (is not declared; it scales events" in str(notice)
     assert (await place.get("deployments", "events"))["spec"]["replicas"] == 4
     assert (await place.attempt()).done == ()
     await place.delete("horizontalpodautoscalers", "theirs")
     outcome = await place.attempt()
-    assert outcome.left == ()
+    assert outcome.remaining == ()
     assert (await place.get("deployments", "events"))["spec"]["replicas"] == 2
 
 
@@ -245,10 +243,10 @@ async def test_a_pod_of_others_that_requests_reach_is_told_of(place: Place) -> N
     copied = {"metadata": {"name": "debug", "labels": labels}}
     copied["spec"] = {"containers": [{"name": "debug", "image": "debug"}]}
     await place.post("pods", copied)
-    (notice,) = (await place.attempt()).left
+    (notice,) = (await place.attempt()).remaining
     assert "Pod debug (is not declared; it has the labels of events" in str(notice)
     await place.delete("pods", "debug")
-    assert (await place.attempt()).left == ()
+    assert (await place.attempt()).remaining == ()
 
 
 @pytest.mark.parametrize(
@@ -262,8 +260,8 @@ async def test_a_host_that_only_services_use_and_nobody_knows_is_told_of(
         part = part[name]
     part["url"] = f"{scheme}://part.invalid:8090"
     place.system = place.systems()
-    (notice,) = (await place.attempt()).left
-    assert f"{path}.url (the host name part.invalid is not known)" in str(notice)
+    (notice,) = (await place.attempt()).remaining
+    assert f"{path}.url (the host name part.invalid cannot be resolved)" in str(notice)
 
 
 async def test_a_restart_and_metadata_of_others_are_nobodys_drift(place: Place) -> None:
@@ -298,7 +296,9 @@ async def test_one_refused_object_holds_up_no_other(place: Place) -> None:
     await place.patch("deployments", "events", {"spec": {"replicas": 7}})
     await place.delete("services", "users")
     told: list[Action] = []
-    outcome = await attempt(place.system, Terms(InMemoryInventory(), OWNER, on_step=told.append))
+    outcome = await attempt(
+        place.system, ReconcileContext(InMemoryInventory(), OWNER, on_step=told.append)
+    )
     assert {(one.kind, one.name) for one in outcome.done} == {
         ("Deployment", "events"),
         ("Service", "users"),
@@ -326,7 +326,7 @@ async def test_a_name_that_is_taken_holds_up_no_other(place: Place) -> None:
     outcome = await place.attempt()
     assert ("create", "Deployment", "events") in {(o.verb, o.kind, o.name) for o in outcome.done}
     assert (outcome.reason, outcome.fault) == ("AdoptionConflict", False)
-    assert "Service shop was there before" in outcome.message
+    assert "Service shop already exists" in outcome.message
     found = await place.get("services", "shop")
     assert (found["spec"]["ports"][0]["port"], "ownerReferences" in found["metadata"]) == (1, False)
 
@@ -350,7 +350,7 @@ async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
     place.document["spec"]["services"].append({"name": "shop", "port": 9100})
     place.system = place.systems()
     inventory = InMemoryInventory()
-    terms = Terms(inventory, OWNER, "Always")
+    terms = ReconcileContext(inventory, OWNER, "Always")
     for expected in (("shop", "shop"), ()):
         outcome = await attempt(place.system, terms)
         assert (outcome.reason, tuple(key_of(one)[1] for one in outcome.adopted)) == (

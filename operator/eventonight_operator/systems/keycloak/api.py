@@ -1,4 +1,4 @@
-"""Keycloak's admin API: the fence before each write, and each failure in words."""
+"""Keycloak admin API client with write fencing and readable error messages."""
 
 import copy
 from collections.abc import Awaitable, Callable, Iterator
@@ -17,85 +17,85 @@ from keycloak.exceptions import (
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.fencing import FENCE, LeadershipLostError
-from eventonight_operator.runtime import unreachable
+from eventonight_operator.runtime import connection_errors
 
 T = TypeVar("T")
 NAME: Final = "keycloak"
 TIMEOUT_SECONDS: Final = 20
-MAX_WORDS: Final = 300
-REFUSALS: Final = (KeycloakAuthenticationError, KeycloakOperationError)
+MAX_MESSAGE_LENGTH: Final = 300
+REQUEST_ERRORS: Final = (KeycloakAuthenticationError, KeycloakOperationError)
 TOKEN: Final = "/protocol/openid-connect/token"  # noqa: S105 - a path
 LOGIN: Final = f"/realms/master{TOKEN}"
 
 
 class MissingError(SystemFaultError):
-    """There is no such object."""
+    """The Keycloak object does not exist (HTTP 404)."""
 
 
 class ExistsError(SystemFaultError):
-    """There is such an object already."""
+    """The Keycloak object already exists (HTTP 409)."""
 
 
 class Connection(KeycloakOpenIDConnection):
-    """An administrator's connection, whose failures are faults of the system."""
+    """Keycloak admin connection that fences writes and raises `SystemFaultError` on failure."""
 
     def __init__(self, url: str, **settings: Any) -> None:
         super().__init__(url, **settings)
         self.async_s.event_hooks["request"].append(_fence)
 
     async def a_raw_get(self, *args: Any, **query: Any) -> httpx.Response:
-        """Read."""
+        """Send a GET request and check that the response is JSON."""
         response = await self._checked(partial(super().a_raw_get, *args, **query))
         if "json" not in response.headers.get("Content-Type", ""):
-            raise self._stranger(response.request.url.path, "no JSON")
+            raise self._unexpected_response(response.request.url.path, "a non-JSON body")
         return response
 
     async def a_raw_post(self, *args: Any, **query: Any) -> httpx.Response:
-        """Make something."""
+        """Send a POST request and raise on an error response."""
         return await self._checked(partial(super().a_raw_post, *args, **query))
 
     async def a_raw_put(self, *args: Any, **query: Any) -> httpx.Response:
-        """Change something."""
+        """Send a PUT request and raise on an error response."""
         return await self._checked(partial(super().a_raw_put, *args, **query))
 
     async def a_raw_delete(self, *args: Any, **query: Any) -> httpx.Response:
-        """Delete something; what is gone already is deleted."""
+        """Send a DELETE request, treating 404 as success."""
         try:
             return await self._checked(partial(super().a_raw_delete, *args, **query))
         except MissingError:
             return httpx.Response(httpx.codes.NO_CONTENT)
 
     async def a_refresh_token(self) -> None:
-        """Get a new token, by a new login only where that has to be: each leaves a row there."""
+        """Refresh the admin token. Log in again only on failure, as each login adds a session."""
         try:
             await super().a_refresh_token()
-        except REFUSALS:
+        except REQUEST_ERRORS:
             await self.a_get_token()
 
     async def a_get_token(self) -> None:
-        """Log in."""
+        """Log in to Keycloak as the administrator."""
         try:
             await super().a_get_token()
-        except REFUSALS as error:
+        except REQUEST_ERRORS as error:
             status = error.response_code or 0
             content = error.response_body or b""
             if status < httpx.codes.INTERNAL_SERVER_ERROR and "error" in _fields(content):
-                words = f"{self._address} refuses the administrator: {words_of(content)}"
-                raise SystemFaultError("KeycloakUnauthorized", words) from error
+                message = f"{self._address} rejected the administrator: {error_message(content)}"
+                raise SystemFaultError("KeycloakUnauthorized", message) from error
             raise self._fault("POST", LOGIN, status, content) from error
         except TypeError as error:
-            raise self._stranger(LOGIN, "no JSON") from error
+            raise self._unexpected_response(LOGIN, "a non-JSON body") from error
 
     async def _checked(self, send: Callable[[], Awaitable[httpx.Response]]) -> httpx.Response:
-        """Return a response that is none of an error.
+        """Send a request and return the successful response.
 
         Raises:
-            SystemFaultError: it is one, or there is none.
+            SystemFaultError: Keycloak is unreachable or returned an error.
         """
-        with self.reaching():
+        with self.translate_errors():
             response = await send()
             if response.status_code == httpx.codes.FORBIDDEN:
-                # A token from before a realm was made has no say in it.
+                # A token issued before the realm was created has no permissions in that realm.
                 await self.a_refresh_token()
                 response = await send()
         if not response.is_success:
@@ -106,8 +106,8 @@ class Connection(KeycloakOpenIDConnection):
         return response
 
     @contextmanager
-    def reaching(self) -> Iterator[None]:
-        """Tell why Keycloak does not answer, if it does not."""
+    def translate_errors(self) -> Iterator[None]:
+        """Convert connection errors to a `SystemFaultError` with reason KeycloakUnreachable."""
         try:
             yield
         except KeycloakConnectionError as error:
@@ -116,99 +116,101 @@ class Connection(KeycloakOpenIDConnection):
                 raise cause from None
             if not isinstance(cause, httpx.HTTPError):
                 raise
-            words = unreachable.in_words(self._address, cause)
-            raise SystemFaultError("KeycloakUnreachable", words) from error
+            message = connection_errors.describe(self._address, cause)
+            raise SystemFaultError("KeycloakUnreachable", message) from error
 
     @property
     def _address(self) -> str:
         return (self.base_url or "").removesuffix("/")
 
-    def _stranger(self, path: str, what: str) -> SystemFaultError:
-        words = f"{self._address} responds to {path} with {what}: is Keycloak there?"
-        return SystemFaultError("KeycloakUnreachable", words)
+    def _unexpected_response(self, path: str, description: str) -> SystemFaultError:
+        message = f"{self._address} responded to {path} with {description}: is this a Keycloak URL?"
+        return SystemFaultError("KeycloakUnreachable", message)
 
     def _fault(self, method: str, path: str, status: int, content: bytes) -> SystemFaultError:
-        """Return an error; what Keycloak will always refuse is an invalid reference."""
+        """Map a Keycloak error response to an exception with the matching condition reason."""
         request = f"{method} {path}"
-        words = words_of(content)
-        message = f"{self._address}: {request}: {status} {words}"
+        detail = error_message(content)
+        message = f"{self._address}: {request}: {status} {detail}"
         if status in {401, 403}:
-            words = f"{self._address} refuses the administrator {request}: {words}"
-            return SystemFaultError("KeycloakUnauthorized", words)
+            detail = f"{self._address} rejected the administrator for {request}: {detail}"
+            return SystemFaultError("KeycloakUnauthorized", detail)
         if status >= httpx.codes.INTERNAL_SERVER_ERROR:
             return SystemFaultError("KeycloakUnreachable", message)
         if status == httpx.codes.BAD_REQUEST:
-            words = f"{self._address} refuses {request}: {words}"
-            return SystemFaultError("InvalidReference", words)
+            detail = f"{self._address} rejected {request}: {detail}"
+            return SystemFaultError("InvalidReference", detail)
         if status == httpx.codes.CONFLICT:
             return ExistsError("Progressing", message)
         if status == httpx.codes.NOT_FOUND and path != LOGIN:
             return MissingError("Progressing", message)
-        return self._stranger(path, f"status {status}")
+        return self._unexpected_response(path, f"status {status}")
 
 
 class Admin(KeycloakAdmin):
-    """The admin API of one realm; by path what the package has no method for."""
+    """Admin API of one realm, with raw requests for endpoints that python-keycloak lacks."""
 
     connection: Connection
 
     def of_realm(self, realm: str) -> "Admin":
-        """Return the admin API of another realm, its name quoted for a path."""
+        """Return an admin client for another realm. The name must already be URL-encoded."""
         connection = copy.copy(self.connection)
         connection.realm_name = realm
         return Admin(connection=connection)
 
     async def read(self, path: str, **query: Any) -> Any:
-        """Return what is at a path in the realm, most often a list."""
+        """GET a path relative to the realm and return the parsed JSON."""
         return (await self.connection.a_raw_get(self._path(path), **query)).json()
 
     async def call(self, method: str, path: str, body: object = None) -> None:
-        """Change what is at a path in the realm."""
+        """Send a write request to a path relative to the realm."""
         send = getattr(self.connection, f"a_raw_{method.lower()}")
         await send(self._path(path), msgspec.json.encode(body).decode())
 
     async def client(self, client_id: str) -> dict[str, Any] | None:
-        """Return a client."""
-        found = await self.read("clients", clientId=client_id)
-        return found[0] if found else None
+        """Return the Keycloak client with this client ID, or ``None``."""
+        clients = await self.read("clients", clientId=client_id)
+        return clients[0] if clients else None
 
     async def token_of(self, client_id: str, secret: str) -> str:
-        """Return a client's own token.
+        """Request an access token with the client credentials grant.
 
         Raises:
-            KeycloakOperationError, KeycloakAuthenticationError: it gets none.
+            KeycloakOperationError, KeycloakAuthenticationError: Keycloak rejected the request.
         """
         client = copy.copy(self.connection.keycloak_openid)
         client.realm_name = str(self.connection.realm_name)
         client.client_id = client_id
         client.client_secret_key = secret
-        with self.connection.reaching():
-            answer = await client.a_token(grant_type="client_credentials")
-        return str(answer["access_token"])
+        with self.connection.translate_errors():
+            tokens = await client.a_token(grant_type="client_credentials")
+        return str(tokens["access_token"])
 
     def _path(self, path: str) -> str:
         return f"admin/realms/{self.connection.realm_name}/{path}".rstrip("/")
 
 
 async def _fence(request: httpx.Request) -> None:
-    """Fence a write as it leaves: the login before it may outlast the lease."""
+    """Check leadership just before a write is sent, as the Lease may expire during login."""
     if request.method != "GET" and not request.url.path.endswith(TOKEN):
         FENCE.check(NAME)
 
 
-async def if_any(call: Awaitable[T]) -> T | None:
-    """Return an object, ``None`` where there is none."""
+async def none_if_missing(call: Awaitable[T]) -> T | None:
+    """Await a Keycloak request and return ``None`` if the object does not exist."""
     try:
         return await call
     except MissingError:
         return None
 
 
-def words_of(content: bytes) -> str:
-    """Return why Keycloak refuses, which it says in one of three fields."""
-    said = _fields(content)
-    words = [said.get(key) for key in ("errorMessage", "error_description", "error")]
-    return next((str(one) for one in words if one), content.decode(errors="replace"))[:MAX_WORDS]
+def error_message(content: bytes) -> str:
+    """Extract the error message from a Keycloak response body."""
+    body = _fields(content)
+    candidates = [body.get(key) for key in ("errorMessage", "error_description", "error")]
+    return next(
+        (str(candidate) for candidate in candidates if candidate), content.decode(errors="replace")
+    )[:MAX_MESSAGE_LENGTH]
 
 
 def _fields(content: bytes) -> dict[str, Any]:

@@ -1,7 +1,7 @@
-"""What Keycloak makes by itself in every realm, and what lets strangers in once it is changed.
+"""Restores the secure defaults of the objects that Keycloak creates in every realm.
 
-These are its own clients, to whose addresses it sends people's codes, and the policy that keeps
-anybody from registering clients without an account.
+This covers the built-in clients, whose redirect URIs receive authorization codes, and the policy
+that blocks anonymous client registration.
 """
 
 from collections.abc import Iterator, Mapping
@@ -16,14 +16,14 @@ CLIENT: Final = "built-in-client"
 MAPPER: Final = "built-in-mapper"
 POLICY: Final = ("registration-policy", "trusted-hosts")
 POLICY_PROVIDER: Final = "org.keycloak.services.clientregistration.policy.ClientRegistrationPolicy"
-# No host is trusted, whatever it says of itself and of the client.
+# Trusting no host disables anonymous client registration.
 NO_HOST: Final[Fields] = {
     "trusted-hosts": [],
     "host-sending-registration-request-must-match": ["true"],
     "client-uris-must-match": ["true"],
 }
-# A client without pages: nobody is sent back to it.
-SILENT: Final[Fields] = {
+# Settings of a built-in client that has no UI and therefore no redirect URIs.
+NO_REDIRECTS: Final[Fields] = {
     "rootUrl": "",
     "baseUrl": "",
     "redirectUris": [],
@@ -32,13 +32,13 @@ SILENT: Final[Fields] = {
     "directAccessGrantsEnabled": False,
     "serviceAccountsEnabled": False,
 }
-OWN_MAPPERS: Final = frozenset(
+BUILT_IN_MAPPERS: Final = frozenset(
     {"account-console/audience resolve", "security-admin-console/locale"}
 )
 
 
 def needed(realm: str, observed: Objects) -> dict[Key, Fields]:
-    """Return the policy of new realms, and how they have those of Keycloak's clients seen here."""
+    """Return the desired settings of the client registration policy and the built-in clients."""
     pages = {
         "account": _with_pages("${authBaseUrl}", f"/realms/{realm}/account/"),
         "account-console": _with_pages("${authBaseUrl}", f"/realms/{realm}/account/"),
@@ -47,34 +47,37 @@ def needed(realm: str, observed: Objects) -> dict[Key, Fields]:
             "webOrigins": ["+"],
         },
     }
-    there = [name for kind, name in observed if kind == CLIENT]
-    return {POLICY: NO_HOST, **{(CLIENT, name): pages.get(name, SILENT) for name in there}}
+    existing = [name for kind, name in observed if kind == CLIENT]
+    return {POLICY: NO_HOST, **{(CLIENT, name): pages.get(name, NO_REDIRECTS) for name in existing}}
 
 
 def _with_pages(root: str, path: str) -> Fields:
-    return {**SILENT, "rootUrl": root, "baseUrl": path, "redirectUris": [f"{path}*"]}
+    return {**NO_REDIRECTS, "rootUrl": root, "baseUrl": path, "redirectUris": [f"{path}*"]}
 
 
 def observed_clients(clients: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[Key, Fields]]:
-    """Yield Keycloak's own clients, and their mappers that it did not make."""
+    """Yield Keycloak's built-in clients and any protocol mappers that were added to them."""
     for name in CLIENTS:
         if name in clients:
             present = clients[name]
-            yield (CLIENT, name), {key: present.get(key) or value for key, value in SILENT.items()}
-            made = mappers.undeclared(
+            yield (
+                (CLIENT, name),
+                {key: present.get(key) or value for key, value in NO_REDIRECTS.items()},
+            )
+            client_mappers = mappers.undeclared(
                 name, f"clients/{present['id']}", present.get("protocolMappers") or ()
             )
             yield from (
-                ((MAPPER, owned), fields)
-                for (_, owned), fields in made.items()
-                if owned not in OWN_MAPPERS
+                ((MAPPER, mapper_name), fields)
+                for (_, mapper_name), fields in client_mappers.items()
+                if mapper_name not in BUILT_IN_MAPPERS
             )
 
 
 async def observed_policy(admin: Admin) -> dict[Key, Fields]:
-    """Return whom strangers may register clients from; nothing where nobody asks."""
+    """Read the trusted-hosts policy for anonymous client registration, if it exists."""
     rows = await admin.a_get_components({"type": POLICY_PROVIDER})
-    kinds = [(one["providerId"], one.get("subType")) for one in rows]
+    kinds = [(row["providerId"], row.get("subType")) for row in rows]
     if (POLICY[1], "anonymous") not in kinds:
         return {}
     present = rows[kinds.index((POLICY[1], "anonymous"))]
@@ -83,14 +86,14 @@ async def observed_policy(admin: Admin) -> dict[Key, Fields]:
 
 
 async def put_client(admin: Admin, action: Action) -> None:
-    """Make one of Keycloak's own clients as it was."""
+    """Restore the desired settings of a built-in Keycloak client."""
     present = await admin.client(action.name)
     if present is not None:
         await admin.a_update_client(present["id"], {**present, **action.fields})
 
 
 async def put_policy(admin: Admin, action: Action) -> None:
-    """Trust no host again."""
+    """Restore the policy that blocks anonymous client registration from all hosts."""
     present = (await observed_policy(admin)).get(POLICY)
     realm = await admin.read("")
     body = {

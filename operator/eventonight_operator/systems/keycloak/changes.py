@@ -1,4 +1,4 @@
-"""Each step in the realm, safe to do again."""
+"""Applies planned actions to a Keycloak realm. Every action is idempotent."""
 
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
@@ -7,15 +7,15 @@ from urllib.parse import quote
 
 import msgspec
 
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
-from eventonight_operator.engine.ownership import ATTRIBUTE as MARK
+from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
+from eventonight_operator.engine.ownership import ATTRIBUTE as OWNER_ATTRIBUTE
 from eventonight_operator.engine.plan import Action, Fields
 from eventonight_operator.spec import Client, Identity
 from eventonight_operator.systems.keycloak import built_in
-from eventonight_operator.systems.keycloak.api import Admin, ExistsError, if_any
+from eventonight_operator.systems.keycloak.api import Admin, ExistsError, none_if_missing
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
 from eventonight_operator.systems.keycloak.clients import body
-from eventonight_operator.systems.keycloak.executions import require
+from eventonight_operator.systems.keycloak.executions import restore_requirement
 from eventonight_operator.systems.keycloak.realm import (
     ATTRIBUTES,
     SCOPE,
@@ -26,22 +26,22 @@ from eventonight_operator.systems.keycloak.realm_defaults import UNMANAGED
 
 
 class Changes:
-    """Changes one realm.
+    """Applies planned actions to one realm.
 
     Args:
-        admin: the realm's admin API.
-        wanted: the resource's identity part.
-        client_secrets: decides on the clients' secrets.
+        admin: Admin API client of the realm.
+        spec: The resource's ``identity`` section.
+        client_secrets: Coordinates client secret rotation.
     """
 
-    def __init__(self, admin: Admin, wanted: Identity, client_secrets: ClientSecrets) -> None:
+    def __init__(self, admin: Admin, spec: Identity, client_secrets: ClientSecrets) -> None:
         self._admin = admin
         self._name = str(admin.connection.realm_name)
-        self._wanted = wanted
+        self._spec = spec
         self._client_secrets = client_secrets
 
     async def apply(self, action: Action) -> None:
-        """Do one step."""
+        """Dispatch an action to the handler for its verb and object kind."""
         if action.verb == "delete":
             removals = {
                 "realm": self._remove_realm,
@@ -49,14 +49,14 @@ class Changes:
                 "client": self._remove_client,
                 "client-role": self._remove_client_role,
                 "client-scope": self._remove_client_scope,
-                "owner": self._mark,
+                "owner": self._owner_marker,
             }
-            await removals.get(action.kind, self._remove_as_seen)(action)
+            await removals.get(action.kind, self._remove_by_path)(action)
             return
-        steps: dict[str, Callable[[Action], Awaitable[None]]] = {
+        handlers: dict[str, Callable[[Action], Awaitable[None]]] = {
             "realm": self._realm,
-            "execution": partial(require, self._admin),
-            "owner": self._mark,
+            "execution": partial(restore_requirement, self._admin),
+            "owner": self._owner_marker,
             "role": self._role,
             "scope": self._scope,
             "realm-scope": self._scope,
@@ -73,34 +73,34 @@ class Changes:
             "required-action": self._required_action,
             "texts": self._texts,
         }
-        await steps[action.kind](action)
+        await handlers[action.kind](action)
 
     async def _realm(self, action: Action) -> None:
         body = nested_realm(action.fields)
         if action.verb == "create":
-            await self._admin.a_create_realm({"realm": self._wanted.realm.name, **body})
+            await self._admin.a_create_realm({"realm": self._spec.realm.name, **body})
             return
         body[ATTRIBUTES] = await self._attributes(action.fields) | body[ATTRIBUTES]
         try:
             await self._admin.a_update_realm(self._name, body)
         except SystemFaultError as error:
-            # Only Keycloak can tell a bad password policy, and it refuses all settings with it.
+            # An invalid password policy fails the whole update, so apply the rest without it.
             if error.reason == "InvalidReference" and body.pop("passwordPolicy", None):
                 await self._admin.a_update_realm(self._name, body)
             raise
 
     async def _attributes(self, changed: Fields) -> dict[str, object]:
-        """Return the realm's present attributes but for those that change; a PUT is of all."""
+        """Return the realm attributes to preserve, because a PUT replaces all of them."""
         present = (await self._admin.a_get_realm(self._name)).get(ATTRIBUTES) or {}
         return {
             key: value for key, value in present.items() if f"{ATTRIBUTES}.{key}" not in changed
         }
 
-    async def _mark(self, action: Action) -> None:
-        """Mark the realm's owner, or take the mark off."""
-        attributes = await self._attributes({f"{ATTRIBUTES}.{MARK}": ""})
+    async def _owner_marker(self, action: Action) -> None:
+        """Write or remove the realm's owner marker."""
+        attributes = await self._attributes({f"{ATTRIBUTES}.{OWNER_ATTRIBUTE}": ""})
         if action.verb != "delete":
-            attributes[MARK] = msgspec.json.encode(action.fields).decode()
+            attributes[OWNER_ATTRIBUTE] = msgspec.json.encode(action.fields).decode()
         await self._admin.a_update_realm(self._name, {ATTRIBUTES: attributes})
 
     async def _role(self, action: Action) -> None:
@@ -126,9 +126,9 @@ class Changes:
         if scope is None:
             raise SystemFaultError("Progressing", f"client scope {scope_name} is missing")
         mappers = await admin.a_get_mappers_from_client_scope(scope["id"])
-        present = [one for one in mappers if one["name"] == name]
+        present = [mapper for mapper in mappers if mapper["name"] == name]
         if present and present[0]["protocolMapper"] != fields["protocolMapper"]:
-            # Keycloak keeps the kind that a mapper was made with.
+            # Keycloak cannot change the type of a mapper, so delete and re-create it.
             await admin.a_delete_mapper_from_client_scope(scope["id"], present.pop()["id"])
         if present:
             config = {**present[0].get("config", {}), **mapper_body(name, fields)["config"]}
@@ -151,13 +151,13 @@ class Changes:
         try:
             await self._admin.a_create_client(body(fields, {}))
         except ExistsError as error:
-            # Keycloak answers alike where the name of the client's service account is taken.
+            # Keycloak also returns 409 if the service account's username is already taken.
             if await self._admin.client(client_id) is None:
-                words = f"the user service-account-{client_id} is in the way"
-                raise SystemFaultError("InvalidReference", words) from error
+                message = f"the user service-account-{client_id} already exists"
+                raise SystemFaultError("InvalidReference", message) from error
 
     async def _rotate_client(self, action: Action) -> None:
-        """Give Keycloak the secret that is due, then tell pods: either is known to them before."""
+        """Set the client secret in Keycloak, then record it as the accepted secret for pods."""
         client = self._declared(action.name)
         secret = (await self._client_secrets.of(client)).due
         present = await self._admin.client(action.name)
@@ -169,11 +169,11 @@ class Changes:
         await self._client_secrets.record(client, secret)
 
     def _declared(self, client_id: str) -> Client:
-        return next(one for one in self._wanted.clients if one.client_id == client_id)
+        return next(client for client in self._spec.clients if client.client_id == client_id)
 
     async def _client_scope(self, action: Action) -> None:
         client, scope = await self._assignment(action)
-        # A scope that is optional has to be taken away before it can be a default one.
+        # An optional scope must be unassigned before it can become a default scope.
         if action.verb == "update":
             await self._admin.a_delete_client_optional_client_scope(client, scope)
         await self._admin.a_add_client_default_client_scope(client, scope, {})
@@ -184,15 +184,15 @@ class Changes:
         await self._admin.call("DELETE", path)
 
     async def _assignment(self, action: Action) -> tuple[str, str]:
-        """Return a client's id and a scope's."""
+        """Return Keycloak's internal IDs of the client and scope that an action refers to."""
         client_id, _, name = action.name.partition("/")
         client = await self._admin.client(client_id)
         scope = await self._admin.a_get_client_scope_by_name(name)
         if client is None or scope is None:
-            raise ObjectRefusedError("Progressing", f"{action.name}: client or scope is missing")
+            raise ObjectRejectedError("Progressing", f"{action.name}: client or scope is missing")
         return str(client["id"]), str(scope["id"])
 
-    async def _remove_as_seen(self, action: Action) -> None:
+    async def _remove_by_path(self, action: Action) -> None:
         await self._admin.call("DELETE", action.fields["path"], action.fields.get("body"))
 
     async def _client_account(self, action: Action) -> None:
@@ -211,27 +211,31 @@ class Changes:
         """Return a client's service account."""
         client = await self._admin.client(client_id) or {}
         account = None
-        if client.get("serviceAccountsEnabled"):  # otherwise Keycloak answers 400
-            account = await if_any(self._admin.a_get_client_service_account_user(client["id"]))
+        if client.get("serviceAccountsEnabled"):  # Otherwise Keycloak responds with 400.
+            account = await none_if_missing(
+                self._admin.a_get_client_service_account_user(client["id"])
+            )
         if account is None:
-            raise ObjectRefusedError("Progressing", f"{client_id} has no service account")
+            raise ObjectRejectedError("Progressing", f"{client_id} has no service account")
         return account
 
     async def _mapping(self, action: Action) -> tuple[str, dict[str, object]]:
-        """Return where a service account's role is mapped, and the role."""
+        """Return the API path of a service account's role mappings, and the role to map."""
         name, _, role = action.name.partition("/")
         account = await self._account(name)
         owner, _, role_name = role.rpartition(":")
         source = "roles"
-        place = "realm"
+        container = "realm"
         if owner:
             owning = await self._admin.client(owner) or {}
             source = f"clients/{owning.get('id')}/roles"
-            place = f"clients/{owning.get('id')}"
-        found = await if_any(self._admin.read(f"{source}/{quote(role_name, safe='')}"))
-        if found is None:
+            container = f"clients/{owning.get('id')}"
+        representation = await none_if_missing(
+            self._admin.read(f"{source}/{quote(role_name, safe='')}")
+        )
+        if representation is None:
             raise SystemFaultError("InvalidReference", f"role {role} does not exist")
-        return f"users/{account['id']}/role-mappings/{place}", found
+        return f"users/{account['id']}/role-mappings/{container}", representation
 
     async def _remove_realm(self, _: Action) -> None:
         await self._admin.a_delete_realm(self._name)
@@ -250,7 +254,7 @@ class Changes:
             profile.pop(UNMANAGED, None)
             await self._admin.a_update_realm_users_profile(profile)
             return
-        present = {one["name"]: one for one in profile.get("attributes", [])}
+        present = {attribute["name"]: attribute for attribute in profile.get("attributes", [])}
         changed = {
             name: {"displayName": name, **present.get(name, {}), "name": name, **fields}
             for name, fields in action.fields.items()

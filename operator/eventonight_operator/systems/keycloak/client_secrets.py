@@ -1,18 +1,24 @@
-"""Rotation of client secrets without a refusal: pods have the next secret before Keycloak does.
+"""Rotates Keycloak client secrets without downtime by updating pods before Keycloak.
 
-Keycloak takes one secret of a client at a time. Which one that is stays in a Secret of our own that
-pods read, too, until each of them was started with the declared one; then Keycloak is given that.
+Keycloak accepts one secret per client. The operator stores that secret in a ``<name>-accepted``
+Secret, which pods mount next to the declared one. Keycloak is switched to the declared secret once
+every pod has been restarted with it.
 """
 
 import msgspec
 
 from eventonight_operator.engine.errors import (
-    ObjectRefusedError,
+    ObjectRejectedError,
     OtherAccountError,
     SystemFaultError,
 )
 from eventonight_operator.engine.inventory import entry
-from eventonight_operator.engine.secretstore import OwnSecrets, Pods, SecretStore, accepted_secret
+from eventonight_operator.engine.secretstore import (
+    CredentialUsage,
+    ManagedSecretStore,
+    SecretStore,
+    accepted_secret,
+)
 from eventonight_operator.spec import Client
 from eventonight_operator.systems.keycloak.realm import NAME, client_secret
 
@@ -21,13 +27,13 @@ KEY = "clientSecret"
 
 
 class Rotation(msgspec.Struct, frozen=True):
-    """The secrets of one client.
+    """Rotation state of one client's secret.
 
     Args:
-        declared: as in the client's Secret.
-        due: what Keycloak should take now.
-        accepted: what we gave Keycloak last, empty where that is not known.
-        recorded: whether ``accepted`` is kept for pods at all.
+        declared: The value in the client's Kubernetes Secret.
+        due: The value that Keycloak should accept now.
+        accepted: The value last set in Keycloak, or empty if unknown.
+        recorded: Whether ``accepted`` is stored in a Secret for pods.
     """
 
     declared: str
@@ -36,63 +42,66 @@ class Rotation(msgspec.Struct, frozen=True):
     recorded: bool = False
 
     def is_own(self, present: str) -> bool:
-        """Tell whether Keycloak has a secret of ours; of a public client it has none."""
+        """Return whether Keycloak's client secret is the due or the previously accepted value."""
         return bool(present) and present in {self.due, self.accepted}
 
     def is_due(self, present: str) -> bool:
-        """Tell whether Keycloak or the record is to be changed now."""
+        """Return whether Keycloak or the ``-accepted`` Secret needs to be updated now."""
         return present != self.due or (self.recorded and self.accepted != self.due)
 
     @property
     def is_waiting(self) -> bool:
-        """Whether some pods only have the secret of before."""
+        """Whether some pods still have only the previous client secret."""
         return self.due != self.declared
 
 
 class ClientSecrets:
-    """Decides which secret Keycloak should take.
+    """Decides which client secret Keycloak should accept during a rotation.
 
     Args:
-        secrets: where credentials live.
-        own: where the accepted secrets are kept for pods; ``None`` where there are no pods.
-        pods: tells which credentials they have.
+        secrets: The secret store.
+        managed: Store for the ``-accepted`` Secrets, or ``None`` outside Kubernetes.
+        pods: Checks which credentials the running pods use.
     """
 
     def __init__(
-        self, secrets: SecretStore, own: OwnSecrets | None = None, pods: Pods | None = None
+        self,
+        secrets: SecretStore,
+        managed: ManagedSecretStore | None = None,
+        pods: CredentialUsage | None = None,
     ) -> None:
         self._secrets = secrets
-        self._own = own
+        self._managed = managed
         self._pods = pods
 
     async def of(self, client: Client) -> Rotation:
-        """Return how far a client's rotation is.
+        """Return the rotation state of a client's secret.
 
         Raises:
-            ObjectRefusedError: its Secret is missing, or cannot be used.
+            ObjectRejectedError: The client's Secret is missing or invalid.
         """
         try:
             name, declared = await client_secret(self._secrets, client)
         except SystemFaultError as error:
-            raise ObjectRefusedError(error.reason, error.message) from error
+            raise ObjectRejectedError(error.reason, error.message) from error
         if name != client.client_id:
             secret = client.secret_ref.name
-            words = f"secret {secret}: clientId must be {client.client_id}"
-            raise OtherAccountError("SecretInvalid", words, found=name)
-        if self._own is None or self._pods is None:
+            message = f"secret {secret}: clientId must be {client.client_id}"
+            raise OtherAccountError("SecretInvalid", message, actual_name=name)
+        if self._managed is None or self._pods is None:
             return Rotation(declared, declared)
-        kept = await self._own.get(accepted_secret(client.secret_ref.name)) or {}
-        accepted = kept.get(KEY, "")
+        stored = await self._managed.get(accepted_secret(client.secret_ref.name)) or {}
+        accepted = stored.get(KEY, "")
         if accepted in {"", declared} or await self._pods.are_current(client.secret_ref.name):
             return Rotation(declared, declared, accepted, recorded=True)
         return Rotation(declared, accepted, accepted, recorded=True)
 
     async def record(self, client: Client, secret: str) -> None:
-        """Keep the secret that Keycloak takes now where pods read it."""
-        if self._own is None:
+        """Store the client secret that Keycloak now accepts in the Secret mounted by pods."""
+        if self._managed is None:
             return
         name = accepted_secret(client.secret_ref.name)
-        if await self._own.get(name) is None:
-            await self._own.create(name, {KEY: secret}, entry(NAME, "client", client.client_id))
+        if await self._managed.get(name) is None:
+            await self._managed.create(name, {KEY: secret}, entry(NAME, "client", client.client_id))
         else:
-            await self._own.put(name, {KEY: secret})
+            await self._managed.put(name, {KEY: secret})

@@ -1,4 +1,4 @@
-"""A declared client: every field that decides what it and its tokens may do."""
+"""Desired and observed settings of the Keycloak clients declared in the spec."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -10,7 +10,7 @@ from eventonight_operator.systems.keycloak.mappers import NEEDED
 
 Row = Mapping[str, Any]
 
-# What no resource asks for, as Keycloak has it in new clients.
+# Client settings that the spec does not expose are pinned to Keycloak's defaults.
 DEFAULTS: Mapping[str, Any] = {
     "adminUrl": "",
     "attributes": {},
@@ -26,21 +26,21 @@ DEFAULTS: Mapping[str, Any] = {
     "rootUrl": "",
     "surrogateAuthRequired": False,
 }
-# Attributes that Keycloak writes by itself.
-OWN_ATTRIBUTES = (
+# Prefixes of the client attributes that Keycloak manages itself.
+KEYCLOAK_ATTRIBUTES = (
     "backchannel.logout.revoke.",
     "backchannel.logout.session.",
     "client.secret.",
     "realm_client",
 )
 LOGOUT_URL = "backchannel.logout.url"
-# Has Keycloak say which session ended, not only whose it was.
+# Makes Keycloak include the session ID in back-channel logout tokens.
 LOGOUT_SESSION = "backchannel.logout.session.required"
-# Without a value, or with this one, an attribute says what Keycloak does anyway.
-NOTHING = {"", "false"}
-# The one attribute that is harmful when it is false.
+# A client attribute with one of these values is equivalent to an unset one.
+UNSET_VALUES = {"", "false"}
+# The only client attribute for which "false" is harmful: it disables refresh tokens.
 REFRESH = "use.refresh.tokens"
-USUAL_SCOPES = frozenset(
+BUILT_IN_SCOPES = frozenset(
     {
         "acr",
         "address",
@@ -60,12 +60,7 @@ DEFAULT = {"assigned": "default"}
 
 
 def desired_fields(client: Client, application_url: str | None) -> Fields:
-    """Return what a client should be, its secret apart.
-
-    Args:
-        client: as declared.
-        application_url: where Keycloak's pages lead back to.
-    """
+    """Return the desired Keycloak settings of a client, excluding its secret."""
     logout_url = client.backchannel_logout_url
     return {
         **DEFAULTS,
@@ -83,30 +78,30 @@ def desired_fields(client: Client, application_url: str | None) -> Fields:
 
 
 def observed_fields(present: Row) -> Fields:
-    """Return what a client is; what Keycloak leaves out is as in a new one."""
+    """Normalize a Keycloak client for comparison, filling in defaults for omitted fields."""
     filled = {key: present.get(key) or value for key, value in DEFAULTS.items() if not value}
-    return {**present, **filled, "attributes": telling_attributes(present)}
+    return {**present, **filled, "attributes": custom_attributes(present)}
 
 
 def origins(uris: Iterable[str]) -> list[str]:
-    """Return the origins of redirect addresses, as Keycloak itself derives them at first."""
-    parts = [urlsplit(one) for one in uris if one.startswith(("http://", "https://"))]
-    return sorted({f"{one.scheme}://{one.netloc}" for one in parts if one.netloc})
+    """Return the web origins of redirect URIs, as Keycloak derives them for a new client."""
+    urls = [urlsplit(uri) for uri in uris if uri.startswith(("http://", "https://"))]
+    return sorted({f"{url.scheme}://{url.netloc}" for url in urls if url.netloc})
 
 
-def telling_attributes(present: Row) -> dict[str, str]:
-    """Return the attributes that Keycloak did not write by itself, and that change something."""
+def custom_attributes(present: Row) -> dict[str, str]:
+    """Return the client attributes that have an effect and are not managed by Keycloak."""
     return {
         key: value
         for key, value in (present.get("attributes") or {}).items()
-        if not key.startswith(OWN_ATTRIBUTES) and (value not in NOTHING or key == REFRESH)
+        if not key.startswith(KEYCLOAK_ATTRIBUTES) and (value not in UNSET_VALUES or key == REFRESH)
     }
 
 
 def body(fields: Fields, present: Row) -> dict[str, Any]:
-    """Return a client as Keycloak wants it; entries of mappings go by being empty."""
+    """Build the request body for a client. Empty values remove unwanted map entries."""
     overrides = present.get("authenticationFlowBindingOverrides") or {}
-    attributes = dict.fromkeys(telling_attributes(present), "") | fields["attributes"]
+    attributes = dict.fromkeys(custom_attributes(present), "") | fields["attributes"]
     return {
         **fields,
         "attributes": attributes | {LOGOUT_SESSION: "true"},
@@ -115,27 +110,30 @@ def body(fields: Fields, present: Row) -> dict[str, Any]:
 
 
 def has_audience(present: Row, audience: str, scope: str) -> bool:
-    """Tell whether a client's tokens are, or can be asked to be, for our audience."""
+    """Return whether a client can obtain tokens for the given audience."""
     scopes = {
         *(present.get("defaultClientScopes") or ()),
         *(present.get("optionalClientScopes") or ()),
     }
-    settings = [one.get("config") or {} for one in present.get("protocolMappers") or ()]
+    settings = [mapper.get("config") or {} for mapper in present.get("protocolMappers") or ()]
     return scope in scopes or any(audience in config.values() for config in settings)
 
 
 def scopes_of(present: Row) -> dict[Key, Fields]:
-    """Return which client scopes a client has, and how."""
+    """Return the default and optional scopes assigned to a client."""
     name = present["clientId"]
     return {
-        ("client-scope", f"{name}/{scope}"): {"assigned": how, "usual": scope in USUAL_SCOPES}
-        for how in ("default", "optional")
-        for scope in present.get(f"{how}ClientScopes") or ()
+        ("client-scope", f"{name}/{scope}"): {
+            "assigned": assignment,
+            "usual": scope in BUILT_IN_SCOPES,
+        }
+        for assignment in ("default", "optional")
+        for scope in present.get(f"{assignment}ClientScopes") or ()
     }
 
 
 def needed_scopes(client: Client, scopes: Iterable[str]) -> dict[Key, Fields]:
-    """Return which of the realm's own client scopes a client needs."""
+    """Return the default-scope assignments a client needs among Keycloak's built-in scopes."""
     return {
         ("client-scope", f"{client.client_id}/{scope}"): DEFAULT
         for scope in scopes

@@ -1,7 +1,7 @@
-"""The steps of Keycloak's own authentication flows, by which people and services get in.
+"""Restores the requirements of the executions (steps) in Keycloak's built-in login flows.
 
-Nobody can take one out of a flow that Keycloak made, but anybody who administers the realm can have
-it not asked for. A step is named by its flow, the flow inside of that which it is in, and itself.
+A realm administrator cannot remove an execution from a built-in flow but can disable it. Executions
+are named ``flow/subflow/execution``.
 """
 
 from collections.abc import AsyncIterator, Mapping
@@ -15,7 +15,7 @@ KIND: Final = "execution"
 FORM: Final = "registration/registration form"
 SECOND_FACTOR: Final = "browser/Browser - Conditional 2FA"
 SECOND_FACTOR_OF_GRANT: Final = "direct grant/Direct Grant - Conditional OTP"
-# As in a new realm.
+# Default requirement of each authentication step in a new realm.
 REQUIREMENTS: Final[Mapping[str, str]] = {
     "browser/auth-cookie": "ALTERNATIVE",
     "browser/forms": "ALTERNATIVE",
@@ -40,9 +40,9 @@ REQUIREMENTS: Final[Mapping[str, str]] = {
     "reset credentials/Reset - Conditional OTP/reset-otp": "REQUIRED",
     "clients/client-secret": "ALTERNATIVE",
 }
-# One more way in, or none, as a realm's administrator likes. Required, each keeps out whoever gets
-# in by another one, so that it is as in a new realm again.
-CHOICES: Final[Mapping[str, str]] = {
+# Optional steps that administrators may enable or disable. They are reset to these defaults only if
+# set to REQUIRED, which would block the other login methods.
+OPTIONAL_STEPS: Final[Mapping[str, str]] = {
     "browser/auth-spnego": "DISABLED",
     "browser/identity-provider-redirector": "ALTERNATIVE",
     f"{SECOND_FACTOR}/webauthn-authenticator": "DISABLED",
@@ -58,26 +58,26 @@ FLOWS: Final = tuple(dict.fromkeys(name.partition("/")[0] for name in REQUIREMEN
 
 
 async def observed_executions(admin: Admin) -> dict[Key, Fields]:
-    """Return what each step requires."""
+    """Read the requirement of each managed authentication step."""
     return {
         (KIND, name): {"requirement": step["requirement"]}
         for flow in FLOWS
         async for name, step in _steps(admin, flow)
-        if name in REQUIREMENTS or (name in CHOICES and step["requirement"] == "REQUIRED")
+        if name in REQUIREMENTS or (name in OPTIONAL_STEPS and step["requirement"] == "REQUIRED")
     }
 
 
 def needed(observed: Objects) -> dict[Key, Fields]:
-    """Return what the steps that a realm has are to require."""
+    """Return the desired requirement of each observed authentication step."""
     return {
-        (kind, name): {"requirement": {**REQUIREMENTS, **CHOICES}[name]}
+        (kind, name): {"requirement": {**REQUIREMENTS, **OPTIONAL_STEPS}[name]}
         for kind, name in observed
         if kind == KIND
     }
 
 
-async def require(admin: Admin, action: Action) -> None:
-    """Have a step require again what it did."""
+async def restore_requirement(admin: Admin, action: Action) -> None:
+    """Restore the default requirement of an authentication step."""
     flow = action.name.partition("/")[0]
     async for name, step in _steps(admin, flow):
         if name == action.name:
@@ -87,10 +87,10 @@ async def require(admin: Admin, action: Action) -> None:
 
 
 async def _steps(admin: Admin, flow: str) -> AsyncIterator[tuple[str, dict[str, Any]]]:
-    """Yield the steps of a flow by their names, outer ones first."""
-    above: list[str] = []
+    """Yield the name and data of each step in an authentication flow, parents first."""
+    parents: list[str] = []
     for step in await admin.a_get_authentication_flow_executions(quote(flow)):
-        del above[step["level"] :]
-        own = step.get("providerId") or step["displayName"]
-        yield "/".join([flow, *above[-1:], own]), step
-        above.append(step["displayName"])
+        del parents[step["level"] :]
+        step_name = step.get("providerId") or step["displayName"]
+        yield "/".join([flow, *parents[-1:], step_name]), step
+        parents.append(step["displayName"])

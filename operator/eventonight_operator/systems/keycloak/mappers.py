@@ -1,4 +1,4 @@
-"""Which protocol mappers put rights into tokens, and which of Keycloak's own do so by design."""
+"""Identifies the Keycloak protocol mappers that affect authorization claims in tokens."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
@@ -7,8 +7,8 @@ from eventonight_operator.engine.plan import Fields, Key
 
 Mapper = Mapping[str, Any]
 
-# What services, or whoever verifies a token, decide by.
-RIGHTS_CLAIMS = frozenset(
+# Token claims that authentication and authorization decisions depend on.
+AUTHORIZATION_CLAIMS = frozenset(
     {
         "aud",
         "azp",
@@ -25,14 +25,21 @@ RIGHTS_CLAIMS = frozenset(
         "user_id",
     }
 )
-RIGHTS_KINDS = ("audience", "hardcoded-role", "role-name", "script", "realm-role", "client-role")
+AUTHORIZATION_MAPPER_TYPES = (
+    "audience",
+    "hardcoded-role",
+    "role-name",
+    "script",
+    "realm-role",
+    "client-role",
+)
 REALM_ROLES = {
     "protocolMapper": "oidc-usermodel-realm-role-mapper",
     "claim.name": "realm_access.roles",
     "multivalued": "true",
     "access.token.claim": "true",
 }
-# By these users administers accounts.
+# The users service needs client roles in its token to call the Keycloak admin API.
 CLIENT_ROLES = {
     "protocolMapper": "oidc-usermodel-client-role-mapper",
     "claim.name": "resource_access.${client_id}.roles",
@@ -40,13 +47,13 @@ CLIENT_ROLES = {
     "access.token.claim": "true",
 }
 SUBJECT = {"protocolMapper": "oidc-sub-mapper", "access.token.claim": "true"}
-# What services need of Keycloak's own scopes, wherever the realm has them.
+# Mappers that the services require in Keycloak's built-in client scopes.
 NEEDED: Mapping[str, Mapping[str, Fields]] = {
     "roles": {"realm roles": REALM_ROLES, "client roles": CLIENT_ROLES},
     "basic": {"sub": SUBJECT},
 }
-# Kind and claim of the other mappers that Keycloak makes by itself.
-OWN = frozenset(
+# Scope, type and claim of the other built-in mappers, which are left unchanged.
+BUILT_IN = frozenset(
     {
         ("roles", "oidc-audience-resolve-mapper", ""),
         ("microprofile-jwt", "oidc-usermodel-realm-role-mapper", "groups"),
@@ -54,63 +61,65 @@ OWN = frozenset(
         ("service_account", "oidc-usersessionmodel-note-mapper", "client_id"),
     }
 )
-# Keycloak before 25 gives each client with a service account mappers of its own.
-OF_SERVICE_ACCOUNTS = frozenset({"clientId", "client_id", "clientHost", "clientAddress"})
+# Keycloak before version 25 adds mappers for these claims to clients with a service account.
+SERVICE_ACCOUNT_CLAIMS = frozenset({"clientId", "client_id", "clientHost", "clientAddress"})
 
 
 def fields_of(mapper: Mapper) -> Fields:
-    """Return a mapper's kind and settings."""
+    """Return a protocol mapper's type and configuration as one dictionary."""
     return {"protocolMapper": mapper["protocolMapper"], **(mapper.get("config") or {})}
 
 
 def undeclared(owner: str, path: str, mappers: Iterable[Mapper]) -> dict[Key, Fields]:
-    """Return the mappers of a client of ours, none of which is declared.
+    """Return a client's protocol mappers, except Keycloak's service account mappers.
 
     Args:
-        owner: the client's id.
-        path: of the client.
-        mappers: its own.
+        owner: The client ID.
+        path: Admin API path of the client.
+        mappers: The client's protocol mappers.
     """
     return {
-        ("client-mapper", f"{owner}/{one['name']}"): _removable(path, one)
-        for one in mappers
-        if not _of_service_account(one)
+        ("client-mapper", f"{owner}/{mapper['name']}"): _removable(path, mapper)
+        for mapper in mappers
+        if not _is_service_account_mapper(mapper)
     }
 
 
 def of_scope(scope: str, path: str, mappers: Iterable[Mapper]) -> Iterator[tuple[Key, Fields]]:
-    """Yield the mappers of one of Keycloak's scopes that services need, or that give rights."""
-    for one in mappers:
-        needed = one["name"] in NEEDED.get(scope, {})
-        if needed or _gives_rights(scope, one):
-            yield ("scope-mapper", f"{scope}/{one['name']}"), _removable(path, one)
+    """Yield the mappers of a client scope that services require or that grant privileges."""
+    for mapper in mappers:
+        needed = mapper["name"] in NEEDED.get(scope, {})
+        if needed or _grants_privileges(scope, mapper):
+            yield ("scope-mapper", f"{scope}/{mapper['name']}"), _removable(path, mapper)
 
 
 def of_own_scope(path: str, mappers: Iterable[Mapper]) -> dict[Key, Fields]:
-    """Return the mappers of our own scope."""
-    return {("claim", one["name"]): _removable(path, one) for one in mappers}
+    """Return the protocol mappers of the client scope that the operator creates."""
+    return {("claim", mapper["name"]): _removable(path, mapper) for mapper in mappers}
 
 
 def _removable(path: str, mapper: Mapper) -> Fields:
     return {**fields_of(mapper), "path": f"{path}/protocol-mappers/models/{mapper['id']}"}
 
 
-def _gives_rights(scope: str, mapper: Mapper) -> bool:
+def _grants_privileges(scope: str, mapper: Mapper) -> bool:
     claim = _claim(mapper)
     kind = mapper["protocolMapper"]
-    rights = claim.partition(".")[0] in RIGHTS_CLAIMS or any(one in kind for one in RIGHTS_KINDS)
-    return rights and (scope, kind, claim) not in OWN
+    is_sensitive = claim.partition(".")[0] in AUTHORIZATION_CLAIMS or any(
+        fragment in kind for fragment in AUTHORIZATION_MAPPER_TYPES
+    )
+    return is_sensitive and (scope, kind, claim) not in BUILT_IN
 
 
-def _of_service_account(mapper: Mapper) -> bool:
+def _is_service_account_mapper(mapper: Mapper) -> bool:
     config = mapper.get("config") or {}
     return (
         mapper["protocolMapper"] == "oidc-usersessionmodel-note-mapper"
-        and config.get("claim.name") in OF_SERVICE_ACCOUNTS
-        and config.get("user.session.note") in OF_SERVICE_ACCOUNTS
+        and config.get("claim.name") in SERVICE_ACCOUNT_CLAIMS
+        and config.get("user.session.note") in SERVICE_ACCOUNT_CLAIMS
     )
 
 
 def _claim(mapper: Mapper) -> str:
-    """Return the claim that a mapper writes; dots that are part of a name are escaped there."""
+    """Return the name of the claim that a mapper writes, with escaped dots unescaped."""
     return str((mapper.get("config") or {}).get("claim.name", "")).replace("\\.", ".")

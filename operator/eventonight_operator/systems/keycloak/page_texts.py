@@ -1,10 +1,10 @@
-"""What Keycloak's pages say to people, where its own German, Spanish and French are formal.
+"""Informal German, Spanish and French translations for Keycloak's pages.
 
-The web app and all mails say du and tu; who changes a password on Keycloak's page is the same
-person. Its English and Italian say so themselves. Only pages that the realm can show are here.
+The web app and emails address users informally (du, tu), but Keycloak's translations for these
+languages are formal. Only pages that the realm can show are covered.
 
-Keycloak's pages for signing in read braces and apostrophes as Java's MessageFormat does, those of
-the account do not: a text that both have is without braces, and apostrophes become typographic.
+Login pages treat braces and apostrophes as Java MessageFormat syntax, but account pages do not.
+Shared texts therefore avoid braces, and all apostrophes are converted to typographic ones.
 """
 
 from collections.abc import Mapping
@@ -237,7 +237,8 @@ _FRENCH: Final = {
 }
 PAGE_TEXTS: Final[Mapping[str, Mapping[str, str]]] = {
     language: {
-        key: text.replace("'", "\N{RIGHT SINGLE QUOTATION MARK}") for key, text in own.items()
+        key: text.replace("'", "\N{RIGHT SINGLE QUOTATION MARK}")
+        for key, text in translations.items()
     }
-    for language, own in {"de": _GERMAN, "es": _SPANISH, "fr": _FRENCH}.items()
+    for language, translations in {"de": _GERMAN, "es": _SPANISH, "fr": _FRENCH}.items()
 }

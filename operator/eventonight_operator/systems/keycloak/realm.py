@@ -1,4 +1,4 @@
-"""What the resource declares, as the realm's objects, in the order of creation."""
+"""Translates ``spec.identity`` into the desired Keycloak objects."""
 
 import hmac
 from collections.abc import Mapping
@@ -6,7 +6,7 @@ from typing import Any
 
 import msgspec
 
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.plan import Fields, Key, Objects
 from eventonight_operator.engine.secretstore import UNUSABLE, SecretStore, credentials
@@ -23,8 +23,8 @@ from eventonight_operator.systems.keycloak.texts import DEFAULT_LOCALE, LOCALES,
 
 NAME = "keycloak"
 SCOPE = "eventonight"
-# Every setting of outgoing mail: of those that a resource cannot say, each changes where mail goes,
-# who reads it on its way or whom answers reach.
+# All SMTP settings are managed, even those missing from the spec, because each of them could
+# redirect or expose emails and replies.
 SMTP = (
     "host",
     "port",
@@ -39,13 +39,13 @@ SMTP = (
     "ssl",
     "starttls",
 )
-# Without these, Keycloak's pages can be shown inside those of others, who read along.
+# These headers prevent clickjacking by forbidding other sites to frame Keycloak's pages.
 HEADERS = {
     "contentSecurityPolicy": "frame-src 'self'; frame-ancestors 'self'; object-src 'none';",
     "xFrameOptions": "SAMEORIGIN",
 }
 ATTRIBUTES = "attributes"
-# Tells which login at the mail server the realm was given: see `MailLogin`.
+# Realm attribute that stores a digest of the SMTP credentials (see `MailLogin`).
 MAIL_LOGIN = "eventonight.io/mail-login"
 MAIL_USER = "smtpServer.user"
 MAIL_PASSWORD = "smtpServer.password"  # noqa: S105 - the name of a key
@@ -55,27 +55,27 @@ NESTED = {
     "browserSecurityHeaders": tuple(HEADERS),
     ATTRIBUTES: ("frontendUrl", MAIL_LOGIN),
 }
-# Of a mapper's fields.
+# Mapper fields that do not belong in its `config` object.
 NOT_SETTINGS = ("protocolMapper", "path")
-# They would change an address or end an account where no service hears of it.
+# These actions would change an email address or delete an account without notifying services.
 BYPASSING_ACTIONS = ("UPDATE_EMAIL", "delete_account")
-AS_IN_SECRET = "as in its Secret"  # noqa: S105 - a word for people
+AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 
 
-def desired(wanted: Identity) -> Objects:
-    """Return the realm's objects that the resource declares, in the order of creation."""
-    objects: dict[Key, Fields] = {("realm", wanted.realm.name): _realm_fields(wanted.realm)}
-    objects |= {("role", role): {} for role in wanted.roles}
+def desired(spec: Identity) -> Objects:
+    """Return the desired Keycloak objects in creation order."""
+    objects: dict[Key, Fields] = {("realm", spec.realm.name): _realm_fields(spec.realm)}
+    objects |= {("role", role): {} for role in spec.roles}
     objects["scope", SCOPE] = {"protocol": "openid-connect"}
     objects["claim", "user_id"] = _user_id_claim()
-    objects["claim", "audience"] = _audience_claim(wanted.audience)
-    for client in wanted.clients:
-        objects |= _client_objects(client, wanted.realm)
+    objects["claim", "audience"] = _audience_claim(spec.audience)
+    for client in spec.clients:
+        objects |= _client_objects(client, spec.realm)
     objects["profile", "attributes"] = user_profile()
     objects["profile", UNMANAGED] = {"policy": DISABLED}
     objects["required-action", "CONFIGURE_TOTP"] = {
         "enabled": True,
-        "defaultAction": wanted.realm.otp_required,
+        "defaultAction": spec.realm.otp_required,
     }
     for alias, enabled in (
         ("UPDATE_PASSWORD", True),
@@ -83,7 +83,7 @@ def desired(wanted: Identity) -> Objects:
         ("VERIFY_PROFILE", False),
     ):
         objects["required-action", alias] = {"enabled": enabled, "defaultAction": False}
-    application_url = wanted.realm.application_url
+    application_url = spec.realm.application_url
     return objects | {("texts", locale): texts(locale, application_url) for locale in LOCALES}
 
 
@@ -107,7 +107,7 @@ def _realm_fields(realm: Realm) -> dict[str, Any]:
         **{name: theme for name, theme in themes.items() if theme},
         "enabled": True,
         "displayName": "EvenToNight",
-        # The heading of every page; on the one to sign in it is the only way back.
+        # The page heading is the only link from the login page back to the web app.
         "displayNameHtml": f'<a href="{realm.application_url}">EvenToNight</a>'
         if realm.application_url
         else "EvenToNight",
@@ -137,7 +137,7 @@ def _realm_fields(realm: Realm) -> dict[str, Any]:
 
 def _mail_fields(mail: Mail | None) -> dict[str, str]:
     smtp = dict.fromkeys(SMTP, "")
-    given = ""
+    digest = ""
     if mail is not None:
         smtp |= {"host": mail.host, "port": str(mail.port)}
         smtp |= {"from": mail.sender, "fromDisplayName": mail.sender_name}
@@ -145,65 +145,65 @@ def _mail_fields(mail: Mail | None) -> dict[str, str]:
         smtp |= {flag: "true"} if flag else {}
     if mail is not None and mail.secret_ref is not None:
         smtp |= {"auth": "true", "authType": "basic", "user": AS_IN_SECRET}
-        given = AS_IN_SECRET
+        digest = AS_IN_SECRET
     fields = {f"smtpServer.{key}": value for key, value in smtp.items()}
-    return {**fields, MAIL_DIGEST: given}
+    return {**fields, MAIL_DIGEST: digest}
 
 
-def with_needed(wanted: Identity, desired: Objects, observed: Objects) -> Objects:
-    """Return the desired objects with what is needed of Keycloak's own, where the realm has it."""
-    there = [name for kind, name in observed if kind in {"realm-scope", "lost-scope"}]
+def with_needed(spec: Identity, desired: Objects, observed: Objects) -> Objects:
+    """Extend the desired objects with the required settings of the realm's built-in objects."""
+    scopes = [name for kind, name in observed if kind in {"realm-scope", "lost-scope"}]
     needed = dict(desired)
-    key = ("realm", wanted.realm.name)
+    key = ("realm", spec.realm.name)
     fields = desired[key]
     known = observed.get(key, {})
-    needed[key] = {one: fields[one] for one in fields if one in known or one not in NEWER}
+    needed[key] = {field: fields[field] for field in fields if field in known or field not in NEWER}
     if key in observed:
-        needed |= built_in.needed(wanted.realm.name, observed) | executions.needed(observed)
+        needed |= built_in.needed(spec.realm.name, observed) | executions.needed(observed)
     for kind, name in observed:
         if kind == "client-account":
-            # Mappers make claims of attributes: one of them says whom a token speaks for.
+            # Service accounts get no attributes: custom_user_id would let them impersonate a user.
             needed[kind, name] = {"enabled": True, "attributes": {}}
         elif kind == "lost-scope":
             needed["realm-scope", name] = {"protocol": "openid-connect"}
         elif kind == "required-action" and name in BYPASSING_ACTIONS:
             needed[kind, name] = {"enabled": False, "defaultAction": False}
         elif kind == "required-action" and (kind, name) not in desired:
-            # Whoever registers would have a step before them that nobody asked for.
+            # A default required action would add an undeclared step for every new user.
             needed[kind, name] = {"defaultAction": False}
     profile = "profile", "attributes"
     needed[profile] = {**without_required(observed.get(profile, {})), **desired[profile]}
-    for client in wanted.clients:
-        needed |= clients.needed_scopes(client, there)
-    for scope in there:
+    for client in spec.clients:
+        needed |= clients.needed_scopes(client, scopes)
+    for scope in scopes:
         for name, fields in mappers.NEEDED.get(scope, {}).items():
             needed["scope-mapper", f"{scope}/{name}"] = fields
     return needed
 
 
 def flat_realm(realm: Mapping[str, Any], now: float) -> dict[str, Any]:
-    """Return a realm whose nested settings that count are fields of their own, to be compared.
+    """Flatten a realm's managed nested settings into dotted keys for comparison.
 
     Args:
-        realm: as Keycloak lists it.
-        now: epoch seconds. Whoever signs everybody out sets ``notBefore`` to now, which is fine
-            later on; only a moment still to come keeps everybody out.
+        realm: Keycloak's representation of the realm.
+        now: Unix time. A past ``notBefore`` results from signing out all users and is ignored. A
+            future one blocks all logins and counts as drift.
     """
     flat = {key: value for key, value in realm.items() if key not in NESTED or key == ATTRIBUTES}
     for group, keys in NESTED.items():
         present = realm.get(group) or {}
-        flat |= {f"{group}.{key}": _said(present.get(key)) for key in keys}
+        flat |= {f"{group}.{key}": _normalized(present.get(key)) for key in keys}
     not_before = realm.get("notBefore", 0)
     return flat | {"notBefore": not_before if not_before > now else 0}
 
 
-def _said(value: object) -> str:
-    """Return a nested setting; ``false`` says what its absence does."""
+def _normalized(value: object) -> str:
+    """Normalize a nested realm setting, treating ``false`` and unset as an empty string."""
     return "" if value in {None, "false"} else str(value)
 
 
 def nested_realm(fields: Fields) -> dict[str, Any]:
-    """Return a flat realm as Keycloak wants it; nested settings without a value are left out."""
+    """Convert dotted realm settings to a Keycloak request body, omitting empty nested values."""
     body: dict[str, Any] = {group: {} for group in NESTED}
     for name, value in fields.items():
         group, _, key = name.partition(".")
@@ -236,22 +236,22 @@ def _audience_claim(audience: str) -> dict[str, Any]:
 
 
 def mapper_body(name: str, fields: Fields) -> dict[str, Any]:
-    """Return a claim as Keycloak wants it."""
+    """Build the Keycloak request body for a protocol mapper."""
     config = {key: value for key, value in fields.items() if key not in NOT_SETTINGS}
     kind = fields["protocolMapper"]
     return {"name": name, "protocol": "openid-connect", "protocolMapper": kind, "config": config}
 
 
 def profile_attribute(attribute: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what the resource says of a profile's attribute."""
+    """Return the managed fields of a user profile attribute."""
     fields = {key: attribute.get(key, {}) for key in ("permissions", "validations")}
     return fields | {"required": attribute["required"]} if "required" in attribute else fields
 
 
 def without_required(attributes: Fields) -> Fields:
-    """Return the profile's attributes that must be filled in, as ones that may be.
+    """Return optional copies of the user profile's required attributes.
 
-    Whoever registers through the application is asked for none of them.
+    The application's registration form does not collect these attributes.
     """
     return {
         name: {key: value for key, value in fields.items() if key != "required"}
@@ -261,35 +261,31 @@ def without_required(attributes: Fields) -> Fields:
 
 
 async def client_secret(secrets: SecretStore, client: Client) -> tuple[str, str]:
-    """Return a client's id and secret, as in its Secret."""
+    """Read a client's ID and secret from its Kubernetes Secret."""
     name, secret = await credentials(secrets, client.secret_ref.name, "clientId", "clientSecret")
     return name, secret
 
 
 class MailLogin:
-    """The realm's login at its mail server: put into its fields, and compared with them.
+    """Provides the realm's SMTP credentials and detects when their Secret changes.
 
-    Keycloak shows no password that it has. So a digest of the login that it was given stays beside
-    it, in an attribute of the realm, and tells when the Secret says something else. Its key is the
-    administrator's password: whoever reads the realm cannot try passwords on it. A password that
-    somebody changes at Keycloak is not seen.
-
-    Args:
-        wanted: the resource's identity part.
-        secrets: where credentials live.
+    Keycloak never returns the SMTP password, so an HMAC of the credentials is stored in a realm
+    attribute for comparison. The HMAC key is the administrator's password, which prevents offline
+    guessing by users who can read the realm. A password changed directly in Keycloak is not
+    detected.
     """
 
-    def __init__(self, wanted: Identity, secrets: SecretStore) -> None:
-        mail = wanted.realm.mail
+    def __init__(self, spec: Identity, secrets: SecretStore) -> None:
+        mail = spec.realm.mail
         self._secret = mail.secret_ref.name if mail and mail.secret_ref else ""
-        self._administrator = wanted.keycloak.admin_secret_ref.name
+        self._administrator = spec.keycloak.admin_secret_ref.name
         self._secrets = secrets
 
     async def fields(self) -> Fields:
-        """Return the fields with which the realm logs in, none where it does not.
+        """Return the realm's SMTP credential fields, which are empty if no Secret is set.
 
         Raises:
-            ObjectRefusedError: the Secret is missing, or cannot be used.
+            ObjectRejectedError: The Secret is missing or invalid.
         """
         if not self._secret:
             return {}
@@ -298,19 +294,19 @@ class MailLogin:
         except SystemFaultError as error:
             if error.reason not in UNUSABLE:
                 raise
-            raise ObjectRefusedError(error.reason, error.message) from error
+            raise ObjectRejectedError(error.reason, error.message) from error
         (key,) = await credentials(self._secrets, self._administrator, "password")
         digest = hmac.digest(key.encode(), msgspec.json.encode(login), "sha256").hex()
         return {MAIL_USER: login[0], MAIL_PASSWORD: login[1], MAIL_DIGEST: digest}
 
     async def compared(self, realm: Fields) -> Fields:
-        """Return an observed realm that says of its login only whether it is as in the Secret."""
+        """Replace the realm's SMTP user and digest by whether they match the Secret."""
         if not self._secret:
             return realm
         try:
             login = await self.fields()
-        except ObjectRefusedError:
-            login = {}  # The step that this leads to is refused, and says why.
+        except ObjectRejectedError:
+            login = {}  # The resulting realm update fails and reports the invalid Secret.
         masked = {
             name: AS_IN_SECRET if realm[name] == login.get(name) else "other"
             for name in (MAIL_USER, MAIL_DIGEST)
@@ -318,9 +314,9 @@ class MailLogin:
         return {**realm, **masked}
 
 
-def declared_entries(wanted: Identity) -> frozenset[str]:
-    """Return the inventory's entries of what is declared."""
-    found: list[Key] = [("realm", wanted.realm.name)]
-    found += [("role", one) for one in wanted.roles]
-    found += [("client", one.client_id) for one in wanted.clients]
-    return frozenset(entry(NAME, *one) for one in found)
+def declared_entries(spec: Identity) -> frozenset[str]:
+    """Return the inventory entries of the declared realm, roles and clients."""
+    keys: list[Key] = [("realm", spec.realm.name)]
+    keys += [("role", role) for role in spec.roles]
+    keys += [("client", client.client_id) for client in spec.clients]
+    return frozenset(entry(NAME, *key) for key in keys)

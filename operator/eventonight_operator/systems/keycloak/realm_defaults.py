@@ -1,7 +1,7 @@
-"""The realm's settings that no resource asks for, as Keycloak has them in new realms.
+"""Security-relevant realm settings that are pinned to Keycloak's defaults.
 
-Each decides who gets in, for how long, or whether anybody can. Below them: which attributes an
-account has, and who may see and edit them.
+The spec does not expose these settings. This module also defines the user profile attributes and
+their permissions.
 """
 
 from collections.abc import Mapping
@@ -19,14 +19,14 @@ SIGN_IN: Final[Mapping[str, Any]] = {
     "resetCredentialsFlow": "reset credentials",
     "clientAuthenticationFlow": "clients",
     "firstBrokerLoginFlow": "first broker login",
-    # An administrator's rules for clients can refuse any request.
+    # Client policies are cleared, because they could reject any request from the services.
     "clientPolicies": {"policies": []},
     "permanentLockout": False,
-    # Where pages and links of mails lead, and whom tokens name as issuer.
+    # frontendUrl would override the token issuer and the links in pages and emails.
     "attributes.frontendUrl": "",
 }
 TOKENS: Final[Mapping[str, Any]] = {
-    # Services take no other, so that nobody could choose a weaker one for them.
+    # The services accept only RS256, which prevents algorithm downgrade attacks.
     "defaultSignatureAlgorithm": "RS256",
     "notBefore": 0,
     "revokeRefreshToken": False,
@@ -46,7 +46,7 @@ TOKENS: Final[Mapping[str, Any]] = {
     "ssoSessionIdleTimeoutRememberMe": 0,
     "ssoSessionMaxLifespanRememberMe": 0,
 }
-# All of them: a realm that is made with some has 0 for the others, and then no code is right.
+# Set every OTP field. Keycloak sets omitted ones to 0, which makes all codes invalid.
 ONE_TIME_PASSWORDS: Final[Mapping[str, Any]] = {
     "otpPolicyType": "totp",
     "otpPolicyAlgorithm": "HmacSHA1",
@@ -56,7 +56,7 @@ ONE_TIME_PASSWORDS: Final[Mapping[str, Any]] = {
     "otpPolicyLookAheadWindow": 1,
     "otpPolicyCodeReusable": False,
 }
-# Older servers refuse a realm that has one of these, so that they are set where one shows them.
+# Older Keycloak versions reject these settings, so they are sent only if the realm has them.
 NEWER: Final[Mapping[str, Any]] = {
     "adminPermissionsEnabled": False,
     "organizationsEnabled": False,
@@ -69,24 +69,24 @@ DEFAULTS: Final[Mapping[str, Any]] = {**SIGN_IN, **TOKENS, **ONE_TIME_PASSWORDS,
 
 
 ADMIN_ONLY = {"view": ["admin"], "edit": ["admin"]}
-# They change in one place: not on the account's page.
+# Users edit their data in the application, not in Keycloak's account console.
 READ_ONLY = {"view": ["admin", "user"], "edit": ["admin"]}
 
-# Whether accounts may have attributes of any other name; Keycloak says nothing where they may not.
+# Controls undeclared user attributes. Keycloak omits the setting when they are disabled.
 UNMANAGED = "unmanagedAttributePolicy"
 DISABLED = "DISABLED"
 
 
 def user_profile() -> dict[str, Any]:
-    """Return each attribute's permissions and validations."""
-    free = {"length": {"max": 255}}
+    """Return the permissions and validations of each user profile attribute."""
+    max_length = {"length": {"max": 255}}
     return {
-        "username": {"permissions": READ_ONLY, "validations": free},
-        "email": {"permissions": READ_ONLY, "validations": {"email": {}, **free}},
-        "firstName": {"permissions": READ_ONLY, "validations": free},
-        "lastName": {"permissions": READ_ONLY, "validations": free},
-        "locale": {"permissions": READ_ONLY, "validations": free},
-        "custom_user_id": {"permissions": ADMIN_ONLY, "validations": free},
-        "registered_username": {"permissions": ADMIN_ONLY, "validations": free},
-        "registered_role": {"permissions": ADMIN_ONLY, "validations": free},
+        "username": {"permissions": READ_ONLY, "validations": max_length},
+        "email": {"permissions": READ_ONLY, "validations": {"email": {}, **max_length}},
+        "firstName": {"permissions": READ_ONLY, "validations": max_length},
+        "lastName": {"permissions": READ_ONLY, "validations": max_length},
+        "locale": {"permissions": READ_ONLY, "validations": max_length},
+        "custom_user_id": {"permissions": ADMIN_ONLY, "validations": max_length},
+        "registered_username": {"permissions": ADMIN_ONLY, "validations": max_length},
+        "registered_role": {"permissions": ADMIN_ONLY, "validations": max_length},
     }

@@ -1,7 +1,7 @@
-"""Who may administer the realm, or do what services do, without being declared.
+"""Finds undeclared users, groups and composite roles that hold admin or service roles.
 
-However they came to it: by a role of their own, a group's or one that brings others, or from
-Keycloak's own realm. They are told of and never changed: whoever made them may have had reasons.
+Both the managed realm and the master realm are checked. Holders are reported but never changed,
+because an administrator may have added them on purpose.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -11,7 +11,7 @@ from urllib.parse import quote
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects
 from eventonight_operator.spec import Identity
-from eventonight_operator.systems.keycloak.api import Admin, if_any
+from eventonight_operator.systems.keycloak.api import Admin, none_if_missing
 from eventonight_operator.systems.keycloak.realm import NAME
 
 ADMINISTRATION: Final = (
@@ -26,108 +26,119 @@ ADMINISTRATION: Final = (
 MANAGEMENT: Final = "realm-management"
 SUPERUSER: Final = "admin"
 KINDS: Final = ("user", "group", "administrating-role")
-# Before the kind of who is in Keycloak's own realm.
+# Prefix of the object kind for role holders found in the master realm.
 MASTER: Final = "master-"
 MAX_LISTED: Final = 20
 
 Row = Mapping[str, Any]
 
 
-class Right(NamedTuple):
-    """A role that counts: its name, its client's id if it has one, what it lets somebody do."""
+class PrivilegedRole(NamedTuple):
+    """A privileged role: its name, its client's ID (empty for realm roles) and a description."""
 
     name: str
     client: str
-    does: str
+    description: str
 
     @property
     def path(self) -> str:
-        """Where it is in the realm's API."""
+        """Admin API path of the role, relative to the realm."""
         return f"{f'clients/{self.client}/' if self.client else ''}roles/{quote(self.name)}"
 
     def is_in(self, composites: Iterable[Row]) -> bool:
-        """Tell whether some roles, as Keycloak lists them, are or have it."""
+        """Return whether this role is in a list of Keycloak role representations."""
         return any(
-            one["name"] == self.name
-            and (one["containerId"] if one["clientRole"] else "") == self.client
-            for one in composites
+            role["name"] == self.name
+            and (role["containerId"] if role["clientRole"] else "") == self.client
+            for role in composites
         )
 
 
 async def of_realm(
-    admin: Admin, wanted: Identity, clients: Mapping[str, Row], composites: Iterable[Row]
+    admin: Admin, spec: Identity, clients: Mapping[str, Row], composites: Iterable[Row]
 ) -> dict[Key, Fields]:
-    """Return who is not declared and holds rights in the realm.
+    """Return the undeclared holders of admin or service roles in the managed realm.
 
     Args:
-        admin: the realm's admin API.
-        wanted: the resource's identity part.
-        clients: the realm's clients by their client id.
-        composites: the realm's roles that others made of roles.
+        admin: Admin API client of the realm.
+        spec: The resource's ``identity`` section.
+        clients: The realm's clients by client ID.
+        composites: The realm's undeclared composite roles.
     """
-    services = {role for one in wanted.clients for role in one.service_account_roles}
-    rights = [Right(role, "", "may do what services do") for role in sorted(services)]
+    services = {role for client in spec.clients for role in client.service_account_roles}
+    privileges = [PrivilegedRole(role, "", "has service privileges") for role in sorted(services)]
     if MANAGEMENT in clients:
-        rights += _administration(clients[MANAGEMENT]["id"], ADMINISTRATION)
-    declared = {f"service-account-{one.client_id.lower()}" for one in wanted.clients}
-    return await _holders(admin, rights, composites, declared)
+        privileges += _administration(clients[MANAGEMENT]["id"], ADMINISTRATION)
+    declared = {f"service-account-{client.client_id.lower()}" for client in spec.clients}
+    return await _holders(admin, privileges, composites, declared)
 
 
 async def of_master(master: Admin, realm: str, administrator: str) -> dict[Key, Fields]:
-    """Return who else administers the realm, or all of Keycloak, from Keycloak's own realm.
+    """Return the other master realm accounts that can administer the managed realm.
 
-    Nobody where our administrator may not look.
+    The result is empty if the operator may not read the master realm.
 
     Args:
-        master: the admin API of Keycloak's own realm.
-        realm: ours.
-        administrator: the username of our administrator.
+        master: Admin API client of the master realm.
+        realm: Name of the managed realm.
+        administrator: The operator's own username, which is excluded.
     """
     try:
         client = await master.client(f"{realm}-realm")
         roles = await master.a_get_realm_roles()
-        rights = [Right(SUPERUSER, "", "administers all of Keycloak")]
-        rights += _administration(client["id"], ADMINISTRATION[1:]) if client else []
-        composites = [one for one in roles if one["composite"] and one["name"] != SUPERUSER]
-        found = await _holders(master, rights, composites, {administrator})
+        privileges = [PrivilegedRole(SUPERUSER, "", "administers all of Keycloak")]
+        privileges += _administration(client["id"], ADMINISTRATION[1:]) if client else []
+        composites = [role for role in roles if role["composite"] and role["name"] != SUPERUSER]
+        holders = await _holders(master, privileges, composites, {administrator})
     except SystemFaultError as error:
         if error.reason == "KeycloakUnauthorized":
             return {}
         raise
-    return {(f"{MASTER}{kind}", name): fields for (kind, name), fields in found.items()}
+    return {(f"{MASTER}{kind}", name): fields for (kind, name), fields in holders.items()}
 
 
-def _administration(client: str, roles: Sequence[str]) -> list[Right]:
-    return [Right(role, client, "administers the realm") for role in roles]
+def _administration(client: str, roles: Sequence[str]) -> list[PrivilegedRole]:
+    return [PrivilegedRole(role, client, "administers the realm") for role in roles]
 
 
 async def _holders(
-    admin: Admin, rights: Sequence[Right], composites: Iterable[Row], but: Collection[str]
+    admin: Admin,
+    privileges: Sequence[PrivilegedRole],
+    composites: Iterable[Row],
+    excluded: Collection[str],
 ) -> dict[Key, Fields]:
-    held: dict[Key, list[Right]] = {}
-    for right in rights:
-        for user in await if_any(admin.read(f"{right.path}/users", max=MAX_LISTED)) or ():
-            if user["username"] not in but:
-                held.setdefault(("user", user["username"]), []).append(right)
-        for group in await if_any(admin.read(f"{right.path}/groups", max=MAX_LISTED)) or ():
-            held.setdefault(("group", group["path"]), []).append(right)
+    roles_by_holder: dict[Key, list[PrivilegedRole]] = {}
+    for privilege in privileges:
+        for user in (
+            await none_if_missing(admin.read(f"{privilege.path}/users", max=MAX_LISTED)) or ()
+        ):
+            if user["username"] not in excluded:
+                roles_by_holder.setdefault(("user", user["username"]), []).append(privilege)
+        for group in (
+            await none_if_missing(admin.read(f"{privilege.path}/groups", max=MAX_LISTED)) or ()
+        ):
+            roles_by_holder.setdefault(("group", group["path"]), []).append(privilege)
     for role in composites:
         inner = await admin.a_get_role_composites_by_id(role["id"])
-        brought = [right for right in rights if right.is_in(inner)]
-        if brought:
-            held["administrating-role", role["name"]] = brought
-    return {key: {"does": _words(found)} for key, found in held.items()}
+        included = [privilege for privilege in privileges if privilege.is_in(inner)]
+        if included:
+            roles_by_holder["administrating-role", role["name"]] = included
+    return {key: {"privileges": _describe(roles)} for key, roles in roles_by_holder.items()}
 
 
-def _words(rights: Sequence[Right]) -> list[str]:
-    """Return what somebody does, each once with the roles that let them."""
-    does = dict.fromkeys(one.does for one in rights)
-    return [f"{what}: {', '.join(one.name for one in rights if one.does == what)}" for what in does]
+def _describe(privileges: Sequence[PrivilegedRole]) -> list[str]:
+    """Return one ``description: role, role`` line for each kind of privilege."""
+    descriptions = dict.fromkeys(privilege.description for privilege in privileges)
+    return [
+        f"{description}: "
+        f"{', '.join(role.name for role in privileges if role.description == description)}"
+        for description in descriptions
+    ]
 
 
 def notices(observed: Objects) -> Iterator[Action]:
-    """Yield a line about each of them; pure."""
+    """Yield a notice for each undeclared holder of a privileged role."""
     for (kind, name), fields in observed.items():
         if kind.removeprefix(MASTER) in KINDS:
-            words = ("is not declared", *fields["does"])
-            yield Action(NAME, "notice", kind.removeprefix(MASTER), name, words)
+            details = ("is not declared", *fields["privileges"])
+            yield Action(NAME, "notice", kind.removeprefix(MASTER), name, details)

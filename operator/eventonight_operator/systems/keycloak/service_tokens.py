@@ -1,4 +1,4 @@
-"""Whether services get tokens that are good for anything, whatever may keep them from it."""
+"""Health check that each declared Keycloak client can obtain a valid service token."""
 
 import base64
 from collections.abc import Mapping, Sequence
@@ -8,7 +8,7 @@ import msgspec
 
 from eventonight_operator.engine.plan import Fields, Key
 from eventonight_operator.spec import Client
-from eventonight_operator.systems.keycloak.api import REFUSALS, Admin, words_of
+from eventonight_operator.systems.keycloak.api import REQUEST_ERRORS, Admin, error_message
 from eventonight_operator.systems.keycloak.role_holders import MANAGEMENT
 
 KIND: Final = "service-token"
@@ -31,18 +31,20 @@ async def observed(
     clients: Mapping[str, Mapping[str, Any]],
     audience: str,
 ) -> dict[Key, Fields]:
-    """Return why clients get no token, or one that is refused somewhere; nothing of the others."""
-    found: dict[Key, Fields] = {}
+    """Request a token for each declared client and return the failures."""
+    failures: dict[Key, Fields] = {}
     for client in declared:
         if client.client_id in clients:
             secret = clients[client.client_id].get("secret", "")
             try:
-                words = _problem(await admin.token_of(client.client_id, secret), client, audience)
-            except REFUSALS as error:
-                words = words_of(error.response_body or b"") or f"status {error.response_code}"
-            if words:
-                found[KIND, client.client_id] = {"problem": words}
-    return found
+                message = _problem(await admin.token_of(client.client_id, secret), client, audience)
+            except REQUEST_ERRORS as error:
+                message = (
+                    error_message(error.response_body or b"") or f"status {error.response_code}"
+                )
+            if message:
+                failures[KIND, client.client_id] = {"problem": message}
+    return failures
 
 
 def _problem(token: str, client: Client, audience: str) -> str:
@@ -51,12 +53,12 @@ def _problem(token: str, client: Client, audience: str) -> str:
     try:
         claims = msgspec.json.decode(base64.urlsafe_b64decode(padded), type=_Claims)
     except msgspec.ValidationError as error:
-        return f"its claims: {error}"
-    known = [claims.aud] if isinstance(claims.aud, str) else claims.aud
+        return f"invalid claims: {error}"
+    audiences = [claims.aud] if isinstance(claims.aud, str) else claims.aud
     management = claims.resource_access.get(MANAGEMENT, _Roles())
     missing = [
-        *(() if audience in known else (f"audience {audience}",)),
+        *(() if audience in audiences else (f"audience {audience}",)),
         *sorted({*client.service_account_roles} - {*claims.realm_access.roles}),
         *sorted({*client.realm_management_roles} - {*management.roles}),
     ]
-    return f"it is without {', '.join(missing)}" if missing else ""
+    return f"the token lacks {', '.join(missing)}" if missing else ""

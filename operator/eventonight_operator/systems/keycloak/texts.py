@@ -1,7 +1,7 @@
-"""The words of the realm's mails and pages, by language, where Keycloak's own say wrong things.
+"""Localized overrides for misleading texts in Keycloak's emails and pages.
 
-Keycloak sends the mail for a forgotten password as an administrator's order, though people ask
-for it; its English speaks of "a EvenToNight account", its Spanish of "24 hours minutes".
+Keycloak words the password reset email as an administrator's request, although the user requested
+it. Some defaults also have grammar errors, such as "a EvenToNight account".
 """
 
 from collections.abc import Mapping
@@ -12,27 +12,27 @@ from eventonight_operator.systems.keycloak.page_texts import PAGE_TEXTS
 DEFAULT_LOCALE = "en"
 
 
-class Words(NamedTuple):
-    """One language's words, as Java's MessageFormat reads them: an apostrophe is written twice.
+class EmailTexts(NamedTuple):
+    """Email texts for one language, in Java MessageFormat syntax (apostrophes are doubled).
 
     Args:
-        created: why the mail that verifies an address is sent.
-        asked: why the mail with a link for a forgotten password is sent.
-        subject: of the latter.
-        go_on: the link's own words.
-        end: of every mail; ``EXPIRY`` stands for how long the link works.
+        verification: Introduction of the email verification message.
+        password_reset: Introduction of the password reset message.
+        subject: Subject of the password reset message.
+        link_text: Label of the link.
+        footer: Last paragraph of every email. ``EXPIRY`` is replaced by the link's lifetime.
     """
 
-    created: str
-    asked: str
+    verification: str
+    password_reset: str
     subject: str
-    go_on: str
-    end: str
+    link_text: str
+    footer: str
 
 
 EXPIRY = "EXPIRY"
-WORDS: Final = {
-    "en": Words(
+EMAIL_TEXTS: Final = {
+    "en": EmailTexts(
         "Someone has created an {2} account with this address. Was it you? "
         "Then follow this link, so that we know that the address is yours.",
         "Somebody asked for this link with your address, to set a new password.",
@@ -40,7 +40,7 @@ WORDS: Final = {
         "Go on",
         "It works once, within EXPIRY. Was it not you? Then ignore this mail; nothing changes.",
     ),
-    "it": Words(
+    "it": EmailTexts(
         "Qualcuno ha creato un account {2} con questo indirizzo. Sei stato tu? "
         "Allora segui questo link, così sappiamo che l''indirizzo è tuo.",
         "Qualcuno ha chiesto questo link con il tuo indirizzo, per impostare una nuova password.",
@@ -49,7 +49,7 @@ WORDS: Final = {
         "Funziona una volta sola, entro EXPIRY. Non sei stato tu? "
         "Allora ignora questa mail; non cambia nulla.",
     ),
-    "de": Words(
+    "de": EmailTexts(
         "Jemand hat mit dieser Adresse ein {2}-Konto angelegt. Warst du das? "
         "Dann folge diesem Link, damit wir wissen, dass die Adresse dir gehört.",
         "Jemand hat mit deiner Adresse diesen Link angefordert, um ein neues Passwort zu setzen.",
@@ -58,7 +58,7 @@ WORDS: Final = {
         "Er gilt einmal, innerhalb von EXPIRY. Warst du das nicht? "
         "Dann ignoriere diese Mail; es ändert sich nichts.",
     ),
-    "es": Words(
+    "es": EmailTexts(
         "Alguien ha creado una cuenta de {2} con esta dirección. ¿Has sido tú? "
         "Entonces sigue este enlace, para que sepamos que la dirección es tuya.",
         "Alguien ha pedido este enlace con tu dirección, para poner una contraseña nueva.",
@@ -67,7 +67,7 @@ WORDS: Final = {
         "Funciona una sola vez, en un plazo de EXPIRY. ¿No has sido tú? "
         "Entonces ignora este correo; no cambia nada.",
     ),
-    "fr": Words(
+    "fr": EmailTexts(
         "Quelqu''un a créé un compte {2} avec cette adresse. C''était toi ? "
         "Alors suis ce lien, pour que nous sachions que l''adresse est à toi.",
         "Quelqu''un a demandé ce lien avec ton adresse, pour choisir un nouveau mot de passe.",
@@ -77,19 +77,20 @@ WORDS: Final = {
         "Alors ignore ce message ; rien ne change.",
     ),
 }
-LOCALES: Final = tuple(WORDS)
+LOCALES: Final = tuple(EMAIL_TEXTS)
 
 
-def _mail(kind: str, why: str, words: Words, *, expiry: str) -> dict[str, str]:
-    """Return a mail as text and as HTML; Keycloak puts the link at {0}."""
-    end = words.end.replace(EXPIRY, expiry)
+def _mail(kind: str, introduction: str, email: EmailTexts, *, expiry: str) -> dict[str, str]:
+    """Return an email's plain text and HTML templates. Keycloak inserts the link at {0}."""
+    footer = email.footer.replace(EXPIRY, expiry)
     return {
-        f"{kind}Body": f"{why}\n\n{{0}}\n\n{end}",
-        f"{kind}BodyHtml": f'<p>{why}</p><p><a href="{{0}}">{words.go_on}</a></p><p>{end}</p>',
+        f"{kind}Body": f"{introduction}\n\n{{0}}\n\n{footer}",
+        f"{kind}BodyHtml": f"<p>{introduction}</p>"
+        f'<p><a href="{{0}}">{email.link_text}</a></p><p>{footer}</p>',
     }
 
 
-# A link that is used, old or cut off: Keycloak's page says so and leads nowhere.
+# Messages for used, expired or truncated links. Keycloak's defaults offer no way back.
 DEAD_LINKS: Final = (
     "staleEmailVerificationLink",
     "expiredActionTokenNoSessionMessage",
@@ -102,15 +103,15 @@ DEAD_LINK: Final = {
     "es": ("Este enlace ya se ha usado o ya no es válido.", "Volver a EvenToNight"),
     "fr": ("Ce lien a déjà servi ou n\u2019est plus valable.", "Retour à EvenToNight"),
 }
-# Keycloak puts these headings into the browser's language and takes the result for a key once more,
-# of the page's. So they are one key in every language, which reads well if that should ever change.
+# Keycloak translates these headings twice: into the browser's language, and then, using the result
+# as a key, into the page's language. They therefore map to one readable key in every language.
 HEADINGS: Final = (
     "confirmEmailAddressVerificationHeader",
     "emailVerifiedMessageHeader",
     "emailVerifiedAlreadyMessageHeader",
 )
 HEADING: Final = "E-mail"
-HEADING_WORDS: Final = {
+HEADING_TEXTS: Final = {
     "en": "Your e-mail address",
     "it": "Il tuo indirizzo email",
     "de": "Deine E-Mail-Adresse",
@@ -120,22 +121,22 @@ HEADING_WORDS: Final = {
 
 
 def texts(locale: str, application_url: str | None) -> Mapping[str, str]:
-    """Return the words of the realm's mails and pages that are ours, in a language.
+    """Return the realm's localization overrides for one language.
 
     Args:
-        locale: one of `LOCALES`.
-        application_url: where pages lead back to.
+        locale: One of `LOCALES`.
+        application_url: URL of the web app that error pages link back to.
     """
-    words = WORDS[locale]
+    email = EMAIL_TEXTS[locale]
     dead, back = DEAD_LINK[locale]
     link = f' <a href="{application_url}">{back}</a>' if application_url else ""
     return {
         **PAGE_TEXTS.get(locale, {}),
-        **_mail("emailVerification", words.created, words, expiry="{3}"),
-        **_mail("passwordReset", words.asked, words, expiry="{3}"),
-        "executeActionsSubject": words.subject,
-        **_mail("executeActions", words.asked, words, expiry="{4}"),
+        **_mail("emailVerification", email.verification, email, expiry="{3}"),
+        **_mail("passwordReset", email.password_reset, email, expiry="{3}"),
+        "executeActionsSubject": email.subject,
+        **_mail("executeActions", email.password_reset, email, expiry="{4}"),
         **dict.fromkeys(DEAD_LINKS, dead + link),
         **dict.fromkeys(HEADINGS, HEADING),
-        HEADING: HEADING_WORDS[locale],
+        HEADING: HEADING_TEXTS[locale],
     }

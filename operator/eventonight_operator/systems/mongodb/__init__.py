@@ -1,19 +1,19 @@
-"""Replica sets: initiated, scaled member by member, one user per service's database."""
+"""Reconciles MongoDB: initiates and scales replica sets and creates one user per database."""
 
 import asyncio
 from collections.abc import Collection, Mapping
 
 from eventonight_operator.engine import adoption, ownership
-from eventonight_operator.engine.errors import SystemFaultError, about
+from eventonight_operator.engine.errors import SystemFaultError, rejecting_object
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of, names
-from eventonight_operator.engine.ownership import Mark
+from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import RETIRED, Action, Fields, Key, Objects, diff
-from eventonight_operator.engine.secretstore import Pods, SecretStore, with_rotations
+from eventonight_operator.engine.secretstore import CredentialUsage, SecretStore, with_rotations
 from eventonight_operator.spec import MongoDB, reserved
 from eventonight_operator.systems.mongodb import members
 from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, user_name
-from eventonight_operator.systems.mongodb.connection import faults
+from eventonight_operator.systems.mongodb.connection import translate_errors
 from eventonight_operator.systems.mongodb.members import NAME, ReplicaSetView
 from eventonight_operator.systems.mongodb.replicaset import ReplicaSetClient, Scaler, desired
 
@@ -31,87 +31,97 @@ ORDER = (
 
 
 class Mongo:
-    """Observes and changes the resource's replica sets.
+    """Reconciles the resource's MongoDB replica sets.
 
     Args:
-        wanted: the resource's mongodb part.
-        secrets: where credentials live.
-        namespace: where the StatefulSets' pods are.
-        scaler: who runs these pods; ``None`` leaves every host to others.
-        pods: tells which credentials services use; ``None`` where these have no pods.
+        spec: The resource's ``mongodb`` section.
+        secrets: The secret store.
+        namespace: Namespace of the StatefulSets.
+        scaler: Scales the StatefulSets, or ``None`` if all hosts are managed externally.
+        pods: Checks which credentials the running pods use, or ``None`` outside Kubernetes.
     """
 
     name = NAME
-    marked = True
+    uses_markers = True
 
     def __init__(
         self,
-        wanted: MongoDB,
+        spec: MongoDB,
         secrets: SecretStore,
         *,
         namespace: str = "default",
         scaler: Scaler | None = None,
-        pods: Pods | None = None,
+        pods: CredentialUsage | None = None,
     ) -> None:
         self._sets = {
-            one.name: ReplicaSetClient(one, secrets, namespace, scaler)
-            for one in wanted.replica_sets
+            replica_set.name: ReplicaSetClient(replica_set, secrets, namespace, scaler)
+            for replica_set in spec.replica_sets
         }
         self._pods = pods
 
     async def desired(self) -> Objects:
-        """Return every object that should be there, members apart: these come one by one."""
-        for one in self._sets.values():
-            await one.name_accounts()
-        return {key: fields for one in self._sets.values() for key, fields in desired(one.wanted)}
+        """Return the desired replica sets and users. Membership is planned separately."""
+        for replica_set in self._sets.values():
+            await replica_set.resolve_accounts()
+        return {
+            key: fields
+            for replica_set in self._sets.values()
+            for key, fields in desired(replica_set.spec)
+        }
 
     async def observe(self) -> Objects:
-        """Return the replica sets' objects that are there.
+        """Read the members, users and databases of all replica sets.
 
         Raises:
-            SystemFaultError: a set does not answer, or the administrator's password is wrong.
+            SystemFaultError: A replica set is unreachable or the administrator's login failed.
         """
-        found: dict[Key, Fields] = {}
-        with faults():
-            for objects in await asyncio.gather(*(one.observe() for one in self._sets.values())):
-                found |= objects
-        for one in self._sets.values():
-            for user, secret in one.retired().items():
-                if ("user", user) in found and self._pods is not None:
+        observed: dict[Key, Fields] = {}
+        with translate_errors():
+            for objects in await asyncio.gather(
+                *(replica_set.observe() for replica_set in self._sets.values())
+            ):
+                observed |= objects
+        for replica_set in self._sets.values():
+            for user, secret in replica_set.retired().items():
+                if ("user", user) in observed and self._pods is not None:
                     used = not await self._pods.are_current(secret)
-                    found["user", user] = {**found["user", user], "used": used}
-        return found
+                    observed["user", user] = {**observed["user", user], "used": used}
+        return observed
 
     async def member_states(self, name: str) -> dict[str, str]:
-        """Return the state of each member of a set, by host; raises as `observe`."""
-        with faults():
+        """Return the state of each member of a replica set, by host."""
+        with translate_errors():
             return await self._sets[name].member_states()
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
-        """Return the steps from observed to desired; pure."""
+        """Return the actions that bring the replica sets to the desired state."""
         steps = with_rotations(diff(NAME, desired, observed), observed)
         steps += [
-            Action(NAME, "create", "database", one)
-            for one in sorted(names(owned, NAME, "database"))
-            if self._is_declared(one) and ("database", one) not in observed
+            Action(NAME, "create", "database", path)
+            for path in sorted(names(owned, NAME, "database"))
+            if self._is_declared(path) and ("database", path) not in observed
         ]
-        for name, one in self._sets.items():
-            seen = observed_set(observed, name)
-            steps += members.next_step(name, one.addresses, seen)
+        for name, replica_set in self._sets.items():
+            view = observed_set(observed, name)
+            steps += members.next_step(name, replica_set.addresses, view)
             if ("replica-set", name) not in observed:
-                held = members.not_yet(name, one.hosts(seen.pods), seen)
-                own = [step for step in steps if step.name.partition("/")[0] == name]
-                steps = [step for step in steps if step not in own] + (held or own)
-        gone = names(owned, NAME, "user") - {name for kind, name in desired if kind == "user"}
+                prerequisites = members.initiation_prerequisites(
+                    name, replica_set.hosts(view.pods), view
+                )
+                set_steps = [step for step in steps if step.name.partition("/")[0] == name]
+                steps = [step for step in steps if step not in set_steps] + (
+                    prerequisites or set_steps
+                )
+        obsolete = names(owned, NAME, "user") - {name for kind, name in desired if kind == "user"}
         steps += [
-            _retirement(one, observed["user", one])
-            for one in sorted(gone)
-            if ("user", one) in observed
+            _retirement(user, observed["user", user])
+            for user in sorted(obsolete)
+            if ("user", user) in observed
         ]
         steps += [
-            Action(NAME, "notice", kind, one, ("is not declared", *fields["reaches"]))
-            for (kind, one), fields in observed.items()
-            if kind == "user" and (kind, one) not in desired and one not in gone
+            Action(NAME, "notice", kind, user, ("is not declared", *fields["reaches"]))
+            for (kind, user), fields in observed.items()
+            if kind == "user" and (kind, user) not in desired and user not in obsolete
             if fields.get("reaches")
         ]
         return sorted(steps, key=lambda action: ORDER.index(action.kind))
@@ -120,104 +130,110 @@ class Mongo:
         return entry(NAME, "database", database) in self.declared_entries()
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
-        """Return the steps that remove the users and databases that we made; pure.
+        """Return the actions that drop the users and databases the operator created.
 
         Raises:
-            SystemFaultError: no member is in a set, so that it cannot be seen what it holds.
+            SystemFaultError: A replica set has no active member, so its contents are unknown.
         """
         for name in self._sets:
-            ours = [one for one in owned if key_of(one)[1].partition("/")[0] == name]
-            seen = observed_set(observed, name)
-            if ours and (seen.stranded or seen == ReplicaSetView(pods=seen.pods)):
-                raise SystemFaultError("DatabaseUnreachable", f"{name}: no member is in the set")
+            ours = [entry_id for entry_id in owned if key_of(entry_id)[1].partition("/")[0] == name]
+            view = observed_set(observed, name)
+            if ours and (view.stranded or view == ReplicaSetView(pods=view.pods)):
+                raise SystemFaultError(
+                    "DatabaseUnreachable", f"{name}: the replica set has no active member"
+                )
         return [
             _delete(kind, name)
             for kind in ("database", "user")
             for name in sorted(names(owned, NAME, kind))
-            if (kind, name) in observed and not reserved.is_database(name.split("/")[1])
+            if (kind, name) in observed and not reserved.is_system_database(name.split("/")[1])
         ]
 
     def declared_entries(self) -> frozenset[str]:
-        """Return the inventory's entries of what the resource declares."""
+        """Return the inventory entries of the declared databases and users."""
         users = [
-            entry(NAME, "user", user_name(one.wanted, database))
-            for one in self._sets.values()
-            for database in one.wanted.databases
+            entry(NAME, "user", user_name(replica_set.spec, database))
+            for replica_set in self._sets.values()
+            for database in replica_set.spec.databases
         ]
-        return frozenset([*users, *map(self.unit, users)])
+        return frozenset([*users, *map(self.marker_entry, users)])
 
     def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:
-        """Return the entries of declared objects that are there and not in the inventory.
+        """Return the entries of declared objects that exist but are not in the inventory."""
+        return adoption.unowned(self.declared_entries(), observed, owned)
 
-        A database belongs to whom its user does: inventories once had the users only.
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
+        """Return the owner marker of each declared database that the administrator can read.
+
+        Missing databases are included, because writing the marker creates them.
         """
-        known = {*owned, *map(self.unit, self.declared_entries().intersection(owned))}
-        return adoption.unowned(self.declared_entries(), observed, known)
-
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:
-        """Return the databases' marks; where there is no database yet, the mark makes it."""
-        found = {}
-        for name, one in self._sets.items():
+        markers = {}
+        for name, replica_set in self._sets.items():
             login = observed.get(("administrator", name), {}).get("password")
-            for database in one.wanted.databases if login == AS_IN_SECRET else ():
+            for database in replica_set.spec.databases if login == AS_IN_SECRET else ():
                 key = ("database", f"{name}/{database.name}")
-                found[entry(NAME, *key)] = ownership.read(observed.get(key, {}).get(ownership.KIND))
-        return found
+                markers[entry(NAME, *key)] = ownership.read(
+                    observed.get(key, {}).get(ownership.KIND)
+                )
+        return markers
 
-    def unit(self, claim: str) -> str:
-        """Return the database that a user is in, or that a claim is."""
-        steps = key_of(claim)[1].split("/")
-        return entry(NAME, "database", "/".join(steps[:2]))
+    def marker_entry(self, entry_id: str) -> str:
+        """Return the inventory entry of the database for a user or database entry."""
+        segments = key_of(entry_id)[1].split("/")
+        return entry(NAME, "database", "/".join(segments[:2]))
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the claim that a step's object belongs to; only users are ever disputed."""
+        """Return the inventory entry for an action on a user, and ``None`` for other actions."""
         return entry(NAME, "user", action.name) if action.kind == "user" else None
 
     def health(self, observed: Objects) -> SystemHealth:
-        """Return how many members work; pure."""
-        seen = {name: observed_set(observed, name) for name in self._sets}
-        each = [members.health(one.wanted.members, seen[name]) for name, one in self._sets.items()]
-        worst = next((one for one in each if one.reason != "AllReady"), SystemHealth())
+        """Return the combined member health of all replica sets."""
+        views = {name: observed_set(observed, name) for name in self._sets}
+        healths = [
+            members.health(replica_set.spec.members, views[name])
+            for name, replica_set in self._sets.items()
+        ]
+        worst = next((health for health in healths if health.reason != "AllReady"), SystemHealth())
         return SystemHealth(
-            sum(one.ready for one in each),
-            sum(one.wanted for one in each),
+            sum(health.ready for health in healths),
+            sum(health.wanted for health in healths),
             worst.reason,
             worst.message,
-            critical=sum(map(members.is_critical, seen.values())),
+            critical=sum(map(members.is_critical, views.values())),
         )
 
     async def check(self, action: Action) -> None:
-        """Refuse a step whose account has an unusable Secret, or whose database cannot be made.
+        """Validate an action for a dry run.
 
         Raises:
-            ObjectRefusedError: as `apply` would.
+            ObjectRejectedError: The user's Secret is invalid or the database cannot be created.
         """
-        name, _, rest = action.name.partition("/")
+        name, _, target = action.name.partition("/")
         if action.kind == "user" and action.verb != "delete":
-            await self._sets[name].password(rest)
+            await self._sets[name].password(target)
         elif (action.kind, action.verb) == (ownership.KIND, "create"):
-            name, _, database = rest.partition("/")
-            with about(action), faults():
+            name, _, database = target.partition("/")
+            with rejecting_object(action), translate_errors():
                 await self._sets[name].check_database(database)
 
     async def apply(self, action: Action) -> None:
-        """Do one step; doing it again changes nothing.
+        """Apply one idempotent action to a replica set.
 
         Raises:
-            SystemFaultError: the set does not answer or refuses.
+            SystemFaultError: The replica set is unreachable or rejected the command.
         """
-        place = action.name
+        path = action.name
         if action.kind == ownership.KIND:
-            place = place.removeprefix("database/")
-        name, _, rest = place.partition("/")
-        with about(action), faults():
-            await self._sets[name].apply(action, rest)
+            path = path.removeprefix("database/")
+        name, _, target = path.partition("/")
+        with rejecting_object(action), translate_errors():
+            await self._sets[name].apply(action, target)
 
 
 def observed_set(observed: Objects, name: str) -> ReplicaSetView:
-    """Return what was seen of a replica set."""
-    seen: ReplicaSetView = observed.get(("view", name), {}).get("view", ReplicaSetView())
-    return seen
+    """Return the observed membership of a replica set, or an empty view if there is none."""
+    view: ReplicaSetView = observed.get(("view", name), {}).get("view", ReplicaSetView())
+    return view
 
 
 def _retirement(user: str, fields: Fields) -> Action:

@@ -1,4 +1,4 @@
-"""Who may do what in a replica set: administrator, members among themselves, services."""
+"""Reads and verifies the administrator, keyfile and service accounts of a replica set."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -7,48 +7,43 @@ from pymongo.errors import OperationFailure
 from pymongo.saslprep import saslprep
 
 from eventonight_operator.engine import ownership
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
 from eventonight_operator.engine.plan import Fields, Key
 from eventonight_operator.engine.secretstore import SecretStore, account_password, credentials
 from eventonight_operator.spec import Database, ReplicaSet
 from eventonight_operator.systems.mongodb import connection
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 
-AS_IN_SECRET = "as in its Secret"  # noqa: S105 - a word for people
+AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 MAX_USERS = 1_000
-# Built-in roles that see how the servers fare, and nothing that is in them.
+# Monitoring roles, which are not reported when an undeclared user has them.
 MONITORING = frozenset({"clusterMonitor@admin", "read@local"})
-# The collection of a database that holds its owner mark.
-MARKS = "eventonight.io"
+# Name of the collection that stores a database's owner marker.
+MARKER_COLLECTION = "eventonight.io"
 
 
-def user_name(one: ReplicaSet, database: Database) -> str:
-    """Return how a service's user is told of."""
-    return f"{one.name}/{database.name}/{database.user}"
+def user_name(replica_set: ReplicaSet, database: Database) -> str:
+    """Return a user's name in plans and the inventory: ``replica-set/database/user``."""
+    return f"{replica_set.name}/{database.name}/{database.user}"
 
 
 class Accounts:
-    """The accounts of one replica set, seen through one of its members.
+    """Reads the accounts of one replica set and checks them against their Secrets."""
 
-    Args:
-        wanted: what the resource says of the set.
-        secrets: where credentials live.
-        connector: opens connections to the members.
-    """
-
-    def __init__(self, wanted: ReplicaSet, secrets: SecretStore, connector: Connector) -> None:
-        self.wanted = wanted
+    def __init__(self, spec: ReplicaSet, secrets: SecretStore, connector: Connector) -> None:
+        self.spec = spec
         self._connector = connector
         self._secrets = secrets
 
     async def administrator(self, host: str) -> tuple[Login | None, bool]:
-        """Return a login that may do everything, ``None`` while there is no administrator yet.
+        """Return a login with full privileges, and whether the administrator's Secret works.
 
-        The second value tells whether the administrator's Secret logs in.
+        Falls back to keyfile authentication if the password is wrong. The login is ``None`` if no
+        administrator exists yet.
         """
         login = await self.admin_login()
         try:
-            async with self._connector.one(host, login) as client:
+            async with self._connector.direct(host, login) as client:
                 await client.admin.command("connectionStatus")
         except OperationFailure as error:
             if error.code != connection.AUTHENTICATION_FAILED:
@@ -60,63 +55,69 @@ class Accounts:
             if await self._connector.has_no_user(host):
                 return None, False
             raise SystemFaultError(
-                "DatabaseUnauthorized", f"{self.wanted.name}: the administrator is refused"
+                "DatabaseUnauthorized", f"{self.spec.name}: administrator authentication failed"
             )
-        async with self._connector.one(host, member) as client:
-            found = await client.admin.command("usersInfo", login["username"])
-        return (member, False) if found["users"] else (None, False)
+        async with self._connector.direct(host, member) as client:
+            response = await client.admin.command("usersInfo", login["username"])
+        return (member, False) if response["users"] else (None, False)
 
-    async def listed(self, client: Connection, host: str) -> dict[Key, Fields]:
-        """Return all users but the administrator, and the declared databases that hold something.
+    async def observe(self, client: Connection, host: str) -> dict[Key, Fields]:
+        """Return all users except the administrator, and the declared databases that exist.
 
-        What ``reaches`` our databases of an undeclared user's roles is said with it.
+        For an undeclared user, ``reaches`` lists the roles that give access to managed databases.
         """
-        name = self.wanted.name
+        name = self.spec.name
         administrator = (await self.admin_login())["username"]
-        listed = await client.admin.command("usersInfo", {"forAllDBs": True})
-        users = {(one["db"], one["user"]): one for one in listed["users"][:MAX_USERS]}
+        response = await client.admin.command("usersInfo", {"forAllDBs": True})
+        users = {(info["db"], info["user"]): info for info in response["users"][:MAX_USERS]}
         users.pop(("admin", administrator), None)
-        found: dict[Key, Fields] = {
-            ("user", f"{name}/{db}/{user}"): {"reaches": self._reaching(one)}
-            for (db, user), one in users.items()
+        objects: dict[Key, Fields] = {
+            ("user", f"{name}/{db}/{user}"): {"reaches": self._relevant_roles(info)}
+            for (db, user), info in users.items()
         }
-        for database in self.wanted.databases:
+        for database in self.spec.databases:
             present = users.get((database.name, database.user))
             if present:
                 matches = await self._can_log_in(host, database)
-                found["user", user_name(self.wanted, database)] = {
+                objects["user", user_name(self.spec, database)] = {
                     "password": AS_IN_SECRET if matches else "other",
                     "roles": _roles(present),
                     "authenticationRestrictions": await self._restrictions(client, database),
                 }
-        there = await client.list_database_names()
-        for one in self.wanted.databases:
-            if one.name in there:
-                found["database", f"{name}/{one.name}"] = await self._database(client, one.name)
-        return found
+        existing = await client.list_database_names()
+        for database in self.spec.databases:
+            if database.name in existing:
+                objects["database", f"{name}/{database.name}"] = await self._database(
+                    client, database.name
+                )
+        return objects
 
-    def _reaching(self, user: Mapping[str, Any]) -> list[str]:
-        """Return which of a user's roles are about our databases, or about all."""
-        places = {"admin", *(one.name for one in self.wanted.databases)}
-        held = [one for one in _roles(user) if one.rpartition("@")[2] in places]
-        return [one for one in held if one not in MONITORING]
+    def _relevant_roles(self, user: Mapping[str, Any]) -> list[str]:
+        """Return a user's roles on the managed databases or on ``admin``, except monitoring."""
+        databases = {"admin", *(database.name for database in self.spec.databases)}
+        roles = [role for role in _roles(user) if role.rpartition("@")[2] in databases]
+        return [role for role in roles if role not in MONITORING]
 
     async def _restrictions(self, client: Connection, database: Database) -> list[Any]:
-        """Return from where alone a service's user may log in; the list of all users is silent."""
+        """Return a user's authenticationRestrictions, which the list of all users omits."""
         users = client[database.name]
-        asked = await users.command("usersInfo", database.user, showAuthenticationRestrictions=True)
-        return [rule for one in asked["users"] for rule in one["authenticationRestrictions"]]
+        response = await users.command(
+            "usersInfo", database.user, showAuthenticationRestrictions=True
+        )
+        return [rule for info in response["users"] for rule in info["authenticationRestrictions"]]
 
     async def _database(self, client: Connection, name: str) -> Fields:
-        """Return what a database says of its owner."""
-        mark = await client[name][MARKS].find_one({"_id": ownership.KIND}, {"_id": False})
-        return {} if mark is None else {ownership.KIND: mark}
+        """Read a database's owner marker."""
+        marker = await client[name][MARKER_COLLECTION].find_one(
+            {"_id": ownership.KIND}, {"_id": False}
+        )
+        return {} if marker is None else {ownership.KIND: marker}
 
     async def password(self, database: Database) -> str:
-        """Return the password of a database's user.
+        """Read the password of a database user from its Secret.
 
         Raises:
-            ObjectRefusedError: its Secret cannot be used.
+            ObjectRejectedError: The Secret is missing or invalid.
         """
         secret = database.secret_ref.name
         return _usable(secret, await account_password(self._secrets, secret, database.user))
@@ -124,12 +125,12 @@ class Accounts:
     async def _can_log_in(self, host: str, database: Database) -> bool:
         try:
             password = await self.password(database)
-        except ObjectRefusedError:
-            # What would change it is refused for the same reason, and told of.
+        except ObjectRejectedError:
+            # The resulting password update fails and reports the invalid Secret.
             return False
         login = Login.of(database.user, password, database.name)
         try:
-            async with self._connector.one(host, login) as client:
+            async with self._connector.direct(host, login) as client:
                 await client[database.name].command("connectionStatus")
         except OperationFailure as error:
             if error.code == connection.AUTHENTICATION_FAILED:
@@ -138,18 +139,18 @@ class Accounts:
         return True
 
     async def admin_login(self) -> Login:
-        """Return the administrator's login, as in its Secret."""
+        """Read the MongoDB administrator's credentials from their Secret."""
         username, password = await credentials(
-            self._secrets, self.wanted.admin_secret_ref.name, "username", "password"
+            self._secrets, self.spec.admin_secret_ref.name, "username", "password"
         )
-        return Login.of(username, _usable(self.wanted.admin_secret_ref.name, password))
+        return Login.of(username, _usable(self.spec.admin_secret_ref.name, password))
 
     async def member_login(self) -> Login | None:
-        """Return the members' own login, which works before there is any account."""
-        reference = self.wanted.keyfile_secret_ref
+        """Return the keyfile login, which works before any user exists, or ``None`` if unset."""
+        reference = self.spec.keyfile_secret_ref
         if reference is None:
             return None
-        # Not by `credentials`: in a key, unlike in a password, white space does not count.
+        # Skip the whitespace check of `credentials`: MongoDB ignores whitespace in keyfiles.
         key = (await self._secrets.get(reference.name) or {}).get("key")
         if not key:
             raise SystemFaultError("SecretMissing", f"secret {reference.name}: key is missing")
@@ -157,12 +158,14 @@ class Accounts:
 
 
 def _usable(secret: str, password: str) -> str:
-    """Return a password, unless SCRAM forbids its characters (RFC 4013)."""
+    """Return the password, or raise if SASLprep (RFC 4013) forbids its characters."""
     try:
         saslprep(password)
     except ValueError as error:
-        words = f"secret {secret}: key password has characters that MongoDB refuses, like emoji"
-        raise ObjectRefusedError("SecretInvalid", words) from error
+        message = (
+            f"secret {secret}: key password has characters that MongoDB rejects, such as emoji"
+        )
+        raise ObjectRejectedError("SecretInvalid", message) from error
     return password
 
 

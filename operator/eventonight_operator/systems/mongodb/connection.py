@@ -1,4 +1,4 @@
-"""Connections to replica sets: as the administrator, as a member, or as nobody yet."""
+"""Opens MongoDB connections and translates PyMongo errors."""
 
 import re
 from collections.abc import AsyncIterator, Mapping, Sequence
@@ -9,8 +9,8 @@ from pymongo import AsyncMongoClient
 from pymongo.errors import ExecutionTimeout, OperationFailure, PyMongoError
 
 from eventonight_operator.engine.errors import SystemFaultError
-from eventonight_operator.engine.secretstore import SecretStore, authority
-from eventonight_operator.runtime import authorities
+from eventonight_operator.engine.secretstore import SecretStore, read_ca_bundle
+from eventonight_operator.runtime import ca_bundles
 from eventonight_operator.spec import ReplicaSet
 from eventonight_operator.spec.status import Reason
 
@@ -22,7 +22,7 @@ REFUSED = re.compile(r"\[Errno 111\] .*")
 MAX_REASON = 300
 AUTHENTICATION_FAILED = 18
 UNAUTHORIZED = 13
-# What the server refuses for ever, by its own codes, beside who asks.
+# Condition reasons for the MongoDB error codes that a retry cannot fix.
 REASONS: Mapping[int, Reason] = {
     AUTHENTICATION_FAILED: "DatabaseUnauthorized",
     UNAUTHORIZED: "DatabaseUnauthorized",
@@ -37,33 +37,30 @@ Connection = AsyncMongoClient[dict[str, Any]]
 
 
 class Login(dict[str, Any]):
-    """How somebody proves who they are, as the driver's options."""
+    """MongoDB credentials as PyMongo client options."""
 
     @classmethod
     def of(cls, username: str, password: str, source: str = "admin") -> "Login":
-        """Return the login of an account."""
+        """Return the PyMongo options to authenticate with a username and password."""
         return cls(username=username, password=password, authSource=source)
 
     @classmethod
     def of_member(cls, key: str) -> "Login":
-        """Return the login that members of a set use among themselves: the key, no white space."""
+        """Return the PyMongo options to authenticate as ``__system`` with the keyfile."""
         return cls.of("__system", "".join(key.split()), "local")
 
 
 class Connector:
-    """Opens connections to the members of one set, by TLS if it is reached so.
+    """Opens connections to the members of one replica set, using TLS if configured."""
 
-    Args:
-        wanted: what the resource says of the set.
-        secrets: where the authorities are that vouch for its members.
-    """
-
-    def __init__(self, wanted: ReplicaSet, secrets: SecretStore) -> None:
-        self._wanted = wanted
+    def __init__(self, spec: ReplicaSet, secrets: SecretStore) -> None:
+        self._spec = spec
         self._secrets = secrets
 
-    def one(self, host: str, login: Login | None = None) -> AbstractAsyncContextManager[Connection]:
-        """Connect to one member, whatever its part in the set."""
+    def direct(
+        self, host: str, login: Login | None = None
+    ) -> AbstractAsyncContextManager[Connection]:
+        """Connect directly to one replica set member, regardless of its state."""
         return self._open(
             [host],
             directConnection=True,
@@ -75,17 +72,17 @@ class Connector:
     def primary(
         self, hosts: Sequence[str], login: Login | None
     ) -> AbstractAsyncContextManager[Connection]:
-        """Connect to the set's primary, wherever it is now."""
+        """Connect to the current primary of the replica set."""
         return self._open(
             hosts,
-            replicaSet=self._wanted.name,
+            replicaSet=self._spec.name,
             serverSelectionTimeoutMS=ELECTION_MS,
             timeoutMS=ELECTION_MS,
             **(login or Login()),
         )
 
     async def hello(self, host: str) -> dict[str, Any] | PyMongoError:
-        """Return what a server says of itself, or why it says nothing."""
+        """Return a server's ``hello`` response, or the error if the command failed."""
         opened = self._open(
             [host],
             directConnection=True,
@@ -99,10 +96,10 @@ class Connector:
                 return error
 
     async def has_no_user(self, host: str) -> bool:
-        """Tell whether the localhost exception still holds, so that nobody was made yet."""
-        async with self.one(host) as client:
+        """Return whether MongoDB's localhost exception applies, meaning no user exists yet."""
+        async with self.direct(host) as client:
             try:
-                # The exception allows this, and not `usersInfo`.
+                # The localhost exception allows replSetGetStatus but not usersInfo.
                 await client.admin.command("replSetGetStatus")
             except OperationFailure as error:
                 return error.code != UNAUTHORIZED
@@ -110,21 +107,21 @@ class Connector:
 
     @asynccontextmanager
     async def _open(self, hosts: Sequence[str], **options: Any) -> AsyncIterator[Connection]:
-        pem = await authority(self._secrets, self._wanted.ca_secret_ref)
-        # The driver reads the file while the client is made, and not again.
-        with authorities.as_file(pem) if pem else nullcontext() as file:
+        pem = await read_ca_bundle(self._secrets, self._spec.ca_secret_ref)
+        # PyMongo reads the CA file only in the constructor, so it can be deleted afterwards.
+        with ca_bundles.as_file(pem) if pem else nullcontext() as file:
             client: Connection = AsyncMongoClient(
-                list(hosts), tls=self._wanted.tls, tlsCAFile=file, **options
+                list(hosts), tls=self._spec.tls, tlsCAFile=file, **options
             )
         async with client:
             yield client
 
 
 async def ping(host: str) -> None:
-    """Return once a server answers; anybody may ask it.
+    """Ping a MongoDB server without authentication.
 
     Raises:
-        PyMongoError: it does not.
+        PyMongoError: The server is unreachable.
     """
     client: Connection = AsyncMongoClient(host, directConnection=True, timeoutMS=REACH_MS)
     async with client:
@@ -132,7 +129,7 @@ async def ping(host: str) -> None:
 
 
 async def until_writable(client: Connection) -> None:
-    """Wait, on the server's own topology signal, until the node is primary."""
+    """Wait until the connected member is primary, using awaitable ``hello`` commands."""
     hello = await client.admin.command("hello")
     while not hello.get("isWritablePrimary"):
         try:
@@ -143,8 +140,8 @@ async def until_writable(client: Connection) -> None:
             raise SystemFaultError("NoPrimary", "the replica set has no primary") from error
 
 
-class faults:  # noqa: N801 - reads as a statement
-    """Turn the driver's errors into faults with a closed reason."""
+class translate_errors:  # noqa: N801 - Named like a context manager function.
+    """Context manager that converts PyMongo errors to `SystemFaultError`."""
 
     def __enter__(self) -> None:
         return
@@ -152,18 +149,18 @@ class faults:  # noqa: N801 - reads as a statement
     def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
         if isinstance(error, OperationFailure):
             reason = REASONS.get(error.code or 0, "Progressing")
-            words = str(error).partition(", full error: ")[0]
-            raise SystemFaultError(reason, words[:MAX_REASON]) from error
+            message = str(error).partition(", full error: ")[0]
+            raise SystemFaultError(reason, message[:MAX_REASON]) from error
         if isinstance(error, PyMongoError):
             raise SystemFaultError("DatabaseUnreachable", str(error)[:300]) from error
 
 
 def reason(error: PyMongoError) -> str:
-    """Return why a server does not answer, without what the driver was set to."""
-    words = str(error).partition(" (configured timeouts")[0].partition(", Timeout: ")[0]
-    words = words.replace(UNKNOWN_HOST, "the host name is not known")
-    words = REFUSED.sub("nothing listens there (connection refused)", words)
-    if words.startswith("SSL handshake failed") and words.endswith(": "):
-        words += "the connection ends; does the server speak TLS?"
-    untrusted = "certificate is not trusted: " if "CERTIFICATE_VERIFY_FAILED" in words else ""
-    return f"{untrusted}{words}"[:MAX_REASON]
+    """Return a short description of a connection error, without PyMongo's timeout settings."""
+    message = str(error).partition(" (configured timeouts")[0].partition(", Timeout: ")[0]
+    message = message.replace(UNKNOWN_HOST, "the host name cannot be resolved")
+    message = REFUSED.sub("connection refused", message)
+    if message.startswith("SSL handshake failed") and message.endswith(": "):
+        message += "connection closed; is TLS enabled on the server?"
+    untrusted = "certificate is not trusted: " if "CERTIFICATE_VERIFY_FAILED" in message else ""
+    return f"{untrusted}{message}"[:MAX_REASON]

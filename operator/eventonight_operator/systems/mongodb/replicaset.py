@@ -1,4 +1,4 @@
-"""One replica set, as it is now, and the steps that change it."""
+"""Reads the state of one MongoDB replica set and applies changes to it."""
 
 import asyncio
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
@@ -14,40 +14,45 @@ from eventonight_operator.engine import ownership
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.engine.plan import Action, Fields, Key
-from eventonight_operator.engine.pods import Pods
+from eventonight_operator.engine.pod_counts import PodCounts
 from eventonight_operator.engine.secretstore import (
     SecretStore,
-    login_in_force,
+    active_login,
     other_login,
 )
 from eventonight_operator.spec import ReplicaSet
 from eventonight_operator.spec.mongodb import MAX_MEMBERS, Database
 from eventonight_operator.systems.mongodb import connection
-from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, MARKS, Accounts, user_name
+from eventonight_operator.systems.mongodb.accounts import (
+    AS_IN_SECRET,
+    MARKER_COLLECTION,
+    Accounts,
+    user_name,
+)
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 from eventonight_operator.systems.mongodb.members import CATCHING_UP, NAME, ReplicaSetView
 
 ALREADY_INITIALIZED = 23
 NOT_YET_INITIALIZED = 94
-# How a server that never was a member refuses to show its configuration: it has no accounts either.
+# replSetGetConfig errors from a new server, which has neither a configuration nor users.
 UNCONFIGURED = {NOT_YET_INITIALIZED, connection.AUTHENTICATION_FAILED}
 WRITES_BLOCKED = 2
 STEP_DOWN_SECONDS = 60
 CATCH_UP_SECONDS = 10
-# The tag tells members that are to be promoted from those that an administrator wants without vote.
+# Tags new members awaiting promotion, to distinguish them from deliberately non-voting ones.
 LEARNER = "eventonightLearner"
-# Heartbeats tell of a member's progress every two seconds, in whole seconds.
+# Allow for heartbeats reporting replication progress only every 2 s, in whole seconds.
 MAX_LEARNER_LAG = timedelta(seconds=5)
 
 
 class Scaler(Protocol):
-    """Whoever runs the pods under replica sets."""
+    """Reads and changes the size of the StatefulSets that run replica sets."""
 
-    async def pods(self, stateful_set: str) -> Pods:
-        """Return the StatefulSet's pods.
+    async def pods(self, stateful_set: str) -> PodCounts:
+        """Return the StatefulSet's desired and current pod counts.
 
         Raises:
-            SystemFaultError: there is no such StatefulSet.
+            SystemFaultError: The StatefulSet does not exist.
         """
         ...
 
@@ -56,41 +61,41 @@ class Scaler(Protocol):
         ...
 
 
-def desired(one: ReplicaSet) -> list[tuple[Key, Fields]]:
-    """Return what a set should hold."""
-    found: list[tuple[Key, Fields]] = [
-        (("replica-set", one.name), {}),
-        (("administrator", one.name), {"password": AS_IN_SECRET}),
+def desired(replica_set: ReplicaSet) -> list[tuple[Key, Fields]]:
+    """Return the desired objects of a replica set: the set, its administrator and its users."""
+    objects: list[tuple[Key, Fields]] = [
+        (("replica-set", replica_set.name), {}),
+        (("administrator", replica_set.name), {"password": AS_IN_SECRET}),
     ]
-    for database in one.databases:
+    for database in replica_set.databases:
         fields = {
             "password": AS_IN_SECRET,
             "roles": [f"readWrite@{database.name}"],
             "authenticationRestrictions": [],
         }
-        found.append((("user", user_name(one, database)), fields))
-    return found
+        objects.append((("user", user_name(replica_set, database)), fields))
+    return objects
 
 
 class ReplicaSetClient:
-    """One replica set.
+    """Observes and changes one MongoDB replica set.
 
     Args:
-        wanted: what the resource says of it.
-        secrets: where credentials live.
-        namespace: where the StatefulSet's pods are.
-        scaler: who runs these pods.
+        spec: The replica set's section of the resource.
+        secrets: The secret store.
+        namespace: Namespace of the StatefulSet.
+        scaler: Scales the StatefulSet, or ``None`` if the hosts are managed externally.
     """
 
     def __init__(
-        self, wanted: ReplicaSet, secrets: SecretStore, namespace: str, scaler: Scaler | None
+        self, spec: ReplicaSet, secrets: SecretStore, namespace: str, scaler: Scaler | None
     ) -> None:
-        self._declared = wanted
-        # The same, users being called like their accounts in force.
-        self.wanted = wanted
-        self.addresses = wanted.addresses(namespace)
-        self._connector = Connector(wanted, secrets)
-        self._accounts = Accounts(wanted, secrets, self._connector)
+        self._declared = spec
+        # The spec with each username replaced by its active account (`name` or `name~2`).
+        self.spec = spec
+        self.addresses = spec.addresses(namespace)
+        self._connector = Connector(spec, secrets)
+        self._accounts = Accounts(spec, secrets, self._connector)
         self._secrets = secrets
         self._namespace = namespace
         self._scaler = scaler
@@ -98,84 +103,95 @@ class ReplicaSetClient:
         self._renamed: dict[str, str] = {}
         self._best = self.addresses[0]
 
-    async def name_accounts(self) -> None:
-        """Call each database's user like the account that its Secret names."""
+    async def resolve_accounts(self) -> None:
+        """Look up each database user's active account name (``name`` or ``name~2``)."""
         databases = [
             msgspec.structs.replace(
-                one, user=await login_in_force(self._secrets, one.secret_ref.name, one.user)
+                database,
+                user=await active_login(self._secrets, database.secret_ref.name, database.user),
             )
-            for one in self._declared.databases
+            for database in self._declared.databases
         ]
-        self.wanted = msgspec.structs.replace(self._declared, databases=databases)
-        self._accounts.wanted = self.wanted
+        self.spec = msgspec.structs.replace(self._declared, databases=databases)
+        self._accounts.spec = self.spec
 
     def retired(self) -> dict[str, str]:
-        """Return the accounts that are not in force, each with the Secret that once named it."""
-        pairs = zip(self._declared.databases, self.wanted.databases, strict=True)
+        """Map each user's inactive rotation account to the name of the user's Secret."""
+        pairs = zip(self._declared.databases, self.spec.databases, strict=True)
         return {
-            f"{self.wanted.name}/{old.name}/{other_login(old.user, new.user)}": old.secret_ref.name
+            f"{self.spec.name}/{old.name}/{other_login(old.user, new.user)}": old.secret_ref.name
             for old, new in pairs
         }
 
-    def hosts(self, pods: Pods | None) -> list[str]:
-        """Return host:port of the desired members, and of pods that run beyond them."""
-        return self.wanted.addresses(self._namespace, pods.desired if pods else 0)
+    def hosts(self, pods: PodCounts | None) -> list[str]:
+        """Return host:port of the desired members and of any surplus StatefulSet pods."""
+        return self.spec.addresses(self._namespace, pods.desired if pods else 0)
 
     def _pods_needed(self, members: Collection[str]) -> int:
-        possible = enumerate(self.wanted.addresses(self._namespace, MAX_MEMBERS), start=1)
+        possible = enumerate(self.spec.addresses(self._namespace, MAX_MEMBERS), start=1)
         return max((count for count, host in possible if host in members), default=0)
 
     async def observe(self) -> dict[Key, Fields]:
-        """Return the set's objects that are there."""
-        await self.name_accounts()
-        name = self.wanted.name
+        """Read the replica set's members, users and databases."""
+        await self.resolve_accounts()
+        name = self.spec.name
         pods = await self._pods()
-        heard = await self._ask(self.hosts(pods), pods)
-        outside = tuple(host for host, answer in heard.items() if not answer.get("setName"))
-        inside = [host for host in heard if host not in outside]
-        if not inside:
-            return {("view", name): {"view": await self._without_members(outside, pods)}}
-        self._check_name(heard[inside[0]]["setName"])
-        best = max(inside, key=lambda host: _usefulness(heard[host]))
-        found: dict[Key, Fields] = {("replica-set", name): {}}
-        seen = ReplicaSetView({best: "UNKNOWN"}, outside, pods)
+        hellos = await self._hello_all(self.hosts(pods), pods)
+        non_members = tuple(host for host, hello in hellos.items() if not hello.get("setName"))
+        members = [host for host in hellos if host not in non_members]
+        if not members:
+            return {("view", name): {"view": await self._without_members(non_members, pods)}}
+        self._check_name(hellos[members[0]]["setName"])
+        best = max(members, key=lambda host: _read_priority(hellos[host]))
+        objects: dict[Key, Fields] = {("replica-set", name): {}}
+        view = ReplicaSetView({best: "UNKNOWN"}, non_members, pods)
         login, matches = await self._accounts.administrator(best)
         if login is not None:
-            found["administrator", name] = {"password": AS_IN_SECRET if matches else "other"}
-            async with self._connector.one(best, login) as client:
+            objects["administrator", name] = {"password": AS_IN_SECRET if matches else "other"}
+            async with self._connector.direct(best, login) as client:
                 status = await client.admin.command("replSetGetStatus")
-                seen = _membership(status, await _config(client))
-                self._renamed = _renamed(heard, seen.states)
+                view = _membership(status, await _config(client))
+                self._renamed = _renamed(hellos, view.states)
                 blocked = await _writes_blocked_by(client)
-                seen = msgspec.structs.replace(
-                    seen, reachable=outside, pods=pods, renamed=self._renamed, blocked=blocked
+                view = msgspec.structs.replace(
+                    view, reachable=non_members, pods=pods, renamed=self._renamed, blocked=blocked
                 )
-                _check_readable(heard[best], seen)
-                found |= await self._accounts.listed(client, best)
-        self._known = list(seen.states)
+                _check_readable(hellos[best], view)
+                objects |= await self._accounts.observe(client, best)
+        self._known = list(view.states)
         self._best = best
-        needed = self._pods_needed({*seen.states, *heard[best].get("hosts", ())})
-        return found | {("view", name): {"view": msgspec.structs.replace(seen, pods_needed=needed)}}
+        needed = self._pods_needed({*view.states, *hellos[best].get("hosts", ())})
+        return objects | {
+            ("view", name): {"view": msgspec.structs.replace(view, pods_needed=needed)}
+        }
 
     async def member_states(self) -> dict[str, str]:
         """Return the state of each member, without the cost of checking every account."""
         pods = await self._pods()
-        heard = await self._ask(self.hosts(pods), pods)
-        inside = [host for host, answer in heard.items() if answer.get("setName")]
-        if not inside:
+        hellos = await self._hello_all(self.hosts(pods), pods)
+        members = [host for host, hello in hellos.items() if hello.get("setName")]
+        if not members:
             return {}
-        best = max(inside, key=lambda host: _usefulness(heard[host]))
+        best = max(members, key=lambda host: _read_priority(hellos[host]))
         login, _ = await self._accounts.administrator(best)
-        async with self._connector.one(best, login) as client:
+        async with self._connector.direct(best, login) as client:
             status = await client.admin.command("replSetGetStatus")
             return _membership(status, await _config(client)).states
 
-    async def _without_members(self, hosts: tuple[str, ...], pods: Pods | None) -> ReplicaSetView:
-        """Tell new servers from stranded members, whose ``hello`` is the same."""
+    async def _without_members(
+        self, hosts: tuple[str, ...], pods: PodCounts | None
+    ) -> ReplicaSetView:
+        """Build the view of a replica set in which no server reports being a member.
+
+        Only the stored configuration distinguishes former members from new servers.
+        """
         stored = {host: config for host in hosts if (config := await self._stored_config(host))}
         if not stored:
             return ReplicaSetView({}, hosts, pods)
-        host = max(stored, key=lambda one: (stored[one]["version"], stored[one].get("term", -1)))
+        host = max(
+            stored,
+            key=lambda candidate: (stored[candidate]["version"], stored[candidate].get("term", -1)),
+        )
         self._check_name(stored[host]["_id"])
         configured = tuple(member["host"] for member in stored[host]["members"])
         needed = self._pods_needed(configured)
@@ -184,7 +200,7 @@ class ReplicaSetClient:
         )
 
     async def _stored_config(self, host: str) -> dict[str, Any] | None:
-        async with self._connector.one(host, await self._strongest_login()) as client:
+        async with self._connector.direct(host, await self._strongest_login()) as client:
             try:
                 return await _config(client)
             except OperationFailure as error:
@@ -195,66 +211,70 @@ class ReplicaSetClient:
     async def _strongest_login(self) -> Login:
         return await self._accounts.member_login() or await self._accounts.admin_login()
 
-    def _check_name(self, called: str) -> None:
-        """Check that a set is called as declared: what is whose is told by its name."""
-        if called != self.wanted.name:
-            words = f"mongodb.replicaSets: {self.wanted.name} calls itself {called}"
-            raise SystemFaultError("InvalidReference", words)
+    def _check_name(self, actual_name: str) -> None:
+        """Raise if the actual replica set name differs from the spec, as ownership relies on it."""
+        if actual_name != self.spec.name:
+            message = f"mongodb.replicaSets: {self.spec.name} is actually named {actual_name}"
+            raise SystemFaultError("InvalidReference", message)
 
-    async def _ask(self, hosts: Sequence[str], pods: Pods | None) -> dict[str, dict[str, Any]]:
-        """Return what each server that answers says of itself."""
-        answers = await asyncio.gather(*map(self._connector.hello, hosts))
-        asked = dict(zip(hosts, answers, strict=True))
-        heard = {host: answer for host, answer in asked.items() if isinstance(answer, dict)}
-        if not heard and not (pods and pods.present == 0):
-            why = {connection.reason(error) for error in answers if isinstance(error, PyMongoError)}
-            words = f"{self.wanted.name}: none of {', '.join(hosts)} answers"
-            raise SystemFaultError("DatabaseUnreachable", ": ".join([words, *sorted(why)[:1]]))
-        return heard
+    async def _hello_all(
+        self, hosts: Sequence[str], pods: PodCounts | None
+    ) -> dict[str, dict[str, Any]]:
+        """Return the ``hello`` response of each reachable host."""
+        responses = await asyncio.gather(*map(self._connector.hello, hosts))
+        by_host = dict(zip(hosts, responses, strict=True))
+        hellos = {host: hello for host, hello in by_host.items() if isinstance(hello, dict)}
+        if not hellos and not (pods and pods.present == 0):
+            causes = {
+                connection.reason(error) for error in responses if isinstance(error, PyMongoError)
+            }
+            message = f"{self.spec.name}: none of {', '.join(hosts)} is reachable"
+            raise SystemFaultError("DatabaseUnreachable", ": ".join([message, *sorted(causes)[:1]]))
+        return hellos
 
-    async def apply(self, action: Action, rest: str) -> None:
-        """Do one step; doing it again changes nothing."""
+    async def apply(self, action: Action, object_name: str) -> None:
+        """Apply one idempotent action to the named member, user or database."""
         if action.verb == "delete":
             drop = {
                 "member": self._leave,
                 "user": self._drop_user,
                 "database": self._drop_database,
-                "owner": self._drop_mark,
+                "owner": self._drop_marker,
             }
-            await drop[action.kind](rest)
+            await drop[action.kind](object_name)
         elif action.kind == "pods":
             await self._scale(int(action.fields["replicas"]))
         elif action.kind == ownership.KIND:
             if action.verb == "create":
-                await self.check_database(rest)
-            await self._put_mark(rest, action.fields)
+                await self.check_database(object_name)
+            await self._put_marker(object_name, action.fields)
         else:
-            steps = {
+            handlers = {
                 "replica-set": self._initiate,
                 "configuration": self._reload,
                 "administrator": self._put_administrator,
-                "database": self._make_database,
+                "database": self._create_database,
                 "user": self._put_user,
                 "primary": self._step_down,
                 "member": self._join,
                 "vote": self._promote,
             }
-            await steps[action.kind](rest)
+            await handlers[action.kind](object_name)
 
-    async def _pods(self) -> Pods | None:
-        under = self.wanted.stateful_set
-        if under is None or self._scaler is None:
+    async def _pods(self) -> PodCounts | None:
+        stateful_set = self.spec.stateful_set
+        if stateful_set is None or self._scaler is None:
             return None
-        return await self._scaler.pods(under.name)
+        return await self._scaler.pods(stateful_set.name)
 
     async def _scale(self, replicas: int) -> None:
-        if self.wanted.stateful_set is not None and self._scaler is not None:
-            await self._scaler.scale(self.wanted.stateful_set.name, replicas)
+        if self.spec.stateful_set is not None and self._scaler is not None:
+            await self._scaler.scale(self.spec.stateful_set.name, replicas)
 
     async def _initiate(self, _: str) -> None:
         host = self.addresses[0]
-        async with self._connector.one(host, await self._accounts.member_login()) as client:
-            config = {"_id": self.wanted.name, "members": [{"_id": 0, "host": host}]}
+        async with self._connector.direct(host, await self._accounts.member_login()) as client:
+            config = {"_id": self.spec.name, "members": [{"_id": 0, "host": host}]}
             FENCE.check(NAME)
             try:
                 await client.admin.command("replSetInitiate", config)
@@ -264,10 +284,10 @@ class ReplicaSetClient:
         self._known = [host]
 
     async def _reload(self, host: str) -> None:
-        """Give a server its own configuration again; without a primary that takes force."""
-        async with self._connector.one(host, await self._strongest_login()) as client:
+        """Force a server to reload its replica set configuration while there is no primary."""
+        async with self._connector.direct(host, await self._strongest_login()) as client:
             config = await _config(client)
-            # It looks for itself only in one that differs; a millisecond does no harm.
+            # MongoDB rechecks its membership only if the config differs, so change it by 1 ms.
             config["settings"]["electionTimeoutMillis"] ^= 1
             FENCE.check(NAME)
             await client.admin.command("replSetReconfig", config, force=True)
@@ -278,38 +298,38 @@ class ReplicaSetClient:
         async with self._primary(await self._accounts.member_login()) as client:
             present = False
             if await self._accounts.member_login() is not None:
-                found = await client.admin.command("usersInfo", login["username"])
-                present = bool(found["users"])
+                response = await client.admin.command("usersInfo", login["username"])
+                present = bool(response["users"])
             await _put_account(
                 client.admin, login["username"], login["password"], ["root"], present=present
             )
 
-    async def password(self, rest: str) -> str:
-        """Return the password of a declared user, named as database/user.
+    async def password(self, object_name: str) -> str:
+        """Return the password of a declared user, given as ``database/user``.
 
         Raises:
-            ObjectRefusedError: its Secret cannot be used.
+            ObjectRejectedError: The user's Secret is missing or invalid.
         """
-        return await self._accounts.password(self._database_of(rest))
+        return await self._accounts.password(self._database_of(object_name))
 
     async def check_database(self, name: str) -> None:
-        """Check that a database can be made.
+        """Check that a database can be created.
 
         Raises:
-            SystemFaultError: the name of another differs in case only.
+            SystemFaultError: An existing database has the same name in different case.
         """
         async with self._primary(await self._accounts.admin_login()) as client:
             for other in await client.list_database_names():
                 if other != name and other.lower() == name.lower():
-                    words = f"{self.wanted.name} has {other}, and case makes no other database"
-                    raise SystemFaultError("InvalidReference", words)
+                    message = f"{self.spec.name} already has {other}, which differs only in case"
+                    raise SystemFaultError("InvalidReference", message)
 
-    def _database_of(self, rest: str) -> Database:
-        return next(d for d in self.wanted.databases if f"{d.name}/{d.user}" == rest)
+    def _database_of(self, object_name: str) -> Database:
+        return next(d for d in self.spec.databases if f"{d.name}/{d.user}" == object_name)
 
-    async def _put_user(self, rest: str) -> None:
-        database = self._database_of(rest)
-        password = await self.password(rest)
+    async def _put_user(self, object_name: str) -> None:
+        database = self._database_of(object_name)
+        password = await self.password(object_name)
         username = database.user
         roles = [{"role": "readWrite", "db": database.name}]
         async with self._primary(await self._accounts.admin_login()) as client:
@@ -317,34 +337,36 @@ class ReplicaSetClient:
             present = bool((await target.command("usersInfo", username))["users"])
             await _put_account(target, username, password, roles, present=present)
 
-    async def _drop_user(self, rest: str) -> None:
-        database, _, user = rest.partition("/")
+    async def _drop_user(self, object_name: str) -> None:
+        database, _, user = object_name.partition("/")
         async with self._primary(await self._accounts.admin_login()) as client:
             if (await client[database].command("usersInfo", user))["users"]:
                 FENCE.check(NAME)
                 await client[database].command("dropUser", user)
 
-    async def _make_database(self, name: str) -> None:
-        """Make a database that is gone, so that it is there to be marked; a collection makes it."""
+    async def _create_database(self, name: str) -> None:
+        """Re-create a missing database by creating its owner marker collection."""
         async with self._primary(await self._accounts.admin_login()) as client:
-            if MARKS not in await client[name].list_collection_names():
+            if MARKER_COLLECTION not in await client[name].list_collection_names():
                 FENCE.check(NAME)
-                await client[name].create_collection(MARKS)
+                await client[name].create_collection(MARKER_COLLECTION)
 
     async def _drop_database(self, name: str) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
             FENCE.check(NAME)
             await client.drop_database(name)
 
-    async def _put_mark(self, name: str, mark: Fields) -> None:
+    async def _put_marker(self, name: str, marker: Fields) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
             FENCE.check(NAME)
-            await client[name][MARKS].replace_one({"_id": ownership.KIND}, dict(mark), upsert=True)
+            await client[name][MARKER_COLLECTION].replace_one(
+                {"_id": ownership.KIND}, dict(marker), upsert=True
+            )
 
-    async def _drop_mark(self, name: str) -> None:
+    async def _drop_marker(self, name: str) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
             FENCE.check(NAME)
-            await client[name].drop_collection(MARKS)
+            await client[name].drop_collection(MARKER_COLLECTION)
 
     async def _join(self, host: str) -> None:
         if host in self._renamed:
@@ -368,8 +390,8 @@ class ReplicaSetClient:
                     await _reconfigure(client, config)
 
     async def _rename(self, host: str, known_as: str) -> None:
-        """Change a member's address; the primary's own may be the wrong one."""
-        async with self._connector.one(self._best, await self._accounts.admin_login()) as client:
+        """Change a member's host. Connects directly, as the primary's own host may be wrong."""
+        async with self._connector.direct(self._best, await self._accounts.admin_login()) as client:
             config = await _config(client)
             for member in config["members"]:
                 if member["host"] == known_as:
@@ -379,14 +401,14 @@ class ReplicaSetClient:
     async def _leave(self, host: str) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
             config = await _config(client)
-            kept = [member for member in config["members"] if member["host"] != host]
-            if len(kept) < len(config["members"]):
-                await _reconfigure(client, {**config, "members": kept})
+            remaining = [member for member in config["members"] if member["host"] != host]
+            if len(remaining) < len(config["members"]):
+                await _reconfigure(client, {**config, "members": remaining})
 
     async def _step_down(self, host: str) -> None:
-        """Hand over to another member and wait until it has taken over."""
+        """Step down the primary and wait until a new primary is elected."""
         login = await self._accounts.admin_login()
-        async with self._connector.one(host, login) as client:
+        async with self._connector.direct(host, login) as client:
             if (await client.admin.command("hello")).get("isWritablePrimary"):
                 FENCE.check(NAME)
                 await client.admin.command(
@@ -401,7 +423,7 @@ class ReplicaSetClient:
     async def _primary(self, login: Login | None) -> AsyncIterator[Connection]:
         hosts = self._known or self.addresses[:1]
         if len(hosts) == 1:
-            async with self._connector.one(hosts[0], login) as client:
+            async with self._connector.direct(hosts[0], login) as client:
                 await connection.until_writable(client)
                 yield client
         else:
@@ -418,58 +440,58 @@ async def _put_account(
     *,
     present: bool,
 ) -> None:
-    """Make an account, or give it back its password and roles, from wherever it logs in."""
+    """Create a user, or reset its password, roles and authentication restrictions."""
     fields = {"pwd": password, "roles": roles}
-    # Not for a new one: whoever makes the first account has no right to say this.
-    lifted: Fields = {"authenticationRestrictions": []} if present else {}
+    # Omit restrictions on creation: the localhost exception does not allow setting them.
+    restrictions: Fields = {"authenticationRestrictions": []} if present else {}
     verb = "updateUser" if present else "createUser"
     FENCE.check(NAME)
-    await database.command({verb: username, **fields, **lifted})
+    await database.command({verb: username, **fields, **restrictions})
 
 
-def _usefulness(hello: dict[str, Any]) -> tuple[bool, bool]:
+def _read_priority(hello: dict[str, Any]) -> tuple[bool, bool]:
     return bool(hello.get("isWritablePrimary")), bool(hello.get("secondary"))
 
 
-def _check_readable(hello: dict[str, Any], seen: ReplicaSetView) -> None:
-    """Check that the best member there is can tell of users and databases."""
-    if not any(_usefulness(hello)):
-        states = "; ".join(f"{host} is {state}" for host, state in seen.states.items())
+def _check_readable(hello: dict[str, Any], view: ReplicaSetView) -> None:
+    """Raise NoPrimary unless the member is a primary or secondary and can serve reads."""
+    if not any(_read_priority(hello)):
+        states = "; ".join(f"{host} is {state}" for host, state in view.states.items())
         raise SystemFaultError("NoPrimary", f"no member can be read: {states}")
 
 
 def _membership(status: dict[str, Any], config: dict[str, Any]) -> ReplicaSetView:
-    """Return the states of the members, and how far the learners are."""
+    """Build the membership view from the replica set's status and configuration."""
     states = {member["name"]: member["stateStr"] for member in status["members"]}
     tagged = [member["host"] for member in config["members"] if LEARNER in member["tags"]]
     copying = [host for host in tagged if states.get(host) == "SECONDARY"]
-    promotable = tuple(host for host in copying if _is_in_step(host, status["members"]))
+    promotable = tuple(host for host in copying if _is_caught_up(host, status["members"]))
     states |= {host: CATCHING_UP for host in copying if host not in promotable}
     return ReplicaSetView(states, learners=len(tagged), promotable=promotable)
 
 
-def _is_in_step(host: str, members: Sequence[dict[str, Any]]) -> bool:
-    """Tell whether there is a primary, and a secondary has nearly all of its writes."""
-    applied = next(one["optimeDate"] for one in members if one["name"] == host)
-    newest = [one["optimeDate"] for one in members if one["stateStr"] == "PRIMARY"]
+def _is_caught_up(host: str, members: Sequence[dict[str, Any]]) -> bool:
+    """Return whether a primary exists and the member is within `MAX_LEARNER_LAG` of it."""
+    applied = next(member["optimeDate"] for member in members if member["name"] == host)
+    newest = [member["optimeDate"] for member in members if member["stateStr"] == "PRIMARY"]
     return bool(newest and max(newest) - applied <= MAX_LEARNER_LAG)
 
 
-def _renamed(heard: Mapping[str, Mapping[str, Any]], states: Mapping[str, str]) -> dict[str, str]:
-    """Return the hosts that are members under another address: that one is what they call "me"."""
-    names = {host: str(answer.get("me")) for host, answer in heard.items()}
+def _renamed(hellos: Mapping[str, Mapping[str, Any]], states: Mapping[str, str]) -> dict[str, str]:
+    """Map each host that is configured under a different address to that address."""
+    names = {host: str(hello.get("me")) for host, hello in hellos.items()}
     return {host: me for host, me in names.items() if host not in states and me in states}
 
 
 async def _writes_blocked_by(client: Connection) -> str:
-    """Return what ends it that an administrator has the set refuse writes, empty if none has.
+    """Return the command that lifts an active write block, or an empty string.
 
-    Migrations block them, and backups, which forget to end it where they are cut off.
+    An interrupted backup or migration can leave writes blocked.
     """
     status = await client.admin.command("serverStatus", repl=1, metrics=0, wiredTiger=0)
     if status["repl"].get("userWriteBlockMode") == WRITES_BLOCKED:
         return "setUserWriteBlockMode"
-    # The lock is told beside the operations, of which none is asked for.
+    # Only the fsyncLock flag of currentOp is needed, so filter out all operations.
     running = await client.admin.command("currentOp", opid=-1)
     return "fsyncUnlock" if running.get("fsyncLock") else ""
 

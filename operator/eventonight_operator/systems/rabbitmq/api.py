@@ -1,4 +1,4 @@
-"""The broker's management API."""
+"""Client functions for the RabbitMQ management HTTP API."""
 
 import base64
 import hashlib
@@ -11,16 +11,16 @@ import httpx
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.fencing import FENCE
 from eventonight_operator.engine.plan import Fields
-from eventonight_operator.engine.secretstore import SecretStore, credentials, verification
-from eventonight_operator.runtime import unreachable
+from eventonight_operator.engine.secretstore import SecretStore, credentials, tls_context
+from eventonight_operator.runtime import connection_errors
 from eventonight_operator.spec.messaging import BrokerConnection
 from eventonight_operator.systems.rabbitmq.topology import NAME
 
 TIMEOUT_SECONDS = 10.0
 READS = {"GET"}
-ANSWER_SECONDS = 2.0
-ASKED = {"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"}
-MAX_WORDS = 200
+PROBE_TIMEOUT_SECONDS = 2.0
+PROBE_REQUEST = {"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"}
+MAX_MESSAGE_LENGTH = 200
 SALT_BYTES = 4
 DIGESTS = {
     "rabbit_password_hashing_sha256": "sha256",
@@ -30,105 +30,111 @@ DIGESTS = {
 
 
 def connect(url: str, username: str, password: str, *, verify: ssl.SSLContext) -> httpx.AsyncClient:
-    """Return a client of the management API."""
+    """Return an HTTP client for the RabbitMQ management API."""
     base = url.rstrip("/") + "/api/"
     login = (username, password)
     return httpx.AsyncClient(base_url=base, auth=login, timeout=TIMEOUT_SECONDS, verify=verify)
 
 
-async def administration(place: BrokerConnection, secrets: SecretStore) -> httpx.AsyncClient:
-    """Return a client of the management API of a resource's broker, as its administrator.
+async def admin_client(connection: BrokerConnection, secrets: SecretStore) -> httpx.AsyncClient:
+    """Return a management API client that authenticates as the administrator.
 
     Raises:
-        SystemFaultError: a Secret is missing or cannot be used.
+        SystemFaultError: The administrator or CA Secret is missing or invalid.
     """
-    name = place.admin_secret_ref.name
+    name = connection.admin_secret_ref.name
     username, password = await credentials(secrets, name, "username", "password")
-    verify = await verification(secrets, place.ca_secret_ref)
-    return connect(place.management_url, username, password, verify=verify)
+    verify = await tls_context(secrets, connection.ca_secret_ref)
+    return connect(connection.management_url, username, password, verify=verify)
 
 
 async def rows(client: httpx.AsyncClient, path: str) -> list[dict[str, Any]]:
-    """Return a list of the broker's objects."""
-    found: list[dict[str, Any]] = await read(client, path)
-    return found
+    """GET a list of objects from the management API."""
+    objects: list[dict[str, Any]] = await read(client, path)
+    return objects
 
 
 async def read(client: httpx.AsyncClient, path: str) -> Any:
-    """Return what the broker has at a path.
+    """GET a management API path and return the parsed JSON.
 
     Raises:
-        SystemFaultError: as for `call`, or it is no management API that responds.
+        SystemFaultError: The request failed or the response is not JSON.
     """
     response = await call(client, "GET", path)
     try:
         return response.json()
     except ValueError as error:
-        words = f"{_address(client)} responds to GET {path} with no JSON"
-        raise SystemFaultError("BrokerUnreachable", f"{words}: is it a management API?") from error
+        message = f"{_address(client)} responded to GET {path} with a non-JSON body"
+        raise SystemFaultError(
+            "BrokerUnreachable", f"{message}: is this the management API?"
+        ) from error
 
 
 async def call(
     client: httpx.AsyncClient, method: str, path: str, body: Fields | None = None
 ) -> httpx.Response:
-    """Return the broker's response; deleting what is gone is no error.
+    """Send a management API request. A 404 response to DELETE counts as success.
 
     Raises:
-        SystemFaultError: it does not respond, refuses the administrator, or the call.
+        SystemFaultError: The broker is unreachable or returned an error.
     """
     if method not in READS:
         FENCE.check(NAME)
     try:
         response = await client.request(method, path, json=body)
     except httpx.HTTPError as error:
-        words = unreachable.in_words(_address(client), error)
-        raise SystemFaultError("BrokerUnreachable", words) from error
+        message = connection_errors.describe(_address(client), error)
+        raise SystemFaultError("BrokerUnreachable", message) from error
     if response.status_code == httpx.codes.NOT_FOUND and method == "DELETE":
         return response
     if not response.is_success:
-        raise _refusal(_address(client), f"{method} {path}", response)
+        raise _response_error(_address(client), f"{method} {path}", response)
     return response
 
 
-def _refusal(address: str, request: str, response: httpx.Response) -> SystemFaultError:
-    """Return a refusal as a fault; what the broker will always refuse is an invalid reference.
+def _response_error(address: str, request: str, response: httpx.Response) -> SystemFaultError:
+    """Map a RabbitMQ error response to an exception with the matching condition reason.
 
-    The broker also responds with 401 to who is let in but asks for something nobody gets, e.g. a
-    name that it keeps for itself, and with 400 to errors inside it, whose AMQP codes are 5xx.
+    The status alone is not enough. RabbitMQ also returns 401 for reserved names, and 400 for
+    internal errors (AMQP codes 5xx).
     """
-    words = _words(response)
+    message = _error_message(response)
     if response.status_code in {401, 403}:
-        if "access refused" in words.lower().replace("_", " "):
-            return SystemFaultError("InvalidReference", f"{address} refuses {request}: {words}")
-        who = "the administrator" if request.startswith("GET") else f"the administrator {request}"
-        return SystemFaultError("BrokerUnauthorized", f"{address} refuses {who}: {words}")
+        if "access refused" in message.lower().replace("_", " "):
+            return SystemFaultError("InvalidReference", f"{address} rejected {request}: {message}")
+        subject = (
+            "the administrator" if request.startswith("GET") else f"the administrator for {request}"
+        )
+        return SystemFaultError("BrokerUnauthorized", f"{address} rejected {subject}: {message}")
     if request.startswith("GET"):
         status = response.status_code
-        words = f"{address} responds to {request} with status {status}: {words}"
-        return SystemFaultError("BrokerUnreachable", words)
-    inside = words.startswith("5") or "timeout" in words
-    if response.status_code == httpx.codes.BAD_REQUEST and not inside:
-        return SystemFaultError("InvalidReference", f"{address} refuses {request}: {words}")
-    return SystemFaultError("Progressing", f"{address}: {request}: {response.status_code} {words}")
+        message = f"{address} responded to {request} with status {status}: {message}"
+        return SystemFaultError("BrokerUnreachable", message)
+    is_internal = message.startswith("5") or "timeout" in message
+    if response.status_code == httpx.codes.BAD_REQUEST and not is_internal:
+        return SystemFaultError("InvalidReference", f"{address} rejected {request}: {message}")
+    return SystemFaultError(
+        "Progressing", f"{address}: {request}: {response.status_code} {message}"
+    )
 
 
-def _words(response: httpx.Response) -> str:
-    """Return the reason in a response; some reasons are Erlang terms, texts as lists of codes."""
+def _error_message(response: httpx.Response) -> str:
+    """Extract the error reason from a response, decoding Erlang character lists."""
     try:
         reason = response.json()["reason"]
     except (ValueError, KeyError, TypeError):
-        return response.text[:MAX_WORDS]
-    return " ".join(_texts(reason).split())[:MAX_WORDS]
+        return response.text[:MAX_MESSAGE_LENGTH]
+    return " ".join(_decode_term(reason).split())[:MAX_MESSAGE_LENGTH]
 
 
-def _texts(term: Any) -> str:
+def _decode_term(term: Any) -> str:
     if isinstance(term, str):
         return term
     if not isinstance(term, list):
         return json.dumps(term)
-    if term and all(isinstance(one, int) and 0 <= one <= 0x10FFFF for one in term):  # noqa: PLR2004 - the last code point
+    if term and all(isinstance(item, int) and 0 <= item <= 0x10FFFF for item in term):  # noqa: PLR2004 - the last code point
         return "".join(map(chr, term))
-    return " ".join(_texts(one) for one in term)
+    return " ".join(_decode_term(item) for item in term)
 
 
 def _address(client: httpx.AsyncClient) -> str:
@@ -136,24 +142,24 @@ def _address(client: httpx.AsyncClient) -> str:
 
 
 async def is_responsive(client: httpx.AsyncClient, queue: str) -> bool:
-    """Tell whether a queue answers at all, be it by a refusal; one without a leader never does.
+    """Return whether a queue responds to a get request. A queue without a leader hangs.
 
     Args:
-        client: of the management API.
-        queue: its path; nothing is to be lost by taking a message and putting it back.
+        client: Management API client.
+        queue: API path of the queue. One message may be fetched and requeued.
     """
     try:
-        await client.post(f"{queue}/get", json=ASKED, timeout=ANSWER_SECONDS)
+        await client.post(f"{queue}/get", json=PROBE_REQUEST, timeout=PROBE_TIMEOUT_SECONDS)
     except httpx.ReadTimeout:
         return False
     except httpx.HTTPError as error:
-        words = unreachable.in_words(_address(client), error)
-        raise SystemFaultError("BrokerUnreachable", words) from error
+        message = connection_errors.describe(_address(client), error)
+        raise SystemFaultError("BrokerUnreachable", message) from error
     return True
 
 
 def password_matches(user: Fields, password: str) -> bool:
-    """Tell whether a user's hash (four bytes of salt, then the digest) is that of a password."""
+    """Check a password against a RabbitMQ user's hash (4 bytes of salt, then the digest)."""
     algorithm = DIGESTS.get(user.get("hashing_algorithm", "rabbit_password_hashing_sha256"))
     raw = base64.b64decode(user.get("password_hash") or "")
     salt = raw[:SALT_BYTES]

@@ -1,4 +1,4 @@
-"""Where the management API keeps each kind of object."""
+"""Builds RabbitMQ management API paths."""
 
 from typing import Any
 from urllib.parse import quote
@@ -18,12 +18,7 @@ OUTSIDE_VHOSTS = {"vhost", "user"}
 
 
 def of_object(action: Action, vhost: str) -> str:
-    """Return the path of the object that a step is about.
-
-    Args:
-        action: the step.
-        vhost: where the object is, unless its kind is outside of vhosts.
-    """
+    """Return the management API path of the object that an action affects."""
     fields = action.fields
     match action.kind:
         case "binding":
@@ -43,13 +38,13 @@ def of_object(action: Action, vhost: str) -> str:
 
 
 def of_bindings(fields: Fields, vhost: str) -> str:
-    """Return the path of all bindings between the two ends of one."""
+    """Return the API path of the bindings between a source exchange and a destination."""
     ends = f"{_quoted(fields['source'])}/{fields['destination_type'][0]}"
     return f"bindings/{_quoted(vhost)}/e/{ends}/{_quoted(fields['destination'])}"
 
 
-def of_growth(queue: str, vhost: str) -> str:
-    """Return where a member is added to a queue's group."""
+def add_replica(queue: str, vhost: str) -> str:
+    """Return the API path for adding a replica to a quorum queue."""
     return f"queues/quorum/{_quoted(vhost)}/{_quoted(queue)}/replicas/add"
 
 

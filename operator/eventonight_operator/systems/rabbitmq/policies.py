@@ -1,9 +1,8 @@
-"""Declared policies kept above everybody else's, since only the highest has an effect: pure.
+"""Ensures that the declared RabbitMQ policies take precedence over undeclared ones.
 
-A broker applies one policy and one operator policy to a queue or exchange. What others declared
-stays; it is outranked where it would reach a declared object. Objects without a policy of their own
-(exchanges, and everything as for operator policies) get a guard then: a policy
-that does nothing but outrank.
+RabbitMQ applies only the highest-priority policy and operator policy to an object. Undeclared
+policies are not deleted. Instead, the declared ones get a higher priority. Objects without a
+declared policy get a no-op guard policy for the same purpose.
 """
 
 import re
@@ -14,14 +13,14 @@ from eventonight_operator.systems.rabbitmq.topology import NAME, PRIORITY
 
 GUARD = "eventonight-guard"
 KINDS = ("policy", "operator-policy")
-# A bound that no queue reaches: a broker refuses policies that say nothing.
+# RabbitMQ rejects empty policies, so the guard policy sets an unreachable size limit.
 NO_EFFECT = {"max-length-bytes": 2**53 - 1}
-OF_QUEUES = frozenset({"queues", "quorum_queues", "all"})
-OF_EXCHANGES = frozenset({"exchanges", "all"})
+QUEUE_TARGETS = frozenset({"queues", "quorum_queues", "all"})
+EXCHANGE_TARGETS = frozenset({"exchanges", "all"})
 
 
 def with_precedence(desired: Objects, observed: Objects) -> Objects:
-    """Return the desired objects with policies that outrank the observed ones of others."""
+    """Return the desired objects with policy priorities raised above any competing policies."""
     queues = [name for kind, name in desired if kind == "queue"]
     exchanges = [name for kind, name in desired if kind == "exchange"]
     adjusted = dict(desired)
@@ -29,28 +28,34 @@ def with_precedence(desired: Objects, observed: Objects) -> Objects:
     for key, fields in desired.items():
         if key[0] != "policy":
             continue
-        own = [one for one in queues if may_match(fields["pattern"], [one])]
-        priority = _above(_rivals("policy", own, (), desired, observed))
+        matched = [queue for queue in queues if may_match(fields["pattern"], [queue])]
+        priority = _priority_above(_competing("policy", matched, (), desired, observed))
         adjusted[key] = {**fields, "priority": priority}
-        unguarded.difference_update(own)
+        unguarded.difference_update(matched)
     adjusted |= _guard("policy", unguarded, exchanges, desired, observed)
     return adjusted | _guard("operator-policy", queues, (), desired, observed)
 
 
 def notices(desired: Objects, observed: Objects) -> Iterator[Action]:
-    """Yield a line about each policy of others that would reach a declared object."""
+    """Yield a notice for each undeclared policy that matches a declared queue or exchange."""
     queues = [name for kind, name in desired if kind == "queue"]
     exchanges = [name for kind, name in desired if kind == "exchange"]
     for kind in KINDS:
-        for rival in _rivals(kind, queues, exchanges, desired, observed):
-            words = (f"is not declared and would reach declared objects: {rival['pattern']}",)
-            yield Action(NAME, "notice", kind, str(rival["name"]), (*words, "it is outranked"))
+        for policy in _competing(kind, queues, exchanges, desired, observed):
+            details = (f"is not declared and matches declared objects: {policy['pattern']}",)
+            yield Action(
+                NAME,
+                "notice",
+                kind,
+                str(policy["name"]),
+                (*details, "overridden by a higher priority"),
+            )
 
 
 def may_match(pattern: str, names: Iterable[str]) -> bool:
-    """Tell whether a policy's pattern may match a name; what only the broker can read, may."""
+    """Return whether a pattern matches any name. Assume it does if Python cannot parse it."""
     known = list(names)
-    # Classes as in [[:alpha:]] are words of PCRE, which Python reads as something else.
+    # Python would misread PCRE character classes such as [[:alpha:]].
     if "[:" in pattern:
         return bool(known)
     try:
@@ -63,24 +68,24 @@ def may_match(pattern: str, names: Iterable[str]) -> bool:
 def _guard(
     kind: str, queues: Iterable[str], exchanges: Iterable[str], desired: Objects, observed: Objects
 ) -> dict[Key, Fields]:
-    rivals = _rivals(kind, queues, exchanges, desired, observed)
-    if not rivals:
+    competing = _competing(kind, queues, exchanges, desired, observed)
+    if not competing:
         return {}
-    names = "|".join(re.escape(one) for one in sorted({*queues, *exchanges}))
+    names = "|".join(re.escape(name) for name in sorted({*queues, *exchanges}))
     return {
         (kind, GUARD): {
             "pattern": f"^({names})$",
             "apply-to": "all" if exchanges else "queues",
-            "priority": _above(rivals),
+            "priority": _priority_above(competing),
             "definition": NO_EFFECT,
         }
     }
 
 
-def _rivals(
+def _competing(
     kind: str, queues: Iterable[str], exchanges: Iterable[str], desired: Objects, observed: Objects
 ) -> list[Fields]:
-    """Return the policies of others that would apply to one of these, did ours not outrank them."""
+    """Return the undeclared policies that match any of the given queues or exchanges."""
     return [
         fields
         for key, fields in observed.items()
@@ -88,11 +93,11 @@ def _rivals(
         and key not in desired
         and key[1] != GUARD
         and (
-            (fields["apply-to"] in OF_QUEUES and may_match(fields["pattern"], queues))
-            or (fields["apply-to"] in OF_EXCHANGES and may_match(fields["pattern"], exchanges))
+            (fields["apply-to"] in QUEUE_TARGETS and may_match(fields["pattern"], queues))
+            or (fields["apply-to"] in EXCHANGE_TARGETS and may_match(fields["pattern"], exchanges))
         )
     ]
 
 
-def _above(rivals: Iterable[Fields]) -> int:
-    return max([PRIORITY, *(int(one["priority"]) + 1 for one in rivals)])
+def _priority_above(competing: Iterable[Fields]) -> int:
+    return max([PRIORITY, *(int(policy["priority"]) + 1 for policy in competing)])

@@ -1,4 +1,4 @@
-"""What the resource declares, as the broker's objects, in the order of creation."""
+"""Translates ``spec.messaging`` into the desired RabbitMQ objects."""
 
 import re
 from collections.abc import Iterable
@@ -10,31 +10,31 @@ from eventonight_operator.spec import Messaging, Queue
 
 NAME = "rabbitmq"
 HASH_TYPE = "x-consistent-hash"
-AS_IN_SECRET = "as in its Secret"  # noqa: S105 - a word for people
+AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 GROUP_SIZE = "x-quorum-initial-group-size"
 QUEUE_ARGUMENTS = {"x-queue-type": "quorum", "x-single-active-consumer": True}
 DEAD_ARGUMENTS = {"x-queue-type": "quorum"}
-# Of declared policies, unless somebody else's have to be outranked.
+# Default priority of declared policies. It is raised when an undeclared policy competes.
 PRIORITY = 10
-# More returns than anybody has time for: brokers before 4.0 take no -1.
+# An effectively unlimited delivery limit. RabbitMQ before 4.0 does not accept -1.
 UNLIMITED = 10**9
 _DOT = "\\."
 _PART = re.compile(r"\.(dlq|partitions|\d+)$")
 
 
-EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
+FULL_ACCESS = {"configure": ".*", "write": ".*", "read": ".*"}
 
 
-def desired(wanted: Messaging, administrator: str) -> Objects:
-    """Return the broker's objects that the resource declares, in the order of creation.
+def desired(spec: Messaging, administrator: str) -> Objects:
+    """Return the desired RabbitMQ objects in creation order.
 
     Args:
-        wanted: the resource's messaging part.
-        administrator: who needs permissions in the vhost before making anything there.
+        spec: The resource's ``messaging`` section.
+        administrator: The operator's username, which needs permissions in the vhost first.
     """
-    objects: dict[Key, Fields] = {("vhost", wanted.vhost): {"tracing": False}}
-    objects["permission", administrator] = EVERYTHING
-    for user in wanted.users:
+    objects: dict[Key, Fields] = {("vhost", spec.vhost): {"tracing": False}}
+    objects["permission", administrator] = FULL_ACCESS
+    for user in spec.users:
         permissions = user.permissions
         objects["user", user.name] = {"password": AS_IN_SECRET, "tags": []}
         objects["permission", user.name] = {
@@ -42,29 +42,29 @@ def desired(wanted: Messaging, administrator: str) -> Objects:
             "write": permissions.write,
             "read": permissions.read,
         }
-    for exchange in wanted.exchanges:
+    for exchange in spec.exchanges:
         objects["exchange", exchange.name] = _exchange(exchange.type)
-    for queue in wanted.queues:
+    for queue in spec.queues:
         objects |= _queue_objects(queue)
-    for binding in wanted.bindings:
-        queue = next(one for one in wanted.queues if one.name == binding.queue)
+    for binding in spec.bindings:
+        queue = next(queue for queue in spec.queues if queue.name == binding.queue)
         target = ("e", _hash_exchange(queue)) if queue.partitions > 1 else ("q", queue.name)
         objects |= [_binding(binding.exchange, *target, binding.routing_key)]
     return objects
 
 
-def declared_entries(wanted: Messaging) -> frozenset[str]:
-    """Return the inventory's entries of what is declared."""
-    found: list[Key] = [("vhost", wanted.vhost)]
-    found += [("user", one.name) for one in wanted.users]
-    found += [("exchange", one.name) for one in wanted.exchanges]
-    found += [("exchange", one.dead_letter.exchange) for one in wanted.queues]
-    found += [("queue", one.name) for one in wanted.queues]
-    return frozenset(entry(NAME, *one) for one in found)
+def declared_entries(spec: Messaging) -> frozenset[str]:
+    """Return the inventory entries of the declared vhost, users, exchanges and queues."""
+    keys: list[Key] = [("vhost", spec.vhost)]
+    keys += [("user", user.name) for user in spec.users]
+    keys += [("exchange", exchange.name) for exchange in spec.exchanges]
+    keys += [("exchange", queue.dead_letter.exchange) for queue in spec.queues]
+    keys += [("queue", queue.name) for queue in spec.queues]
+    return frozenset(entry(NAME, *key) for key in keys)
 
 
-def logical(name: str, queues: Iterable[str]) -> str | None:
-    """Return which of these declared queues a broker's object of this name is part of."""
+def declared_queue(name: str, queues: Iterable[str]) -> str | None:
+    """Return the declared queue that a partition, hash exchange or DLQ belongs to, if any."""
     known = set(queues)
     if name in known:
         return name
@@ -72,22 +72,24 @@ def logical(name: str, queues: Iterable[str]) -> str | None:
     return owner if owner in known else None
 
 
-def group_sizes(wanted: Messaging) -> dict[str, int]:
-    """Return the desired number of members of each of the broker's queues."""
+def group_sizes(spec: Messaging) -> dict[str, int]:
+    """Return the desired replica count of each queue, including partitions and DLQs."""
     sizes = {}
-    for queue in wanted.queues:
+    for queue in spec.queues:
         for kind, name in _queue_objects(queue):
             if kind == "queue":
                 sizes[name] = queue.group_size
     return sizes
 
 
-def read_by(wanted: Messaging, service: str) -> list[str]:
-    """Return the broker's queues that a service reads, each partition of its own."""
-    return [name for queue in wanted.queues if queue.owner == service for name in _parts(queue)]
+def read_by(spec: Messaging, service: str) -> list[str]:
+    """Return the names of the queues that a service consumes, with one name per partition."""
+    return [
+        name for queue in spec.queues if queue.owner == service for name in _partition_names(queue)
+    ]
 
 
-def _parts(queue: Queue) -> list[str]:
+def _partition_names(queue: Queue) -> list[str]:
     if queue.partitions == 1:
         return [queue.name]
     return [f"{queue.name}.{index}" for index in range(queue.partitions)]
@@ -107,7 +109,7 @@ def _queue_objects(queue: Queue) -> dict[Key, Fields]:
         return objects
     hashing = _hash_exchange(queue)
     objects["exchange", hashing] = {**_exchange(HASH_TYPE), "arguments": {"hash-header": "key"}}
-    for partition in _parts(queue):
+    for partition in _partition_names(queue):
         objects["queue", partition] = _queue(QUEUE_ARGUMENTS)
         objects |= [_binding(hashing, "q", partition, "1")]
     return objects
@@ -131,9 +133,10 @@ def _policy(queue: Queue) -> Fields:
 
 
 def _dead_letter_policy(name: str) -> Fields:
-    """Return what keeps dead letters however often somebody looks at them.
+    """Return the policy that lifts the delivery limit of a dead-letter queue.
 
-    A quorum queue without a limit of its own drops what was returned twenty times, from 4.0 on.
+    RabbitMQ 4.0 drops a message after 20 redeliveries by default, and inspecting a dead letter
+    counts as one.
     """
     return {
         "pattern": f"^{name.replace('.', _DOT)}$",
@@ -167,6 +170,6 @@ def _binding(source: str, kind: str, target: str, key: str) -> tuple[Key, Fields
 
 
 def binding_name(fields: Fields) -> str:
-    """Return how a binding is told of; those with arguments are others than those without."""
+    """Return a binding's unique name for plans: ``source -> destination [key] arguments``."""
     arguments = f" {fields['arguments']}" if fields["arguments"] else ""
     return f"{fields['source']} -> {fields['destination']} [{fields['routing_key']}]{arguments}"

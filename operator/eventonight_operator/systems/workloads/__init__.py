@@ -1,13 +1,13 @@
-"""The services in Kubernetes: applied server-side, never against an autoscaler."""
+"""Reconciles the services' Kubernetes objects using server-side apply."""
 
 import asyncio
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from eventonight_operator.engine.errors import ObjectRefusedError, SystemFaultError
+from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry
-from eventonight_operator.engine.ownership import Mark
+from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore
 from eventonight_operator.kube.client import (
@@ -22,12 +22,12 @@ from eventonight_operator.kube.client import (
 )
 from eventonight_operator.spec import KIND, EvenToNight
 from eventonight_operator.systems.workloads import (
-    addresses,
+    dns_check,
     manifests,
     metrics_api,
     normal_form,
     pod_credentials,
-    pod_reasons,
+    pod_failures,
     pods,
     rollout,
 )
@@ -38,122 +38,123 @@ Document = dict[str, Any]
 
 NAME = "workloads"
 SCALER = "HorizontalPodAutoscaler"
-SCALES = "it sets the pods of {}; better say so by the service's autoscaling"
-REACHED = "it has the labels of {}, so that requests reach it"
-UNTOLD = "adds pods of {} by processor time alone, and takes none away"
+FOREIGN_SCALER_NOTICE = "it scales {}; use the service's autoscaling field instead"
+FOREIGN_POD_NOTICE = "it has the labels of {} and receives its traffic"
+NO_METRICS_NOTICE = "scales {} up on CPU only and cannot scale down"
 REPLICAS = "spec.replicas"
 CHILDREN = ("Service", SCALER, "PodDisruptionBudget", "Deployment")
 MONITOR = "ServiceMonitor"
 HANDOVER = "autoscaling-handover"
-RESETS = 3
+REPLACE_ATTEMPTS = 3
 
 
 class Workloads:
-    """Observes and changes the Kubernetes objects of a resource's services.
-
-    Args:
-        resource: the installation.
-        kube: the API.
-        secrets: where credentials live.
-    """
+    """Reconciles the Deployments, Services, autoscalers and disruption budgets of a resource."""
 
     name = NAME
-    marked = False
+    uses_markers = False
 
     def __init__(self, resource: EvenToNight, kube: Kube, secrets: SecretStore) -> None:
         self._resource = resource
         self._name = f"{resource.metadata.namespace}/{resource.metadata.name}"
         self._kube = kube
         self._secrets = secrets
-        self._wanted: dict[Key, Document] = {}
+        self._manifests: dict[Key, Document] = {}
         self._live: dict[Key, Document] = {}
         self._normal: dict[Key, Fields | None] = {}
         self._normal_forms = NormalForms(kube)
-        self._unclear: dict[str, SystemFaultError] = {}
+        self._config_errors: dict[str, SystemFaultError] = {}
         self._pods: list[Document] = []
         self._scalers: dict[str, str] = {}
         self._adopted: frozenset[Key] = frozenset()
         self._unknown_hosts: Sequence[tuple[str, str]] = ()
-        self._untold: Mapping[str, str] = {}
+        self._metrics_errors: Mapping[str, str] = {}
 
     async def desired(self) -> Objects:
-        """Return every object that should be there, but Deployments that cannot be said now.
+        """Return the desired objects, omitting Deployments that lack an image or valid Secrets.
 
         Raises:
-            SystemFaultError: the API server does not answer or refuses.
+            SystemFaultError: A Kubernetes API request failed.
         """
         resource = self._resource
-        found = dict[str, dict[str, str]]()
-        self._unclear = {}
+        credentials = dict[str, dict[str, str]]()
+        self._config_errors = {}
         for service in resource.spec.services:
             try:
                 manifests.image_of(resource, service)
-                found[service.name] = await pod_credentials.of_service(
+                credentials[service.name] = await pod_credentials.of_service(
                     self._secrets, resource, service
                 )
             except KubeError:
                 raise
             except SystemFaultError as error:
-                self._unclear[service.name] = error
-        documents = manifests.of_resource(resource, found, self._unclear)
-        self._wanted = {(one["kind"], one["metadata"]["name"]): one for one in documents}
-        return {key: flat(one) for key, one in self._wanted.items()}
+                self._config_errors[service.name] = error
+        documents = manifests.of_resource(resource, credentials, self._config_errors)
+        self._manifests = {
+            (document["kind"], document["metadata"]["name"]): document for document in documents
+        }
+        return {key: flat(manifest) for key, manifest in self._manifests.items()}
 
     async def observe(self) -> Objects:
-        """Return the objects that are there: those that are ours, and any of a desired name.
+        """Read the Kubernetes objects that the resource owns or that have a desired name.
 
         Raises:
-            SystemFaultError: the API server does not answer or refuses.
+            SystemFaultError: A Kubernetes API request failed.
         """
         kinds = [*CHILDREN, MONITOR]
         lists = await asyncio.gather(*(self._list(kind) for kind in kinds))
-        # Items of a list do not say what they are.
-        everything = {
-            (kind, one["metadata"]["name"]): {"apiVersion": KINDS[kind][0], "kind": kind, **one}
-            for kind, found in zip(kinds, lists, strict=True)
-            for one in found
+        # Items in a Kubernetes list response may lack apiVersion and kind.
+        all_objects = {
+            (kind, item["metadata"]["name"]): {"apiVersion": KINDS[kind][0], "kind": kind, **item}
+            for kind, items in zip(kinds, lists, strict=True)
+            for item in items
         }
-        self._scalers = self._foreign_scalers(everything)
-        named = {*self._wanted, *(("Deployment", name) for name in self._unclear)}
+        self._scalers = self._foreign_scalers(all_objects)
+        named = {*self._manifests, *(("Deployment", name) for name in self._config_errors)}
         self._live = {
-            key: one for key, one in everything.items() if key in named or self._is_ours(one)
+            key: document
+            for key, document in all_objects.items()
+            if key in named or self._is_ours(document)
         }
-        there = [key for key in self._wanted if key in self._live]
-        self._adopted = frozenset(key for key in there if not self._was_made(self._live[key]))
-        self._wanted |= {key: manifests.without_owner(self._wanted[key]) for key in self._adopted}
+        existing = [key for key in self._manifests if key in self._live]
+        self._adopted = frozenset(key for key in existing if not self._was_created(self._live[key]))
+        self._manifests |= {
+            key: manifests.without_owner(self._manifests[key]) for key in self._adopted
+        }
         forms = await asyncio.gather(
-            *(self._normal_forms.of(key, self._wanted[key], self._live[key]) for key in there)
+            *(self._normal_forms.of(key, self._manifests[key], self._live[key]) for key in existing)
         )
-        self._normal = dict(zip(there, forms, strict=True))
+        self._normal = dict(zip(existing, forms, strict=True))
         self._pods = await self._list_pods()
-        self._unknown_hosts = await addresses.unknown(self._resource)
-        self._untold = await metrics_api.trouble(self._resource, self._kube)
+        self._unknown_hosts = await dns_check.unresolvable_hosts(self._resource)
+        self._metrics_errors = await metrics_api.errors_by_service(self._resource, self._kube)
         return {
-            key: normal_form.masked(flat(one), self._normal.get(key))
-            for key, one in self._live.items()
+            key: normal_form.masked(flat(document), self._normal.get(key))
+            for key, document in self._live.items()
         }
 
-    def _foreign_scalers(self, everything: Mapping[Key, Document]) -> dict[str, str]:
-        """Return the autoscalers of others, by the Deployment of ours whose pods each sets.
+    def _foreign_scalers(self, all_objects: Mapping[Key, Document]) -> dict[str, str]:
+        """Map each managed Deployment to the undeclared autoscaler that scales it, if any.
 
-        These keep the number that they have, as neither side would ever give way.
+        These Deployments keep their current replica count, so that the operator does not fight the
+        autoscaler.
         """
-        found = {}
-        for (kind, name), one in everything.items():
-            if kind != SCALER or (kind, name) in self._wanted or self._is_ours(one):
+        autoscalers = {}
+        for (kind, name), document in all_objects.items():
+            if kind != SCALER or (kind, name) in self._manifests or self._is_ours(document):
                 continue
-            target = one["spec"]["scaleTargetRef"]
+            target = document["spec"]["scaleTargetRef"]
             key = target["kind"], target["name"]
-            replicas = everything.get(key, {}).get("spec", {}).get("replicas")
-            # Of none, an autoscaler makes none.
-            if key in self._wanted and replicas:
-                found[target["name"]] = name
-                self._wanted[key]["spec"]["replicas"] = replicas
-        return found
+            replicas = all_objects.get(key, {}).get("spec", {}).get("replicas")
+            # An autoscaler never scales up from zero, so the operator restores that case.
+            if key in self._manifests and replicas:
+                autoscalers[target["name"]] = name
+                self._manifests[key]["spec"]["replicas"] = replicas
+        return autoscalers
 
-    def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - owner references are this system's inventory
-        """Return the steps from observed to desired; fields that others added are taken out."""
-        desired = {**desired, **{key: flat(self._wanted[key]) for key in self._adopted}}
+    def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - Required by System.
+        """Return the actions that update the workloads, including removing undeclared fields."""
+        desired = {**desired, **{key: flat(self._manifests[key]) for key in self._adopted}}
         expected = {
             key: normal_form.expected(fields, self._normal.get(key), observed.get(key, {}))
             for key, fields in desired.items()
@@ -161,101 +162,107 @@ class Workloads:
         for service in self._scalers:
             key = "Deployment", service
             expected[key] = {**expected[key], REPLICAS: observed.get(key, {}).get(REPLICAS)}
-        kept = {*desired, *(("Deployment", name) for name in self._unclear)}
-        gone = [key for key in observed if key not in kept and self._was_made(self._live[key])]
+        retained = {*desired, *(("Deployment", name) for name in self._config_errors)}
+        obsolete = [
+            key for key in observed if key not in retained and self._was_created(self._live[key])
+        ]
         return [
             *diff(NAME, expected, observed),
-            *(_delete(key) for key in sorted(gone)),
+            *(_delete(key) for key in sorted(obsolete)),
             *(
                 Action(NAME, "blocked", "Deployment", name, (error.message,), reason=error.reason)
-                for name, error in self._unclear.items()
+                for name, error in self._config_errors.items()
             ),
             *self._notices(),
         ]
 
     def _notices(self) -> Iterator[Action]:
-        """Yield what holds nothing up, and people should know."""
-        for name, service in self._strangers():
-            yield _notice("Pod", name, "is not declared", REACHED.format(service))
+        """Yield notices about foreign pods and autoscalers, missing metrics and unknown hosts."""
+        for name, service in self._foreign_pods():
+            yield _notice("Pod", name, "is not declared", FOREIGN_POD_NOTICE.format(service))
         for service, scaler in self._scalers.items():
-            yield _notice(SCALER, scaler, "is not declared", SCALES.format(service))
-        for service, words in self._untold.items():
-            yield _notice(SCALER, service, UNTOLD.format(service), words)
+            yield _notice(SCALER, scaler, "is not declared", FOREIGN_SCALER_NOTICE.format(service))
+        for service, message in self._metrics_errors.items():
+            yield _notice(SCALER, service, NO_METRICS_NOTICE.format(service), message)
         for field, host in self._unknown_hosts:
-            yield _notice("address", field, f"the host name {host} is not known")
+            yield _notice("address", field, f"the host name {host} cannot be resolved")
 
-    def _strangers(self) -> Iterator[tuple[str, str]]:
-        """Yield the pods of others that have a service's labels, each with the service."""
+    def _foreign_pods(self) -> Iterator[tuple[str, str]]:
+        """Yield (pod, service) names for unmanaged pods that match a service's selector."""
         for service in self._resource.spec.services:
             labels = manifests.pod_labels(self._resource, service).items()
             for pod in self._pods:
                 named = labels <= (pod["metadata"].get("labels") or {}).items()
-                if named and not pods.is_of(pod, service.name) and not pods.has_ended(pod):
+                if named and not pods.belongs_to(pod, service.name) and not pods.has_ended(pod):
                     yield pod["metadata"]["name"], service.name
 
-    def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - owner references are this system's inventory
-        """Return the steps that remove what was made; what was adopted stays."""
-        return [_delete(key) for key in sorted(observed) if self._was_made(self._live[key])]
+    def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:  # noqa: ARG002 - Required by System.
+        """Return the actions that delete created Kubernetes objects. Adopted ones are retained."""
+        return [_delete(key) for key in sorted(observed) if self._was_created(self._live[key])]
 
     def declared_entries(self) -> frozenset[str]:
-        """Return what was adopted: what was made in the cluster names its owner."""
+        """Return inventory entries for adopted objects only. Created ones have owner references."""
         return frozenset(entry(NAME, *key) for key in self._adopted)
 
-    def marks(self, observed: Objects) -> Mapping[str, Mark | None]:  # noqa: ARG002 - owner references are in the objects themselves
-        """Return whose the desired objects are, by their owner references."""
-        owners = {key: self._owners(self._live[key]) for key in self._wanted if key in self._live}
-        return {entry(NAME, *key): next(iter(owners.get(key, [])), None) for key in self._wanted}
+    def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:  # noqa: ARG002 - Required by System.
+        """Return each desired object's owner, from its owner reference or adoption annotation."""
+        owners = {
+            key: self._owners(self._live[key]) for key in self._manifests if key in self._live
+        }
+        return {entry(NAME, *key): next(iter(owners.get(key, [])), None) for key in self._manifests}
 
-    def unit(self, claim: str) -> str:
-        """Return that each object stands for itself."""
-        return claim
+    def marker_entry(self, entry_id: str) -> str:
+        """Return the inventory entry unchanged, as Kubernetes objects are owned individually."""
+        return entry_id
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the object itself."""
+        """Return the inventory entry of the Kubernetes object that an action affects."""
         return entry(NAME, action.kind, action.name)
 
-    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - owner references are this system's inventory
-        """Return the desired objects that are there and not ours."""
+    def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Required by System.
+        """Return the entries of desired objects that exist but are not owned by the resource."""
         return frozenset(
             entry(NAME, *key)
-            for key in self._wanted
+            for key in self._manifests
             if key in observed and not self._is_ours(self._live[key], past=True)
         )
 
-    def health(self, observed: Objects) -> SystemHealth:  # noqa: ARG002 - the status is in the objects themselves
-        """Return how many services have all their pods."""
+    def health(self, observed: Objects) -> SystemHealth:  # noqa: ARG002 - Required by System.
+        """Return the combined rollout health of all services."""
         return rollout.health(self._rollouts())
 
     def _rollouts(self) -> list[rollout.Rollout]:
         return [
             rollout.of_deployment(
-                one.name,
-                self._live.get(("Deployment", one.name)),
-                manifests.wanted_pods(self._resource, one),
-                pod_reasons.of_pods(self._pods, one.name),
+                service.name,
+                self._live.get(("Deployment", service.name)),
+                manifests.wanted_pods(self._resource, service),
+                pod_failures.of_pods(self._pods, service.name),
             )
-            for one in self._resource.spec.services
+            for service in self._resource.spec.services
         ]
 
     def pods(self) -> int:
-        """Return how many pods were there at the last look."""
-        names = {one.name for one in self._resource.spec.services}
-        found = [
-            one
-            for (kind, name), one in self._live.items()
+        """Return the total number of service pods at the last observation."""
+        names = {service.name for service in self._resource.spec.services}
+        deployments = [
+            document
+            for (kind, name), document in self._live.items()
             if kind == "Deployment" and name in names
         ]
-        return sum(int((one.get("status") or {}).get("replicas", 0)) for one in found)
+        return sum(
+            int((deployment.get("status") or {}).get("replicas", 0)) for deployment in deployments
+        )
 
     async def check(self, action: Action) -> None:
-        """Refuse nothing: no step here needs an account."""
+        """Do nothing, because workload actions need no dry-run validation."""
 
     async def apply(self, action: Action) -> None:
-        """Do one step; doing it again changes nothing.
+        """Apply or delete one Kubernetes object.
 
         Raises:
-            ObjectRefusedError: the API server refuses this object.
-            SystemFaultError: the API server does not answer.
+            ObjectRejectedError: The API server rejected the object.
+            SystemFaultError: The API server is unavailable.
         """
         key = action.kind, action.name
         try:
@@ -267,12 +274,12 @@ class Workloads:
             if error.status in UNAVAILABLE:
                 raise
             if error.status == NOT_FOUND and action.kind == MONITOR:
-                words = "monitoring.serviceMonitor: the cluster knows no ServiceMonitor"
-                raise ObjectRefusedError("InvalidReference", words) from error
-            raise ObjectRefusedError("ObjectRefused", error.message) from error
+                message = "monitoring.serviceMonitor: the ServiceMonitor CRD is not installed"
+                raise ObjectRejectedError("InvalidReference", message) from error
+            raise ObjectRejectedError("ObjectRefused", error.message) from error
 
     async def _put(self, key: Key) -> None:
-        document = self._wanted[key]
+        document = self._manifests[key]
         live = self._live.get(key)
         normal = self._normal.get(key)
         if (
@@ -286,33 +293,36 @@ class Workloads:
         await self._kube.apply(document)
 
     async def _reset(self, document: Document, live: Document | None) -> None:
-        """Replace an object by its normal form, whoever writes to it meanwhile."""
-        for number in range(RESETS):
+        """Replace an object to remove undeclared fields, retrying on update conflicts."""
+        for number in range(REPLACE_ATTEMPTS):
             if live is None:
                 return
             try:
-                await self._kube.update(normal_form.whole(document, live))
+                await self._kube.update(normal_form.replacement(document, live))
             except KubeError as error:
-                if error.status != CONFLICT or number + 1 == RESETS:
+                if error.status != CONFLICT or number + 1 == REPLACE_ATTEMPTS:
                     raise
                 live = await self._kube.get(document["kind"], document["metadata"]["name"])
             else:
                 return
 
     async def _hand_over(self, live: Document | None) -> None:
-        """Keep the number of pods when it stops being ours: else it would fall back to one."""
+        """Transfer ``spec.replicas`` to another field manager when autoscaling is enabled.
+
+        Otherwise, omitting the field from server-side apply would reset it to 1.
+        """
         if live is None or not _owns_replicas(live):
             return
-        kept: Document = {
+        replicas_only: Document = {
             "apiVersion": live["apiVersion"],
             "kind": live["kind"],
             "metadata": {"name": live["metadata"]["name"]},
             "spec": {"replicas": live["spec"]["replicas"]},
         }
-        await self._kube.apply(kept, manager=HANDOVER)
+        await self._kube.apply(replicas_only, manager=HANDOVER)
 
     async def _list_pods(self) -> list[Document]:
-        """Return the services' pods; where they may not be seen, they tell nothing."""
+        """List the service pods, or return an empty list if RBAC forbids it."""
         labels = manifests.selector(self._resource.metadata.name)
         selector = ",".join(f"{key}={value}" for key, value in labels.items())
         try:
@@ -331,46 +341,47 @@ class Workloads:
             raise
 
     def _is_ours(self, document: Document, *, past: bool = False) -> bool:
-        """Tell whether this resource made or adopted an object.
+        """Return whether this resource created or adopted a Kubernetes object.
 
         Args:
-            document: the object.
-            past: whether a resource of this name that is gone will do, as what it left behind is
-                about to be collected.
+            document: The Kubernetes object.
+            past: Also accept a deleted resource with the same name, whose objects are about to be
+                garbage collected.
         """
         own = self._resource.metadata
         return any(
-            one.uid == own.uid or (past and one.name == self._name)
-            for one in self._owners(document)
+            owner.uid == own.uid or (past and owner.name == self._name)
+            for owner in self._owners(document)
         )
 
-    def _was_made(self, document: Document) -> bool:
-        """Tell whether a resource of this name made an object: Kubernetes deletes it with that."""
-        return any(one.made and one.name == self._name for one in self._owners(document))
+    def _was_created(self, document: Document) -> bool:
+        """Return whether an object has an owner reference to a resource with this name."""
+        return any(owner.made and owner.name == self._name for owner in self._owners(document))
 
-    def _owners(self, document: Document) -> list[Mark]:
-        """Return the resources that made an object, or the one that adopted it."""
+    def _owners(self, document: Document) -> list[OwnerMarker]:
+        """Return an object's owners from its owner references or its adoption annotation."""
         metadata = document["metadata"]
         namespace = self._resource.metadata.namespace
-        found = [
-            Mark(f"{namespace}/{one['name']}", one["uid"], made=True)
-            for one in metadata.get("ownerReferences") or []
-            if one["kind"] == KIND
+        owners = [
+            OwnerMarker(f"{namespace}/{owner['name']}", owner["uid"], made=True)
+            for owner in metadata.get("ownerReferences") or []
+            if owner["kind"] == KIND
         ]
         adopter = (metadata.get("annotations") or {}).get(manifests.ADOPTED_BY, "")
         name, _, uid = adopter.partition("/")
-        return found or ([Mark(f"{namespace}/{name}", uid)] if uid else [])
+        return owners or ([OwnerMarker(f"{namespace}/{name}", uid)] if uid else [])
 
 
 def _owns_replicas(live: Mapping[str, Any]) -> bool:
     return any(
-        one.get("manager") == MANAGER and "f:replicas" in one.get("fieldsV1", {}).get("f:spec", {})
-        for one in live["metadata"].get("managedFields") or []
+        field_set.get("manager") == MANAGER
+        and "f:replicas" in field_set.get("fieldsV1", {}).get("f:spec", {})
+        for field_set in live["metadata"].get("managedFields") or []
     )
 
 
-def _notice(kind: str, name: str, *words: str) -> Action:
-    return Action(NAME, "notice", kind, name, words)
+def _notice(kind: str, name: str, *details: str) -> Action:
+    return Action(NAME, "notice", kind, name, details)
 
 
 def _delete(key: Key) -> Action:

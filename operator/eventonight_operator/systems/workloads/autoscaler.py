@@ -1,4 +1,4 @@
-"""The autoscaler of a service: by processor time, and by what matters to people; pure."""
+"""Builds a service's HorizontalPodAutoscaler from its CPU target and external metrics."""
 
 from typing import Any
 
@@ -7,30 +7,25 @@ from eventonight_operator.spec.services import ScalingMetric
 
 Document = dict[str, Any]
 
-# A pod that goes sends its clients to the others. So pods go one at a time, and only after it was
-# quiet for ten minutes: whoever left in a break between two acts is back by then.
-SOCKETS_LEAVE = {
+# Removing a pod makes its socket clients reconnect to the others. Scale down one pod at a time, and
+# only after ten minutes of low load, to ride out short lulls.
+SOCKET_SCALE_DOWN = {
     "stabilizationWindowSeconds": 600,
     "policies": [{"type": "Pods", "value": 1, "periodSeconds": 120}],
 }
-# Idle pods take processor time, too, so the way down has two steps: ten minutes by default.
-AFTER_A_WAVE = {
+# Idle pods use CPU too, so scale-down takes two steps: ten minutes with the default window.
+FAST_SCALE_DOWN = {
     "stabilizationWindowSeconds": 180,
     "policies": [{"type": "Percent", "value": 100, "periodSeconds": 15}],
 }
 
 
 def spec_of(installation: str, service: ServiceSpec) -> Document:
-    """Return the specification of a HorizontalPodAutoscaler.
-
-    Args:
-        installation: name of the resource.
-        service: an autoscaled service of it.
-    """
-    wanted = service.autoscaling
-    if wanted is None:
+    """Return the HorizontalPodAutoscaler spec for a service of the named installation."""
+    autoscaling = service.autoscaling
+    if autoscaling is None:
         raise ValueError(f"{service.name} is not autoscaled")
-    average = wanted.target_cpu_utilization_percentage
+    average = autoscaling.target_cpu_utilization_percentage
     target = {"type": "Utilization", "averageUtilization": average}
     labels = {
         external_metric_names.INSTALLATION: installation,
@@ -38,22 +33,22 @@ def spec_of(installation: str, service: ServiceSpec) -> Document:
     }
     spec: Document = {
         "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": service.name},
-        "minReplicas": wanted.min_replicas,
-        "maxReplicas": wanted.max_replicas,
+        "minReplicas": autoscaling.min_replicas,
+        "maxReplicas": autoscaling.max_replicas,
         "metrics": [
             {"type": "Resource", "resource": {"name": "cpu", "target": target}},
-            *(_external(one, labels) for one in wanted.metrics),
+            *(_external(metric, labels) for metric in autoscaling.metrics),
         ],
     }
     if "sockets" in service.needs:
-        spec["behavior"] = {"scaleDown": SOCKETS_LEAVE}
-    elif wanted.metrics:
-        spec["behavior"] = {"scaleDown": AFTER_A_WAVE}
+        spec["behavior"] = {"scaleDown": SOCKET_SCALE_DOWN}
+    elif autoscaling.metrics:
+        spec["behavior"] = {"scaleDown": FAST_SCALE_DOWN}
     return spec
 
 
-def _external(wanted: ScalingMetric, labels: dict[str, str]) -> Document:
-    scaling = external_metric_names.SCALING[wanted.name]
-    target = {"type": "AverageValue", "averageValue": str(wanted.target or scaling.target)}
+def _external(declared: ScalingMetric, labels: dict[str, str]) -> Document:
+    scaling = external_metric_names.SCALING[declared.name]
+    target = {"type": "AverageValue", "averageValue": str(declared.target or scaling.target)}
     metric = {"name": scaling.metric, "selector": {"matchLabels": labels}}
     return {"type": "External", "external": {"metric": metric, "target": target}}

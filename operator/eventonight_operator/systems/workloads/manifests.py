@@ -1,4 +1,4 @@
-"""What Kubernetes runs of each service: Deployment, Service, budget and autoscaler; pure."""
+"""Builds the Deployment, Service, disruption budget and autoscaler manifests of each service."""
 
 import hashlib
 import hmac
@@ -9,16 +9,16 @@ from typing import Any
 import msgspec
 
 from eventonight_operator.engine.environment import (
-    AUTHORITIES,
-    Authority,
+    CA_DIRECTORY,
+    CaBundle,
     Variable,
-    authorities_of,
+    ca_bundles_of,
     variables_for,
 )
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.secretstore import accepted_secret
 from eventonight_operator.kube.client import KINDS
-from eventonight_operator.runtime.authorities import CA_KEY
+from eventonight_operator.runtime.ca_bundles import CA_KEY
 from eventonight_operator.spec import EvenToNight, ServiceSpec
 from eventonight_operator.spec.services import Resources
 from eventonight_operator.systems.workloads import autoscaler
@@ -28,20 +28,20 @@ Document = dict[str, Any]
 PART_OF = "eventonight"
 MANAGED_BY = "eventonight-operator"
 APPLIED = "eventonight.io/applied"
-# Name and uid of the resource that took over an object that was there before.
+# Annotation with the name and UID of the resource that adopted a pre-existing object.
 ADOPTED_BY = "eventonight.io/adopted-by"
 CREDENTIALS = "eventonight.io/credentials"
 METRICS_PATH = "/metrics"
-# Where pods find the secrets of their client at Keycloak.
+# Directory in which the Keycloak client secrets are mounted in service pods.
 CLIENT_SECRETS = "/var/run/eventonight/client-secrets"
 USER = 10_001
-# Endpoints forget a pod within a few seconds, and the gateway ends connections to it that were idle
-# for five. Until then it goes on answering, and ends each connection with the response.
+# A terminating pod keeps serving for this long, closing each connection after its response. This
+# covers the Endpoints update and the gateway's five-second idle timeout.
 LINGER_SECONDS = 10
 DRAIN_SECONDS = 15
 GRACE_SECONDS = LINGER_SECONDS + DRAIN_SECONDS + 10
-# The drivers set no limit to a lookup, and by default one lost packet can cost half a minute: a
-# name with fewer than five dots is asked for in every search domain first.
+# The drivers have no DNS timeout. With the default ndots of 5, every search domain is tried first,
+# and one lost packet can delay a lookup by 30 seconds.
 DNS = {"ndots": "2", "timeout": "2", "attempts": "3"}
 PROGRESS_SECONDS = 180
 START_SECONDS = 120
@@ -49,7 +49,7 @@ HISTORY = 3
 
 
 def selector(resource: str) -> dict[str, str]:
-    """Return the labels of everything that is made for a resource."""
+    """Return the labels shared by all objects created for a resource."""
     return {
         "app.kubernetes.io/part-of": PART_OF,
         "app.kubernetes.io/instance": resource,
@@ -58,7 +58,7 @@ def selector(resource: str) -> dict[str, str]:
 
 
 def wanted_pods(resource: EvenToNight, service: ServiceSpec) -> int:
-    """Return how many pods a service has at least."""
+    """Return a service's fixed replica count, or its minimum if it is autoscaled."""
     if service.autoscaling is not None:
         return service.autoscaling.min_replicas
     default = resource.spec.defaults.replicas
@@ -66,10 +66,10 @@ def wanted_pods(resource: EvenToNight, service: ServiceSpec) -> int:
 
 
 def image_of(resource: EvenToNight, service: ServiceSpec) -> str:
-    """Return the image of a service.
+    """Return the container image of a service.
 
     Raises:
-        SystemFaultError: it has none.
+        SystemFaultError: Neither the service nor the defaults specify an image.
     """
     image = service.image or resource.spec.defaults.image
     if not image:
@@ -82,67 +82,67 @@ def image_of(resource: EvenToNight, service: ServiceSpec) -> str:
 
 def environment(resource: EvenToNight, service: ServiceSpec) -> list[Variable]:
     """Return the environment of a service's pods."""
-    found = variables_for(
+    variables = variables_for(
         resource.spec,
         service.name,
-        address=lambda one: f"http://{one.name}:{one.port}",
+        address=lambda peer: f"http://{peer.name}:{peer.port}",
         namespace=resource.metadata.namespace,
     )
     extra = {
-        "BIND": "0.0.0.0",  # noqa: S104 - a pod's own network
+        "BIND": "0.0.0.0",  # noqa: S104 - Listens inside the pod's network namespace.
         "LINGER_SECONDS": str(LINGER_SECONDS),
         "DRAIN_SECONDS": str(DRAIN_SECONDS),
     }
-    if _client_secret(found):
+    if _client_secret(variables):
         extra["CLIENT_SECRET_FOLDER"] = CLIENT_SECRETS
-    return [*found, *(Variable(name, value) for name, value in extra.items())]
+    return [*variables, *(Variable(name, value) for name, value in extra.items())]
 
 
 def of_resource(
     resource: EvenToNight,
     credentials: Mapping[str, Mapping[str, str]],
-    left_alone: Collection[str] = (),
+    skipped: Collection[str] = (),
 ) -> list[Document]:
-    """Return every object that is desired, in the order of creation.
+    """Return the manifests of all desired Kubernetes objects in creation order.
 
     Args:
-        resource: the installation.
-        credentials: by service, the content of the Secrets its pods read, to see them change.
-        left_alone: services whose Deployment cannot be said now.
+        resource: The EvenToNight resource.
+        credentials: Secret values by service. Their checksum triggers a rollout on change.
+        skipped: Services whose Deployment is omitted because of a configuration error.
 
     Raises:
-        SystemFaultError: a service has no image.
+        SystemFaultError: A service has no image.
     """
-    found: list[Document] = []
+    documents: list[Document] = []
     for service in resource.spec.services:
-        found.append(_service(resource, service))
+        documents.append(_service(resource, service))
         if service.autoscaling is not None:
-            found.append(_autoscaler(resource, service))
+            documents.append(_autoscaler(resource, service))
         if _has_budget(resource, service):
-            found.append(_budget(resource, service))
-        if service.name not in left_alone:
-            mark = checksum(resource.metadata.uid, credentials.get(service.name, {}))
-            found.append(_deployment(resource, service, mark))
+            documents.append(_budget(resource, service))
+        if service.name not in skipped:
+            credentials_hash = checksum(resource.metadata.uid, credentials.get(service.name, {}))
+            documents.append(_deployment(resource, service, credentials_hash))
     if resource.spec.monitoring.service_monitor:
-        found.append(_monitor(resource))
-    return [_marked(one) for one in found]
+        documents.append(_monitor(resource))
+    return [_with_hash(document) for document in documents]
 
 
 def checksum(key: str, values: Mapping[str, str]) -> str:
-    """Return a mark that changes with the credentials and does not give them away."""
+    """Return an HMAC of the credentials, which detects changes without revealing them."""
     text = json.dumps(dict(values), sort_keys=True).encode()
     return hmac.new(key.encode(), text, hashlib.sha256).hexdigest()[:16]
 
 
-def _marked(document: Document) -> Document:
-    """Annotate an object with its hash: a field that is no longer desired changes that, too."""
+def _with_hash(document: Document) -> Document:
+    """Annotate a manifest with its hash, so that removing a field is detected as a change."""
     text = json.dumps(document, sort_keys=True).encode()
     document["metadata"]["annotations"] = {APPLIED: hashlib.sha256(text).hexdigest()[:16]}
     return document
 
 
 def without_owner(document: Document) -> Document:
-    """Return an object that only notes who adopted it: Kubernetes deletes it with no owner."""
+    """Replace the owner reference with an adoption annotation to prevent garbage collection."""
     metadata = dict(document["metadata"])
     annotations = dict(metadata["annotations"])
     for owner in metadata.pop("ownerReferences", []):
@@ -209,7 +209,7 @@ def _monitor(resource: EvenToNight) -> Document:
     return _object("ServiceMonitor", resource, resource.metadata.name, spec)
 
 
-def _deployment(resource: EvenToNight, service: ServiceSpec, mark: str) -> Document:
+def _deployment(resource: EvenToNight, service: ServiceSpec, credentials_hash: str) -> Document:
     labels = pod_labels(resource, service)
     spec: Document = {
         "selector": {"matchLabels": labels},
@@ -220,7 +220,7 @@ def _deployment(resource: EvenToNight, service: ServiceSpec, mark: str) -> Docum
             "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0},
         },
         "template": {
-            "metadata": {"labels": labels, "annotations": {CREDENTIALS: mark}},
+            "metadata": {"labels": labels, "annotations": {CREDENTIALS: credentials_hash}},
             "spec": _pod(resource, service, labels),
         },
     }
@@ -254,14 +254,14 @@ def _pod(resource: EvenToNight, service: ServiceSpec, labels: Document) -> Docum
         "volumes": [{"name": "tmp", "emptyDir": {"sizeLimit": "256Mi"}}],
     }
     variables = environment(resource, service)
-    authorities = authorities_of(variables)
+    bundles = ca_bundles_of(variables)
     client_secret = _client_secret(variables)
-    if authorities:
-        pod["volumes"].append(_authorities(authorities))
+    if bundles:
+        pod["volumes"].append(_ca_volume(bundles))
     if client_secret:
         pod["volumes"].append(_client_secrets(client_secret))
     if defaults.image_pull_secrets:
-        pod["imagePullSecrets"] = [{"name": one.name} for one in defaults.image_pull_secrets]
+        pod["imagePullSecrets"] = [{"name": secret.name} for secret in defaults.image_pull_secrets]
     if defaults.node_selector:
         pod["nodeSelector"] = defaults.node_selector
     if defaults.tolerations:
@@ -275,10 +275,10 @@ def _container(resource: EvenToNight, service: ServiceSpec) -> Document:
         "name": service.name,
         "image": image_of(resource, service),
         "imagePullPolicy": defaults.image_pull_policy,
-        "command": ["python", "-OO", "-m", "services"],
+        "command": ["python", "-m", "services"],
         "args": ["run", service.name],
         "ports": [{"name": "http", "containerPort": service.port}],
-        "env": [_variable(one) for one in environment(resource, service)],
+        "env": [_variable(variable) for variable in environment(resource, service)],
         "resources": _amounts(service.resources or defaults.resources),
         "securityContext": {
             "allowPrivilegeEscalation": False,
@@ -293,29 +293,29 @@ def _container(resource: EvenToNight, service: ServiceSpec) -> Document:
 
 
 def _mounts(resource: EvenToNight, service: ServiceSpec) -> list[Document]:
-    mounts: list[Document] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108 - a folder of the pod's own
+    mounts: list[Document] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108 - An emptyDir volume.
     variables = environment(resource, service)
-    if authorities_of(variables):
-        mounts.append({"name": "authorities", "mountPath": AUTHORITIES, "readOnly": True})
+    if ca_bundles_of(variables):
+        mounts.append({"name": "authorities", "mountPath": CA_DIRECTORY, "readOnly": True})
     if _client_secret(variables):
         mounts.append({"name": "client-secrets", "mountPath": CLIENT_SECRETS, "readOnly": True})
     return mounts
 
 
-def _authorities(found: list[Authority]) -> Document:
-    """Return the folder of the certificate authorities, a file for each part."""
-    items = [(one.secret, {"key": CA_KEY, "path": one.file_name}) for one in found]
+def _ca_volume(bundles: list[CaBundle]) -> Document:
+    """Return the projected volume with one CA bundle file per dependency."""
+    items = [(bundle.secret, {"key": CA_KEY, "path": bundle.file_name}) for bundle in bundles]
     sources = [{"secret": {"name": secret, "items": [item]}} for secret, item in items]
     return {"name": "authorities", "projected": {"sources": sources, "defaultMode": 0o440}}
 
 
 def _client_secret(variables: Iterable[Variable]) -> str:
-    """Return the name of the Secret of a service's client, empty if it has none."""
-    return next((one.secret for one in variables if one.name == "CLIENT_SECRET"), "")
+    """Return the name of a service's Keycloak client Secret, or an empty string."""
+    return next((variable.secret for variable in variables if variable.name == "CLIENT_SECRET"), "")
 
 
 def _client_secrets(name: str) -> Document:
-    """Return the folder of the secrets that Keycloak may accept: during a rotation they are two."""
+    """Return the projected volume with the declared and the accepted Keycloak client secret."""
     sources = [
         {"secret": {"name": secret, "items": [item], "optional": True}}
         for secret, item in (
@@ -335,16 +335,16 @@ def _probe(path: str, *, period: int, failures: int) -> Document:
     }
 
 
-def _variable(one: Variable) -> Document:
-    if one.secret:
-        reference = {"name": one.secret, "key": one.key}
-        return {"name": one.name, "valueFrom": {"secretKeyRef": reference}}
-    return {"name": one.name, "value": one.value}
+def _variable(variable: Variable) -> Document:
+    if variable.secret:
+        reference = {"name": variable.secret, "key": variable.key}
+        return {"name": variable.name, "valueFrom": {"secretKeyRef": reference}}
+    return {"name": variable.name, "value": variable.value}
 
 
-def _amounts(wanted: Resources) -> Document:
-    found = {
+def _amounts(resources: Resources) -> Document:
+    sections = {
         name: {k: v for k, v in msgspec.to_builtins(amounts).items() if v is not None}
-        for name, amounts in (("requests", wanted.requests), ("limits", wanted.limits))
+        for name, amounts in (("requests", resources.requests), ("limits", resources.limits))
     }
-    return {name: amounts for name, amounts in found.items() if amounts}
+    return {name: amounts for name, amounts in sections.items() if amounts}

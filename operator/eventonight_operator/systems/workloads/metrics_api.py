@@ -1,4 +1,4 @@
-"""Whether autoscalers hear of the metrics that the resource scales by: who serves them is seen."""
+"""Checks that the external metrics API is available for the services that autoscale on it."""
 
 from typing import Any
 
@@ -7,42 +7,48 @@ from eventonight_operator.spec import EvenToNight, external_metric_names
 
 Document = dict[str, Any]
 
-SWITCH = "externalMetrics.enabled of the operator's chart"
+HELM_VALUE = "externalMetrics.enabled of the operator's chart"
 
 
-async def trouble(resource: EvenToNight, kube: Kube) -> dict[str, str]:
-    """Return why services are not scaled by their metrics, by service; empty if all are.
+async def errors_by_service(resource: EvenToNight, kube: Kube) -> dict[str, str]:
+    """Return an error message for each service whose external metrics are unavailable.
 
     Raises:
-        KubeError: the API server does not answer.
+        KubeError: The API server is unavailable.
     """
     scaled = [
-        one.name for one in resource.spec.services if one.autoscaling and one.autoscaling.metrics
+        service.name
+        for service in resource.spec.services
+        if service.autoscaling and service.autoscaling.metrics
     ]
     if not scaled:
         return {}
     try:
-        words = problem(
+        message = problem(
             await kube.get("APIService", external_metric_names.API_SERVICE), kube.namespace
         )
     except KubeError as error:
         if error.status != FORBIDDEN:
             raise
-        words = f"nobody may see who serves external metrics here: set {SWITCH}"
-    return dict.fromkeys(scaled, words) if words else {}
+        message = f"the operator may not read the external metrics APIService: set {HELM_VALUE}"
+    return dict.fromkeys(scaled, message) if message else {}
 
 
 def problem(api_service: Document | None, namespace: str) -> str:
-    """Return why the operator of a namespace is not asked for metrics, empty if it is; pure."""
+    """Return why the APIService does not reach this operator, or an empty string if it does."""
     if api_service is None:
-        return f"nobody serves external metrics here: set {SWITCH}"
+        return f"the external metrics API is not enabled: set {HELM_VALUE}"
     if not external_metric_names.is_served_here(api_service, namespace):
         other = api_service["spec"].get("service") or {}
-        place = f"{other.get('namespace')}/{other.get('name')}"
-        return f"{place} serves the external metrics of this cluster, and a cluster has one"
+        provider = f"{other.get('namespace')}/{other.get('name')}"
+        return (
+            f"{provider} already serves external metrics, and a cluster can have only one provider"
+        )
     conditions = (api_service.get("status") or {}).get("conditions") or []
-    for one in conditions:
-        if one["type"] == "Available" and one["status"] == "True":
+    for condition in conditions:
+        if condition["type"] == "Available" and condition["status"] == "True":
             return ""
-    said = "; ".join(str(one.get("message")) for one in conditions) or "not asked yet"
-    return f"the API server does not reach the operator for external metrics: {said}"
+    details = (
+        "; ".join(str(condition.get("message")) for condition in conditions) or "not checked yet"
+    )
+    return f"the API server cannot reach the operator for external metrics: {details}"

@@ -1,9 +1,8 @@
-"""What an object would be with our fields and the server's defaults only; pure but for one dry run.
+"""Detects fields that other clients added to managed Kubernetes objects.
 
-With server-side apply alone, a field that somebody else adds is nobody's business: `hostNetwork`, a
-variable of `kubectl set env`, a second container. So the server is asked, by an update that is not
-stored, what the object would become without them. Its answer has the defaults, and what admission
-makes of it, so that neither is taken for drift.
+Server-side apply ignores fields added by other managers, such as `hostNetwork` or a second
+container. A dry-run replace yields the object's *normal form*: the operator's manifest plus server
+defaults and admission changes. Any difference from the normal form is drift. See ADR 22.
 """
 
 import hashlib
@@ -18,87 +17,85 @@ from eventonight_operator.systems.workloads.flatten import flat
 
 Document = dict[str, Any]
 
-# `kubectl rollout restart` is how people restart pods; taking it off would restart them again.
+# Preserve the annotation of `kubectl rollout restart`. Removing it would restart pods again.
 RESTARTED = "kubectl.kubernetes.io/restartedAt"
 SPEC = "spec."
 SET = "(set)"
 
 
 class NormalForms:
-    """Asks for normal forms, each once as long as neither the object nor its manifest changes.
-
-    Args:
-        kube: the API.
-    """
+    """Caches each object's dry-run result until the object or its manifest changes."""
 
     def __init__(self, kube: Kube) -> None:
         self._kube = kube
-        self._known: dict[Key, tuple[str, Fields]] = {}
+        self._cache: dict[Key, tuple[str, Fields]] = {}
 
     async def of(self, key: Key, desired: Document, live: Document) -> Fields | None:
-        """Return the fields of the normal form, ``None`` if the server would refuse it.
+        """Return the spec fields after a dry-run replace, or ``None`` if it is rejected.
 
         Raises:
-            KubeError: the API server does not answer.
+            KubeError: The API server is unavailable.
         """
-        mark = _fingerprint(desired, live)
-        if key in self._known and self._known[key][0] == mark:
-            return self._known[key][1]
+        fingerprint = _fingerprint(desired, live)
+        if key in self._cache and self._cache[key][0] == fingerprint:
+            return self._cache[key][1]
         try:
-            found = await self._kube.update(whole(desired, live), dry_run=True)
+            document = await self._kube.update(replacement(desired, live), dry_run=True)
         except KubeError as error:
             if error.status in UNAVAILABLE:
                 raise
             return None
-        self._known[key] = mark, flat({"spec": found["spec"]})
-        return self._known[key][1]
+        self._cache[key] = fingerprint, flat({"spec": document["spec"]})
+        return self._cache[key][1]
 
 
-def whole(desired: Document, live: Document) -> Document:
-    """Return a document that replaces an object; metadata of others and what scales it stay."""
+def replacement(desired: Document, live: Document) -> Document:
+    """Build the body of a replace request, preserving foreign metadata and autoscaled replicas."""
     metadata = live["metadata"]
     ours = desired["metadata"]
-    owners = {one["uid"]: one for one in metadata.get("ownerReferences") or []}
-    owners |= {one["uid"]: one for one in ours.get("ownerReferences") or []}
-    found = msgspec.json.decode(msgspec.json.encode(desired))
-    found["metadata"] = {
-        **{key: one for key, one in metadata.items() if key != "managedFields"},
+    owners = {owner["uid"]: owner for owner in metadata.get("ownerReferences") or []}
+    owners |= {owner["uid"]: owner for owner in ours.get("ownerReferences") or []}
+    document = msgspec.json.decode(msgspec.json.encode(desired))
+    document["metadata"] = {
+        **{key: value for key, value in metadata.items() if key != "managedFields"},
         "labels": {**(metadata.get("labels") or {}), **ours["labels"]},
         "annotations": {**(metadata.get("annotations") or {}), **ours["annotations"]},
         "ownerReferences": list(owners.values()),
     }
     if desired["kind"] == "Deployment":
-        # Of none, an autoscaler makes none.
-        found["spec"].setdefault("replicas", live["spec"].get("replicas") or 1)
+        # Use at least one replica, because an autoscaler never scales up from zero.
+        document["spec"].setdefault("replicas", live["spec"].get("replicas") or 1)
         annotations = live["spec"]["template"]["metadata"].get("annotations") or {}
         if RESTARTED in annotations:
-            found["spec"]["template"]["metadata"]["annotations"][RESTARTED] = annotations[RESTARTED]
-    return dict(found)
+            document["spec"]["template"]["metadata"]["annotations"][RESTARTED] = annotations[
+                RESTARTED
+            ]
+    return dict(document)
 
 
 def expected(desired: Fields, normal: Fields | None, observed: Fields) -> Fields:
-    """Return what an object's fields should be; of those that should not be there, ``None``."""
+    """Return an object's expected field values, with ``None`` for fields to be removed."""
     if normal is None:
         return desired
-    foreign = [one for one in observed if one.startswith(SPEC) and one not in normal]
-    ours = {one: value for one, value in desired.items() if not one.startswith(SPEC)}
+    foreign = [path for path in observed if path.startswith(SPEC) and path not in normal]
+    ours = {path: value for path, value in desired.items() if not path.startswith(SPEC)}
     return {**ours, **normal, **dict.fromkeys(foreign)}
 
 
 def masked(observed: Fields, normal: Fields | None) -> Fields:
-    """Return an object's fields without the values that others put in, which may be secret."""
+    """Mask the values of undeclared environment variables, which may contain secrets."""
     if normal is None:
         return observed
     return {
-        one: SET if ".env[" in one and one not in normal else value
-        for one, value in observed.items()
+        path: SET if ".env[" in path and path not in normal else value
+        for path, value in observed.items()
     }
 
 
 def has_foreign_fields(desired: Fields, normal: Fields, observed: Fields) -> bool:
-    """Tell whether applying our fields would leave something that others put in."""
-    fields = {one for one in (*normal, *observed) if one.startswith(SPEC)}
-    return any(normal.get(one) != observed.get(one) and one not in desired for one in fields)
+    """Return whether an object has foreign changes that server-side apply would not revert."""
+    fields = {path for path in (*normal, *observed) if path.startswith(SPEC)}
+    return any(normal.get(path) != observed.get(path) and path not in desired for path in fields)
 
 
 def _fingerprint(desired: Document, live: Mapping[str, Any]) -> str:

@@ -1,11 +1,11 @@
-"""Which credentials the services' pods have: each pod has those that it was started with."""
+"""Determines whether the service pods were started with the current credentials."""
 
 from typing import Any
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.secretstore import SecretStore, accounts, credentials
 from eventonight_operator.kube.client import Kube, KubeError
-from eventonight_operator.runtime.authorities import CA_KEY
+from eventonight_operator.runtime.ca_bundles import CA_KEY
 from eventonight_operator.spec import EvenToNight, ServiceSpec
 from eventonight_operator.systems.workloads import manifests, pods, rollout
 
@@ -13,33 +13,27 @@ from eventonight_operator.systems.workloads import manifests, pods, rollout
 async def of_service(
     secrets: SecretStore, resource: EvenToNight, service: ServiceSpec
 ) -> dict[str, str]:
-    """Return the values that a service's new pods get from Secrets, each by Secret and key.
+    """Return the Secret values that a service's new pods receive, keyed by ``secret/key``.
 
     Raises:
-        SystemFaultError: a Secret or key is missing, or cannot be used.
+        SystemFaultError: A Secret or key is missing or invalid.
     """
-    known = {one.secret: one for one in accounts(resource.spec)}
-    found: dict[str, str] = {}
-    for one in manifests.environment(resource, service):
-        if one.secret:
-            (value,) = await credentials(secrets, one.secret, one.key)
-            if one.secret in known:
-                known[one.secret].check(one.key, value)
-            found[f"{one.secret}/{one.key}"] = value
-        if one.authority is not None:
-            (value,) = await credentials(secrets, one.authority.secret, CA_KEY)
-            found[f"{one.authority.secret}/{CA_KEY}"] = value
-    return found
+    accounts_by_secret = {account.secret: account for account in accounts(resource.spec)}
+    values: dict[str, str] = {}
+    for variable in manifests.environment(resource, service):
+        if variable.secret:
+            (value,) = await credentials(secrets, variable.secret, variable.key)
+            if variable.secret in accounts_by_secret:
+                accounts_by_secret[variable.secret].check(variable.key, value)
+            values[f"{variable.secret}/{variable.key}"] = value
+        if variable.ca_bundle is not None:
+            (value,) = await credentials(secrets, variable.ca_bundle.secret, CA_KEY)
+            values[f"{variable.ca_bundle.secret}/{CA_KEY}"] = value
+    return values
 
 
 class PodCredentials:
-    """Tells whether a credential of before a rotation is still in use.
-
-    Args:
-        resource: the installation.
-        kube: the API.
-        secrets: where credentials live.
-    """
+    """Checks whether pods still use credentials from before a rotation."""
 
     def __init__(self, resource: EvenToNight, kube: Kube, secrets: SecretStore) -> None:
         self._resource = resource
@@ -47,9 +41,9 @@ class PodCredentials:
         self._secrets = secrets
 
     async def are_current(self, secret: str) -> bool:
-        """Tell whether every pod that reads a Secret was started with what it holds now."""
+        """Return whether every pod that uses the Secret was started with its current data."""
         for service in self._resource.spec.services:
-            reads = {one.secret for one in manifests.environment(self._resource, service)}
+            reads = {variable.secret for variable in manifests.environment(self._resource, service)}
             if secret in reads and not await self._is_current(service):
                 return False
         return True
@@ -60,25 +54,25 @@ class PodCredentials:
         except KubeError:
             raise
         except SystemFaultError:
-            # No new pod can start without its Secrets, so old ones go on.
+            # New pods cannot start with invalid Secrets, so the old pods keep running.
             return False
-        mark = manifests.checksum(self._resource.metadata.uid, values)
+        checksum = manifests.checksum(self._resource.metadata.uid, values)
         deployment = await self._kube.get("Deployment", service.name)
         if deployment is not None:
             wanted = manifests.wanted_pods(self._resource, service)
             rolled = rollout.of_deployment(service.name, deployment, wanted)
-            if not rolled.done or _mark_of(deployment["spec"]["template"]) != mark:
+            if not rolled.done or _checksum_of(deployment["spec"]["template"]) != checksum:
                 return False
-        # Pods that are ending are no longer the Deployment's, but finish their requests.
+        # The Deployment status omits terminating pods, but they still serve requests.
         labels = manifests.pod_labels(self._resource, service)
         selector = ",".join(f"{key}={value}" for key, value in labels.items())
         return all(
-            _mark_of(pod) == mark
+            _checksum_of(pod) == checksum
             for pod in await self._kube.items("Pod", selector)
-            if pods.is_of(pod, service.name) and not pods.has_ended(pod)
+            if pods.belongs_to(pod, service.name) and not pods.has_ended(pod)
         )
 
 
-def _mark_of(pod: dict[str, Any]) -> str:
+def _checksum_of(pod: dict[str, Any]) -> str:
     annotations = pod["metadata"].get("annotations") or {}
     return str(annotations.get(manifests.CREDENTIALS, ""))

@@ -1,4 +1,4 @@
-"""Whose a pod is that has a service's labels, and whether anything of it still runs; pure."""
+"""Helpers that check a pod's owner and phase."""
 
 from typing import Any
 
@@ -7,14 +7,14 @@ Document = dict[str, Any]
 ENDED = frozenset({"Succeeded", "Failed"})
 
 
-def is_of(pod: Document, deployment: str) -> bool:
-    """Tell whether a Deployment's ReplicaSet made a pod: labels are copied easily."""
+def belongs_to(pod: Document, deployment: str) -> bool:
+    """Return whether a pod belongs to a Deployment, judged by owner reference, not labels."""
     metadata = pod["metadata"]
     name = f"{deployment}-{(metadata.get('labels') or {}).get('pod-template-hash')}"
     owners = metadata.get("ownerReferences") or []
-    return any((one["kind"], one["name"]) == ("ReplicaSet", name) for one in owners)
+    return any((owner["kind"], owner["name"]) == ("ReplicaSet", name) for owner in owners)
 
 
 def has_ended(pod: Document) -> bool:
-    """Tell whether a pod only stays listed, as an evicted one does."""
+    """Return whether a pod is in a terminal phase, for example after eviction."""
     return (pod.get("status") or {}).get("phase") in ENDED

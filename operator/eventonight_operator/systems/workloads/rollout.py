@@ -1,4 +1,4 @@
-"""How far Deployments are: pure."""
+"""Computes the rollout progress of Deployments."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -6,22 +6,22 @@ from typing import Any
 import msgspec
 
 from eventonight_operator.engine.health import SystemHealth
-from eventonight_operator.systems.workloads import pod_reasons
+from eventonight_operator.systems.workloads import pod_failures
 
 Document = dict[str, Any]
 
 
 class Rollout(msgspec.Struct, frozen=True):
-    """How far one Deployment is.
+    """Rollout progress of one Deployment.
 
     Args:
-        name: its name.
-        ready: available pods of the newest kind.
-        wanted: desired pods.
-        done: no pod of an older kind is left and all are available.
-        available: as many pods as desired answer, of whatever kind.
-        stalled: why it does not get on, empty while it does.
-        pods: why its pods do not start, in their own words, empty if they say nothing.
+        name: Name of the Deployment.
+        ready: Number of available pods of the latest revision.
+        wanted: Desired number of pods.
+        done: Whether all pods are updated and available.
+        available: Whether the desired number of pods is available, of any revision.
+        stalled: Reason why the rollout is stalled, or empty.
+        pods: Reason why pods fail to start, or empty.
     """
 
     name: str
@@ -34,80 +34,88 @@ class Rollout(msgspec.Struct, frozen=True):
 
     @property
     def running(self) -> bool:
-        """Whether it is whole, and there is anything of it."""
+        """Whether the rollout is complete and the Deployment is not scaled to zero."""
         return self.done and self.wanted > 0
 
     @property
-    def words(self) -> str:
-        """What is told of it while it is not whole."""
+    def summary(self) -> str:
+        """Progress text for conditions, such as ``events 1/2``."""
         return f"{self.name} {self.ready}/{self.wanted}" + (f" ({self.pods})" if self.pods else "")
 
 
-def of_deployment(name: str, document: Document | None, least: int, pods: str = "") -> Rollout:
-    """Return how far a Deployment is.
+def of_deployment(name: str, document: Document | None, minimum: int, pods: str = "") -> Rollout:
+    """Compute the rollout progress of a Deployment.
 
     Args:
-        name: its name.
-        document: the Deployment, ``None`` if it is not there yet.
-        least: pods it should have then.
-        pods: why its pods do not start.
+        name: Name of the Deployment.
+        document: The Deployment, or ``None`` if it does not exist yet.
+        minimum: Replica count to assume if the Deployment does not provide one.
+        pods: Reason why its pods fail to start, or empty.
     """
     if document is None:
-        return Rollout(name, 0, least, done=False, available=least == 0, stalled="", pods=pods)
+        return Rollout(name, 0, minimum, done=False, available=minimum == 0, stalled="", pods=pods)
     spec = document["spec"]
     status = document.get("status") or {}
-    wanted = int(spec.get("replicas", least))
+    wanted = int(spec.get("replicas", minimum))
     updated = int(status.get("updatedReplicas", 0))
     available = int(status.get("availableReplicas", 0))
-    seen = status.get("observedGeneration", 0) >= document["metadata"].get("generation", 0)
-    # The status does not say which pods are available; older ones stay until new ones are.
+    is_observed = status.get("observedGeneration", 0) >= document["metadata"].get("generation", 0)
+    # availableReplicas covers all revisions, so assume that the old pods are available.
     older = max(int(status.get("replicas", 0)) - updated, 0)
-    ready = min(updated, max(available - older, 0), wanted) if seen else min(available, wanted)
-    whole = int(status.get("replicas", 0)) == updated == wanted and available >= wanted
-    ending = _held_up_by(document["metadata"])
+    ready = (
+        min(updated, max(available - older, 0), wanted) if is_observed else min(available, wanted)
+    )
+    is_complete = int(status.get("replicas", 0)) == updated == wanted and available >= wanted
+    deleting = _deletion_message(document["metadata"])
     return Rollout(
         name,
         ready,
         wanted,
-        done=seen and whole and not ending,
+        done=is_observed and is_complete and not deleting,
         available=available >= wanted,
-        stalled=_stalled(status) if seen else "",
-        pods=ending or pods,
+        stalled=_stalled(status) if is_observed else "",
+        pods=deleting or pods,
     )
 
 
 def health(rollouts: Iterable[Rollout]) -> SystemHealth:
-    """Return how the services fare."""
-    found = list(rollouts)
-    parts = tuple((one.name, one.ready, one.wanted) for one in found)
-    count = sum(one.running for one in found), len(found)
-    troubled = [one for one in found if not one.done and (one.stalled or one.pods)]
-    if any(one.stalled or pod_reasons.is_stuck(one.pods) for one in troubled):
-        words = "; ".join(f"{one.name}: {one.pods or one.stalled}" for one in troubled)
-        return SystemHealth(*count, "RolloutStalled", words, working=False, parts=parts)
-    under_way = [one.words for one in found if not one.done]
-    if under_way:
-        words = f"pods to come: {', '.join(under_way)}"
-        working = all(one.available for one in found)
-        return SystemHealth(*count, "Progressing", words, working=working, parts=parts)
-    asleep = [one.name for one in found if one.wanted == 0]
-    if asleep:
-        words = f"scaled to 0, as the resource says: {', '.join(asleep)}"
-        return SystemHealth(*count, "ScaledToZero", words, working=False, parts=parts)
+    """Combine the rollout progress of all services into one health result."""
+    all_rollouts = list(rollouts)
+    parts = tuple((rollout.name, rollout.ready, rollout.wanted) for rollout in all_rollouts)
+    count = sum(rollout.running for rollout in all_rollouts), len(all_rollouts)
+    failing = [
+        rollout
+        for rollout in all_rollouts
+        if not rollout.done and (rollout.stalled or rollout.pods)
+    ]
+    if any(rollout.stalled or pod_failures.is_stuck(rollout.pods) for rollout in failing):
+        message = "; ".join(
+            f"{rollout.name}: {rollout.pods or rollout.stalled}" for rollout in failing
+        )
+        return SystemHealth(*count, "RolloutStalled", message, working=False, parts=parts)
+    in_progress = [rollout.summary for rollout in all_rollouts if not rollout.done]
+    if in_progress:
+        message = f"waiting for pods: {', '.join(in_progress)}"
+        working = all(rollout.available for rollout in all_rollouts)
+        return SystemHealth(*count, "Progressing", message, working=working, parts=parts)
+    scaled_to_zero = [rollout.name for rollout in all_rollouts if rollout.wanted == 0]
+    if scaled_to_zero:
+        message = f"scaled to 0 by the spec: {', '.join(scaled_to_zero)}"
+        return SystemHealth(*count, "ScaledToZero", message, working=False, parts=parts)
     return SystemHealth(*count, parts=parts)
 
 
-def _held_up_by(metadata: Document) -> str:
-    """Return what a Deployment that is being deleted waits for, empty if it is not."""
+def _deletion_message(metadata: Document) -> str:
+    """Describe what delays a Deployment's deletion, or return an empty string."""
     if "deletionTimestamp" not in metadata:
         return ""
-    return f"is being deleted, after {', '.join(metadata.get('finalizers') or ['its pods'])}"
+    return f"is being deleted, waiting for {', '.join(metadata.get('finalizers') or ['its pods'])}"
 
 
 def _stalled(status: Document) -> str:
-    for one in status.get("conditions") or []:
-        if one["type"] == "Progressing" and one["status"] == "False":
-            return str(one.get("message") or one.get("reason") or "no progress")
-        if one["type"] == "ReplicaFailure" and one["status"] == "True":
-            return str(one.get("message") or "pods cannot be made")
+    for condition in status.get("conditions") or []:
+        if condition["type"] == "Progressing" and condition["status"] == "False":
+            return str(condition.get("message") or condition.get("reason") or "no progress")
+        if condition["type"] == "ReplicaFailure" and condition["status"] == "True":
+            return str(condition.get("message") or "pods cannot be created")
     return ""

@@ -1,7 +1,7 @@
-"""Whose certificates are believed: the public authorities, or one's own.
+"""TLS contexts for the public CAs and for custom CA bundles.
 
-One's own are PEM under ``ca.crt`` in a Secret. Reading authorities costs a tenth of a second of
-processor time, so each set is read once.
+A custom bundle is PEM text under the ``ca.crt`` key of a Secret. Contexts are cached, because
+loading CA certificates takes about 0.1 s of CPU time.
 """
 
 import functools
@@ -17,12 +17,12 @@ CA_KEY = "ca.crt"
 _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 
 
-def problem(pem: str) -> str:
-    """Return why no certificate can be checked by these authorities, empty if one can."""
+def validation_error(pem: str) -> str:
+    """Return an error message if the CA bundle is invalid, else an empty string."""
     try:
         context(pem)
     except (ssl.SSLError, ValueError):
-        return "expected certificates of authorities, PEM"
+        return "expected CA certificates in PEM format"
     return ""
 
 
@@ -31,10 +31,11 @@ public = functools.cache(httpx.create_ssl_context)
 
 @functools.lru_cache(maxsize=8)
 def context(pem: str) -> ssl.SSLContext:
-    """Return what servers are checked by; comments between the certificates are left out.
+    """Return a TLS context that trusts a CA bundle. Text between certificates is ignored.
 
     Raises:
-        ValueError, ssl.SSLError: there is no certificate, or a broken one.
+        ValueError: The bundle contains no certificate.
+        ssl.SSLError: A certificate is malformed.
     """
     certificates = _CERTIFICATE.findall(pem)
     if not certificates:
@@ -44,7 +45,7 @@ def context(pem: str) -> ssl.SSLContext:
 
 @contextmanager
 def as_file(pem: str) -> Iterator[str]:
-    """Yield the name of a file with these authorities, for drivers that only read files."""
+    """Yield the path of a temporary file with the CA bundle, for drivers that need a file."""
     with tempfile.NamedTemporaryFile("w", suffix=".crt") as file:
         file.write(pem)
         file.flush()

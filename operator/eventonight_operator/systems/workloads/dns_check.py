@@ -1,4 +1,4 @@
-"""Addresses that only the services use: whether anybody knows their hosts."""
+"""Checks DNS resolution of the URLs that only the services connect to."""
 
 import asyncio
 import socket
@@ -11,10 +11,10 @@ from eventonight_operator.spec import EvenToNight
 TIMEOUT_SECONDS = 2.0
 
 
-async def unknown(resource: EvenToNight) -> Sequence[tuple[str, str]]:
-    """Return the fields with a host name that is not known, each with that name.
+async def unresolvable_hosts(resource: EvenToNight) -> Sequence[tuple[str, str]]:
+    """Return (spec field, host) for each host name that does not exist in DNS.
 
-    A name server that does not answer proves nothing.
+    DNS timeouts and temporary failures are not reported.
     """
     spec = resource.spec
     fields = {
@@ -23,12 +23,12 @@ async def unknown(resource: EvenToNight) -> Sequence[tuple[str, str]]:
         "cache.url": spec.cache.url if spec.cache else None,
         "payments.url": spec.payments.url,
     }
-    hosts = {field: httpx.URL(address).host for field, address in fields.items() if address}
-    known = await asyncio.gather(*map(_is_known, hosts.values()))
-    return [pair for pair, found in zip(hosts.items(), known, strict=True) if not found]
+    hosts = {field: httpx.URL(url).host for field, url in fields.items() if url}
+    known = await asyncio.gather(*map(_resolves, hosts.values()))
+    return [pair for pair, resolves in zip(hosts.items(), known, strict=True) if not resolves]
 
 
-async def _is_known(host: str) -> bool:
+async def _resolves(host: str) -> bool:
     try:
         async with asyncio.timeout(TIMEOUT_SECONDS):
             await asyncio.get_running_loop().getaddrinfo(host, None)
