@@ -1,1 +1,1 @@
-"""Ticketing: what is sold for events, to whom, and who is let in."""
+"""The ticketing service: ticket types, checkout, payments, refunds and check-in."""

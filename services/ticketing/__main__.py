@@ -1,34 +1,40 @@
-"""Prints an event's accounts: ``python -m services.ticketing EVENT``, beside the service."""
+"""Prints the sales statement of an event: ``python -m services.ticketing EVENT_ID``."""
 
 import os
 import sys
 
 import uvloop
 
-from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Mongo
 from services.ticketing.application.statement import Statement, StatementUseCases
-from services.ticketing.storage.stores import stores
+from services.ticketing.storage.ledger import MongoLedger
+from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.ticket_types import MongoTicketTypes
 
 
 async def statement(mongo_url: str, event_id: str) -> Statement:
     """Return an event's statement from ticketing's database."""
     database = Mongo(mongo_url, service="statement")
     try:
-        ports = {**stores(database), "outbox": Outbox(database)}
-        return await StatementUseCases(**ports, transaction=database.snapshot).of(event_id)
+        statements = StatementUseCases(
+            ticket_types=MongoTicketTypes(database),
+            orders=MongoOrders(database),
+            ledger=MongoLedger(database),
+            snapshot=database.snapshot,
+        )
+        return await statements.of_event(event_id)
     finally:
         await database.close()
 
 
 async def main(event_id: str) -> int:
-    """Print an event's accounts and return 1 if they do not add up, or there are none."""
-    found = await statement(os.environ["MONGO_URL"], event_id)
-    if not found.types:
-        sys.stderr.write(f"nothing was ever sold for an event {event_id}\n")
+    """Print an event's statement. Return 1 if it is inconsistent or has no ticket types."""
+    event_statement = await statement(os.environ["MONGO_URL"], event_id)
+    if not event_statement.types:
+        sys.stderr.write(f"no ticket types found for event {event_id}\n")
         return 1
-    sys.stdout.write(f"{found}\n")
-    return int(bool(found.problems))
+    sys.stdout.write(f"{event_statement}\n")
+    return int(bool(event_statement.problems))
 
 
 if __name__ == "__main__":

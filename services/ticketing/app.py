@@ -3,90 +3,202 @@
 from services.kit.database_context import DatabaseContext
 from services.kit.http.cursors import Cursors
 from services.kit.service import Service
+from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing import messaging
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.orders import OrderUseCases
+from services.ticketing.application.payment_sessions import PaymentSessions
+from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.reservations import Reservations
 from services.ticketing.application.sales import SalesUseCases
+from services.ticketing.application.sales_monitor import SalesMonitor
+from services.ticketing.application.statement import StatementUseCases
+from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
-from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.application.tickets import TicketUseCases, Wallet
 from services.ticketing.application.user_data import UserData
-from services.ticketing.application.watch import SaleWatch
-from services.ticketing.gateways.documents import documents
-from services.ticketing.gateways.new_events import HttpNewEvents
+from services.ticketing.application.webhooks import WebhookUseCases
+from services.ticketing.domain.events import User
+from services.ticketing.gateways.events_client import HttpEventsClient
+from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.provider import TicketingSettings as Settings
-from services.ticketing.gateways.provider import provider
+from services.ticketing.gateways.provider import build_provider
 from services.ticketing.gateways.rates import CentralBankRates
-from services.ticketing.http.addresses import ReturnAddress, SignedCancelLinks, TicketAddresses
 from services.ticketing.http.api import API
-from services.ticketing.storage.provider_news import MongoProviderNews
-from services.ticketing.storage.rush import RushCommit
+from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
+from services.ticketing.storage.events import MongoEvents
+from services.ticketing.storage.indexes import INDEXES
+from services.ticketing.storage.ledger import MongoLedger
+from services.ticketing.storage.load_shedding import LoadSheddingCommit
+from services.ticketing.storage.orders import MongoOrders
 from services.ticketing.storage.sales import MongoSales
-from services.ticketing.storage.stores import INDEXES, stores
 from services.ticketing.storage.ticket_keys import TicketKeys
+from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.webhook_events import MongoWebhookEvents
 
 
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the ticketing service without opening any connections."""
     context = DatabaseContext("ticketing", settings)
     database = context.database
-    app = f"{settings.public_scheme}://{settings.host}"
-    ports = {**stores(database), "outbox": context.outbox, "transaction": database.transaction}
-    keys = TicketKeys(database)
+    app_url = f"{settings.public_scheme}://{settings.host}"
+    is_simulated = settings.payments_provider == "simulated"
+
+    events = MongoEvents(database)
+    users = MongoReplica(database, USERS_COLLECTION, User)
+    ticket_types = MongoTicketTypes(database)
+    orders = MongoOrders(database)
+    ledger = MongoLedger(database)
+    sales_queries = MongoSales(database)
+    ticket_keys = TicketKeys(database)
     link_key = SharedKey(database, "cancel-links")
-    links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
-    in_a_rush, beside = ({**ports, "transaction": RushCommit(database)} for _ in range(2))
-    paid_by = provider(settings)
-    news = MongoProviderNews(database)
-    back = ReturnAddress(app)
+    cancel_links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
+    return_urls = SameSiteReturnUrls(app_url)
+    provider = build_provider(settings)
+    # An error rolls back a whole group commit, so organizers' edits do not share one with sales.
+    sales_commit = LoadSheddingCommit(database)
+    management_commit = LoadSheddingCommit(database)
+
+    order_writer = OrderWriter(
+        orders=orders, ticket_types=ticket_types, ledger=ledger, outbox=context.outbox
+    )
+    ticket_type_writer = TicketTypeWriter(ticket_types=ticket_types, outbox=context.outbox)
+    payments = PaymentUseCases(
+        events=events,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+        provider=provider,
+        cancel_links=cancel_links,
+        transaction=sales_commit,
+    )
+    reservations = Reservations(
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+        transaction=sales_commit,
+        collects_payment=provider is not None,
+    )
+    payment_sessions = PaymentSessions(
+        orders=orders, payments=payments, provider=provider, cancel_links=cancel_links
+    )
     checkouts = CheckoutUseCases(
-        **in_a_rush,
-        provider=paid_by,
-        links=links,
-        news=news,
-        back=back,
+        ticket_types=ticket_types,
+        orders=orders,
+        reservations=reservations,
+        payment_sessions=payment_sessions,
+        return_urls=return_urls,
         require_verified_email=settings.require_verified_email,
     )
-    events = EventUseCases(**ports)
-    data = UserData(**ports)
-    refunds = RefundUseCases(**beside)
-    handled = messaging.UseCases(events, ports["users"], context.erasure(data))
-    new = HttpNewEvents(settings.events_url, context)
-    urls = TicketAddresses(app, keys)
-    types = TicketTypeUseCases(
-        **beside,
+    webhooks = WebhookUseCases(
+        webhook_events=MongoWebhookEvents(database),
+        orders=orders,
+        payments=payments,
+        provider=provider,
+        transaction=sales_commit,
+    )
+    refunds = RefundUseCases(
+        events=events,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+        transaction=management_commit,
+    )
+    event_use_cases = EventUseCases(
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        ticket_type_writer=ticket_type_writer,
+        orders=orders,
+        transaction=database.transaction,
+    )
+    ticket_type_use_cases = TicketTypeUseCases(
+        events=events,
+        events_client=HttpEventsClient(settings.events_url, context),
+        users=users,
+        ticket_types=ticket_types,
+        ticket_type_writer=ticket_type_writer,
+        orders=orders,
         rates=CentralBankRates(),
-        new_events=new,
-        provider=paid_by,
+        provider=provider,
+        transaction=management_commit,
         require_verified_email=settings.require_verified_email,
     )
-    watch = SaleWatch(**ports | {"transaction": database.snapshot})
-    watches = {"refunds": refunds.run, "prices": types.run, "sale watch": watch.run}
+    order_use_cases = OrderUseCases(
+        orders=orders, order_search=sales_queries, events=events, users=users
+    )
+    tickets = TicketUseCases(
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+        printer=PdfPrinter(simulated=is_simulated),
+        wallet=_build_wallet(settings, simulated=is_simulated),
+        keys=ticket_keys,
+        ticket_urls=SignedTicketUrls(app_url, ticket_keys),
+        transaction=database.transaction,
+    )
+    sales = SalesUseCases(
+        events=events, ticket_types=ticket_types, orders=orders, sales_queries=sales_queries
+    )
+    statements = StatementUseCases(
+        ticket_types=ticket_types, orders=orders, ledger=ledger, snapshot=database.snapshot
+    )
+    monitor = SalesMonitor(
+        statements=statements, ticket_types=ticket_types, orders=orders, ledger=ledger
+    )
+    user_data = UserData(
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+    )
+    consumer_use_cases = messaging.UseCases(
+        events=event_use_cases, users=users, erasure=context.erasure(user_data)
+    )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled),
-        export=data.export,
+        context.consumers(messaging.subscriptions, consumer_use_cases),
+        export=user_data.export,
         dependencies={
             "checkouts": checkouts,
-            "events": events,
-            "types": types,
+            "payments": payments,
+            "webhooks": webhooks,
+            "events": event_use_cases,
+            "types": ticket_type_use_cases,
             "refunds": refunds,
-            "orders": OrderUseCases(
-                orders=ports["orders"],
-                order_search=MongoSales(database),
-                events=ports["events"],
-                users=ports["users"],
-            ),
-            "sales": SalesUseCases(**ports, books=MongoSales(database)),
-            "tickets": TicketUseCases(**ports, **documents(settings), keys=keys, addresses=urls),
-            "back": back,
+            "orders": order_use_cases,
+            "sales": sales,
+            "tickets": tickets,
+            "return_urls": return_urls,
         },
-        checks={"payments": paid_by.ping} if paid_by else {},
-        close=[paid_by.close] if paid_by else [],
-        prepare=[link_key.prepare, keys.prepare],
-        jobs={**checkouts.jobs, **watches, "ticket keys": keys.renew},
+        checks={"payments": provider.ping} if provider else {},
+        close=[provider.close] if provider else [],
+        prepare=[link_key.prepare, ticket_keys.prepare],
+        jobs={
+            "payments": webhooks.run,
+            **payments.jobs,
+            "refunds": refunds.run,
+            "prices": ticket_type_use_cases.run,
+            "sales monitor": monitor.run,
+            "ticket keys": ticket_keys.renew,
+        },
         indexes=INDEXES,
         cached={"ticket_types": "eventId", "events": ""},
     )
+
+
+def _build_wallet(settings: Settings, *, simulated: bool) -> Wallet | None:
+    if not settings.wallet_certificate:
+        return None
+    from services.ticketing.gateways.apple_wallet import AppleWallet  # noqa: PLC0415 - saves 4 MiB
+
+    return AppleWallet(settings.wallet_certificate, settings.wallet_key, simulated=simulated)

@@ -27,7 +27,7 @@ from services.ticketing.domain.events import Event, User
 
 
 class UseCases(NamedTuple):
-    """What the handlers call."""
+    """The dependencies of ticketing's message handlers."""
 
     events: EventUseCases
     users: Replica[User]
@@ -50,7 +50,7 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
 
 @subscriptions.on(EventCreated, EventUpdated)
 async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: Delivery) -> None:
-    await use_cases.events.changed(message.event_id, events.of(message), delivery.version)
+    await use_cases.events.changed(message.event_id, events.from_message(message), delivery.version)
 
 
 @subscriptions.on(EventPublished)

@@ -1,4 +1,4 @@
-"""An organizer, a guest and one event."""
+"""A test helper with an organizer, a guest and one event."""
 
 from dataclasses import dataclass
 from typing import Any

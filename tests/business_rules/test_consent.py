@@ -89,7 +89,7 @@ async def test_block_hides_earlier_notifications_and_messages_until_unblock(club
         assert unread["unreadCount"] == len(page["items"]) == count
 
 
-async def test_blocked_buyer_can_still_ask_organizer(club: Club) -> None:
+async def test_blocked_buyer_can_still_message_organizer(club: Club) -> None:
     await club.backend.buy(club.guest, await club.sell())
     await club.backend.set_block(club.organizer, club.guest)
     assert (await write_first(club, club.guest, club.organizer)).status_code == 201
@@ -105,7 +105,7 @@ async def test_cancelled_free_ticket_does_not_bypass_block(club: Club) -> None:
     assert (await write_first(club, club.guest, club.organizer)).status_code == 400
 
 
-async def test_organization_writes_first_only_to_followers_and_buyers(club: Club) -> None:
+async def test_organization_can_start_chat_only_with_followers_and_buyers(club: Club) -> None:
     buyer = await club.backend.register()
     assert error(await write_first(club, club.organizer, club.guest)) == (403, "not-a-contact")
     await club.backend.follow(club.guest, club.organizer)

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from business_rules.club import Club, error
-from client import local_date, picture
+from client import local_date, picture, same_picture
 
 
 async def backdate(club: Club, **hours_from_now: float) -> None:
@@ -134,7 +134,7 @@ async def test_early_check_in_is_rejected_except_by_verify_without_end_date(
     assert admitted is not has_end
 
 
-async def test_undone_check_in_lets_ticket_in_once_more(club: Club) -> None:
+async def test_undone_check_in_allows_one_more_check_in(club: Club) -> None:
     await club.publish(date=local_date(hours=1))
     (ticket_id,) = (await club.backend.buy(club.guest, await club.sell()))["ticketIds"]
     path = f"/tickets/{ticket_id}/admission"
@@ -176,7 +176,7 @@ async def test_draft_is_indistinguishable_from_unknown_event(club: Club) -> None
 async def test_draft_poster_is_served_by_preview_url_and_after_publishing(club: Club) -> None:
     await club.publish(status="DRAFT", poster=picture())
     url = urlsplit((await club.json("events GET /{event}", club.organizer))["poster"])
-    assert (await club.call(f"media GET {url.path}?{url.query}")).content == picture()
+    assert same_picture((await club.call(f"media GET {url.path}?{url.query}")).content, picture())
 
     await club.edit(status="PUBLISHED")
-    assert (await club.call(f"media GET {url.path}")).content == picture()
+    assert same_picture((await club.call(f"media GET {url.path}")).content, picture())

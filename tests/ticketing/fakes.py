@@ -1,7 +1,7 @@
-"""Fakes of what ticketing stores, and of the payment provider."""
+"""In-memory fakes of the ticketing repositories and gateways."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from datetime import datetime, timedelta
 from operator import attrgetter
@@ -10,11 +10,11 @@ from msgspec.structs import replace
 
 from fakes import Database, Remote, Replica, Table
 from services.contracts.errors import ConflictError, UnavailableError
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
-from services.ticketing.application.ports import News, PriceRange
-from services.ticketing.application.tickets import Printed
+from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.domain.events import Event
+from services.ticketing.domain.money import PriceRange
 from services.ticketing.domain.orders import (
     SOLD,
     Checkout,
@@ -24,10 +24,11 @@ from services.ticketing.domain.orders import (
     StockChange,
     Ticket,
     TicketStatus,
+    WebhookEvent,
 )
 from services.ticketing.domain.ticket_types import TicketType
 
-PAUSE = timedelta(seconds=30)
+CLAIM_TIMEOUT = timedelta(seconds=30)
 
 
 class Events(Replica[Event]):
@@ -38,36 +39,44 @@ class Events(Replica[Event]):
         self.change(event_id, buyer_limit=limit)
 
     async def forget_user(self, user_id: str) -> Collection[str]:
-        made = [key for key, event in self.items() if event.creator_id == user_id]
+        created_ids = [key for key, event in self.items() if event.creator_id == user_id]
         cancelled = [key for key, event in self.items() if event.status == "CANCELLED"]
-        for key in made:
-            self.change(key, creator_id=NOBODY)
-        return set(made) & set(cancelled)
+        for key in created_ids:
+            self.change(key, creator_id=DELETED_USER_ID)
+        return set(created_ids) & set(cancelled)
 
 
 class TicketTypes:
     def __init__(self, database: Database) -> None:
         self.rows: Table[TicketType] = Table(database)
-        self.to_close: Table[TicketStatus] = Table(database)
+        self.to_refund: Table[TicketStatus] = Table(database)
         self.repriced_at: Table[datetime] = Table(database)
-        self.seen: dict[str, TicketType] = {}
+        self.stale_reads: dict[str, TicketType] = {}
 
     async def get(self, type_id: str) -> TicketType | None:
         return (await self.get_many([type_id])).get(type_id)
 
     async def get_many(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        found = {key: self.rows[key] for key in type_ids if key in self.rows}
-        return {key: one for key, one in found.items() if not one.is_withdrawn}
+        matches = {key: self.rows[key] for key in type_ids if key in self.rows}
+        return {
+            key: ticket_type for key, ticket_type in matches.items() if not ticket_type.is_withdrawn
+        }
 
-    async def look(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        return {**await self.get_many(type_ids), **self.seen}
+    async def get_many_batched(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
+        return {**await self.get_many(type_ids), **self.stale_reads}
 
     async def of_event(self, event_id: str) -> Sequence[TicketType]:
-        found = sorted(self.rows.values(), key=attrgetter("created_at"))
-        return [one for one in found if one.event_id == event_id and not one.is_withdrawn]
+        matches = sorted(self.rows.values(), key=attrgetter("created_at"))
+        return [
+            ticket_type
+            for ticket_type in matches
+            if ticket_type.event_id == event_id and not ticket_type.is_withdrawn
+        ]
 
-    async def every(self, event_id: str) -> Sequence[TicketType]:
-        return [one for one in self.rows.values() if one.event_id == event_id]
+    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+        return [
+            ticket_type for ticket_type in self.rows.values() if ticket_type.event_id == event_id
+        ]
 
     async def insert(self, ticket_type: TicketType) -> None:
         self.rows[ticket_type.id] = ticket_type
@@ -75,79 +84,99 @@ class TicketTypes:
     async def save(self, ticket_type: TicketType) -> None:
         self.rows[ticket_type.id] = ticket_type
 
-    async def repriced(self, now: datetime) -> TicketType | None:
-        for one in self.rows.values():
-            past = [phase.until for phase in one.phases if phase.until <= now]
-            if past and self.repriced_at.get(one.id) != past[-1]:
-                self.repriced_at[one.id] = past[-1]
-                return one
+    async def next_outdated(self, now: datetime) -> TicketType | None:
+        for ticket_type in self.rows.values():
+            past = [phase.until for phase in ticket_type.phases if phase.until <= now]
+            if past and self.repriced_at.get(ticket_type.id) != past[-1]:
+                self.repriced_at[ticket_type.id] = past[-1]
+                return ticket_type
         return None
 
-    async def take(self, change: StockChange) -> bool:
-        one = self.rows[change.type_id]
-        is_on_sale = one.is_open and not one.is_withdrawn and change.version in {None, one.version}
-        if change.taken > 0 and (one.free < change.taken or not is_on_sale):
+    async def change_stock(self, change: StockChange) -> bool:
+        ticket_type = self.rows[change.type_id]
+        is_on_sale = (
+            ticket_type.is_open
+            and not ticket_type.is_withdrawn
+            and change.version in {None, ticket_type.version}
+        )
+        if change.taken > 0 and (ticket_type.free < change.taken or not is_on_sale):
             return False
-        self.rows[one.id] = replace(
-            one,
-            free=one.free - change.taken,
-            held=one.held + change.held,
-            sold=one.sold + change.sold,
+        self.rows[ticket_type.id] = replace(
+            ticket_type,
+            free=ticket_type.free - change.taken,
+            held=ticket_type.held + change.held,
+            sold=ticket_type.sold + change.sold,
         )
         return True
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
-        for one in await self.of_event(event_id):
-            self.rows[one.id] = replace(one, is_open=is_open)
+        for ticket_type in await self.of_event(event_id):
+            self.rows[ticket_type.id] = replace(ticket_type, is_open=is_open)
 
-    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
+    async def schedule_refunds(
+        self, type_ids: Collection[str], ticket_status: TicketStatus
+    ) -> None:
         for type_id in type_ids:
-            self.to_close[type_id] = ticket_status
+            self.to_refund[type_id] = ticket_status
 
-    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
-        return [(self.rows[key], status) for key, status in self.to_close.items()]
+    async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
+        return [(self.rows[key], status) for key, status in self.to_refund.items()]
 
-    async def closing_status(self, type_id: str) -> TicketStatus | None:
-        return self.to_close.get(type_id)
+    async def scheduled_refund_status(self, type_id: str) -> TicketStatus | None:
+        return self.to_refund.get(type_id)
 
-    async def closed(self, type_id: str) -> None:
-        del self.to_close[type_id]
+    async def finish_refunds(self, type_id: str) -> None:
+        del self.to_refund[type_id]
 
-    async def events_priced(self, ranges: Sequence[PriceRange], asked: Window) -> Sequence[str]:
-        found = {
-            one.event_id
-            for one in self.rows.values()
-            if one.is_open and (not ranges or any(_fits(one, two) for two in ranges))
+    async def event_ids_by_price(
+        self, ranges: Sequence[PriceRange], window: Window
+    ) -> Sequence[str]:
+        matches = {
+            ticket_type.event_id
+            for ticket_type in self.rows.values()
+            if ticket_type.is_open
+            and (not ranges or any(_fits(ticket_type, price_range) for price_range in ranges))
         }
-        return sorted(found)[asked.offset : asked.offset + asked.limit]
+        return sorted(matches)[window.offset : window.offset + window.limit]
 
     async def count_events(self, ranges: Sequence[PriceRange]) -> int:
-        return len(await self.events_priced(ranges, Window(1_000, 0)))
+        return len(await self.event_ids_by_price(ranges, Window(1_000, 0)))
 
-    async def places(self) -> Mapping[str, int]:
-        open_ones = [one for one in self.rows.values() if one.is_open and not one.is_withdrawn]
+    async def stock_totals(self) -> Mapping[str, int]:
+        on_sale = [
+            ticket_type
+            for ticket_type in self.rows.values()
+            if ticket_type.is_open and not ticket_type.is_withdrawn
+        ]
         return {
-            state: sum(getattr(one, state) for one in open_ones)
+            state: sum(getattr(ticket_type, state) for ticket_type in on_sale)
             for state in ("free", "held", "sold")
         }
 
 
-def _fits(one: TicketType, wanted: PriceRange) -> bool:
-    return one.currency == wanted.currency and wanted.least <= one.price <= wanted.most
+def _fits(ticket_type: TicketType, price_range: PriceRange) -> bool:
+    return (
+        ticket_type.currency == price_range.currency
+        and price_range.minimum <= ticket_type.price <= price_range.maximum
+    )
 
 
 class Orders:
     def __init__(self, database: Database) -> None:
         self.rows: Table[Order] = Table(database)
         self.extended: set[str] = set()
-        self.put_off: dict[str, datetime] = {}
+        self.claimed_until: dict[str, datetime] = {}
 
     async def get(self, order_id: str) -> Order | None:
         return self.rows.get(order_id)
 
     async def of_ticket(self, ticket_id: str) -> Order | None:
-        found = (row for row in self.rows.values() if any(t.id == ticket_id for t in row.tickets))
-        return next(found, None)
+        matches = (
+            row
+            for row in self.rows.values()
+            if any(ticket.id == ticket_id for ticket in row.tickets)
+        )
+        return next(matches, None)
 
     async def of_payment(self, payment_id: str) -> Order | None:
         return next((row for row in self.rows.values() if row.payment.id == payment_id), None)
@@ -158,8 +187,10 @@ class Orders:
         self.rows[order.id] = order
 
     async def save(self, order: Order) -> None:
-        assert order.version == self.rows[order.id].version + 1, "a change that was not seen"
-        self.put_off.pop(order.id, None)
+        assert order.version == self.rows[order.id].version + 1, (
+            "the order was modified concurrently"
+        )
+        self.claimed_until.pop(order.id, None)
         self.rows[order.id] = order
 
     async def shorten_hold(
@@ -171,7 +202,7 @@ class Orders:
         return True
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
-        if order_id in self.put_off:
+        if order_id in self.claimed_until:
             return False
         self.extended.add(order_id)
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
@@ -187,29 +218,32 @@ class Orders:
                 await self.shorten_hold(row.id, row.created_at)
 
     async def currency(self, event_id: str) -> str | None:
-        found = (row.currency for row in self.rows.values() if row.event_id == event_id)
-        return next(found, None)
+        matches = (row.currency for row in self.rows.values() if row.event_id == event_id)
+        return next(matches, None)
 
     def _of_type(self, ticket_type: TicketType, statuses: Collection[str]) -> list[Order]:
         return [
             row
             for row in self.rows.values()
-            if any(t.type_id == ticket_type.id and t.status in statuses for t in row.tickets)
+            if any(
+                ticket.type_id == ticket_type.id and ticket.status in statuses
+                for ticket in row.tickets
+            )
         ]
 
     async def has_used(self, ticket_type: TicketType) -> bool:
         return bool(self._of_type(ticket_type, {"USED"}))
 
-    async def sold(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
         return self._of_type(ticket_type, SOLD)[:limit]
 
-    async def unpaid(self, user_id: str) -> int:
-        mine = [row for row in self.rows.values() if row.user_id == user_id]
-        return sum(len(row.tickets) for row in mine if row.status == "PENDING")
+    async def count_unpaid_tickets(self, user_id: str) -> int:
+        user_orders = [row for row in self.rows.values() if row.user_id == user_id]
+        return sum(len(row.tickets) for row in user_orders if row.status == "PENDING")
 
-    async def unpaid_of(self, request: str) -> Order | None:
-        made = [row for row in self.rows.values() if row.request == request]
-        return next((row for row in made if row.status == "PENDING"), None)
+    async def find_unpaid(self, purchase_digest: str) -> Order | None:
+        matches = [row for row in self.rows.values() if row.purchase_digest == purchase_digest]
+        return next((row for row in matches if row.status == "PENDING"), None)
 
     async def set_payment_url(self, order_id: str, url: str) -> None:
         order = self.rows[order_id]
@@ -232,37 +266,39 @@ class Orders:
         ]
 
     async def tickets(
-        self, user_id: str, event_id: str | None, asked: Window
+        self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        mine = sorted(self.rows.values(), key=attrgetter("created_at"), reverse=True)
-        found = [
+        user_orders = sorted(self.rows.values(), key=attrgetter("created_at"), reverse=True)
+        matches = [
             (row, ticket)
-            for row in mine
+            for row in user_orders
             if row.user_id == user_id and event_id in {None, row.event_id}
             for ticket in row.tickets
         ]
-        return found[asked.offset : asked.offset + asked.limit], len(found)
+        return matches[window.offset : window.offset + window.limit], len(matches)
 
-    async def has_others(self, order: Order) -> bool:
+    async def has_other_tickets(self, order: Order) -> bool:
         return any(
             row.id != order.id
             and row.event_id == order.event_id
-            and any(ticket.keeps_place for ticket in row.tickets)
+            and any(ticket.counts_as_sold for ticket in row.tickets)
             for row in self.rows.values()
             if row.user_id == order.user_id
         )
 
     async def event_ids(self, user_id: str) -> Collection[str]:
-        mine = [row for row in self.rows.values() if row.user_id == user_id]
-        return {row.event_id for row in mine if row.has_tickets(*SOLD)}
+        user_orders = [row for row in self.rows.values() if row.user_id == user_id]
+        return {row.event_id for row in user_orders if row.has_tickets(*SOLD)}
 
     async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
         order = await self.of_ticket(ticket_id)
         if order is None or order.ticket(ticket_id).status != "ACTIVE":
             return False
         tickets = [
-            replace(t, status="USED", used_at=at, admission_key=key) if t.id == ticket_id else t
-            for t in order.tickets
+            replace(ticket, status="USED", used_at=at, admission_key=key)
+            if ticket.id == ticket_id
+            else ticket
+            for ticket in order.tickets
         ]
         self.rows[order.id] = replace(order, tickets=tuple(tickets), version=order.version + 1)
         return True
@@ -270,82 +306,96 @@ class Orders:
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
         for row in self.rows.values():
             is_over = row.status == "PENDING" and row.held_until <= now
-            is_due = is_over if due == "hold" else row.payable > 0
-            if is_due and self.put_off.get(row.id, now) <= now:
-                self.put_off[row.id] = now + PAUSE
+            is_due = is_over if due == "hold" else row.refundable_now > 0
+            if is_due and self.claimed_until.get(row.id, now) <= now:
+                self.claimed_until[row.id] = now + CLAIM_TIMEOUT
                 return row
         return None
 
-    async def of_user(self, user_id: str, asked: Window) -> Sequence[Order]:
-        found = sorted(self.rows.values(), key=attrgetter("created_at"))
-        mine = [row for row in found if row.user_id == user_id]
-        return mine[asked.offset : asked.offset + asked.limit]
+    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+        matches = sorted(self.rows.values(), key=attrgetter("created_at"))
+        user_orders = [row for row in matches if row.user_id == user_id]
+        return user_orders[window.offset : window.offset + window.limit]
+
+    async def count_holds_expiring_before(self, since: datetime) -> int:
+        raise NotImplementedError
+
+    def of_event(self, event_id: str) -> AsyncIterator[Order]:
+        raise NotImplementedError
 
     async def forget_user(self, user_id: str) -> int:
-        mine = [row for row in self.rows.values() if row.user_id == user_id]
-        for row in mine:
+        user_orders = [row for row in self.rows.values() if row.user_id == user_id]
+        for row in user_orders:
             tickets = tuple(replace(ticket, attendee_name="") for ticket in row.tickets)
-            self.rows[row.id] = replace(row, user_id=NOBODY, tickets=tickets)
-        return len(mine)
+            self.rows[row.id] = replace(row, user_id=DELETED_USER_ID, tickets=tickets)
+        return len(user_orders)
 
 
 class Ledger:
     def __init__(self, database: Database) -> None:
         self.rows: Table[Mapping[str, int]] = Table(database)
 
-    async def append(self, order: Order, moved: Mapping[str, int], at: datetime) -> None:
+    async def append(self, order: Order, amounts: Mapping[str, int], at: datetime) -> None:
         assert at.tzinfo is not None
-        assert sum(moved.values()) == 0, "money from nowhere"
-        assert f"{order.id}:{order.version}" not in self.rows, "booked twice"
-        self.rows[f"{order.id}:{order.version}"] = moved
+        assert sum(amounts.values()) == 0, "unbalanced ledger entry"
+        assert f"{order.id}:{order.version}" not in self.rows, "duplicate ledger entry"
+        self.rows[f"{order.id}:{order.version}"] = amounts
+
+    async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
+        raise NotImplementedError
+
+    async def balances(self, event_id: str) -> Mapping[str, int]:
+        raise NotImplementedError
 
     @property
-    def balances(self) -> Counter[str]:
-        found: Counter[str] = Counter()
+    def totals(self) -> Counter[str]:
+        totals: Counter[str] = Counter()
         for row in self.rows.values():
-            found.update(row)
-        return found
+            totals.update(row)
+        return totals
 
 
-class ProviderNews:
+class WebhookEvents:
     def __init__(self, database: Database) -> None:
-        self.rows: Table[News] = Table(database)
+        self.rows: Table[WebhookEvent] = Table(database)
         self.waiting: Table[bool] = Table(database)
 
-    async def add(self, news: News) -> bool:
-        if news.id in self.rows:
+    async def add(self, webhook_event: WebhookEvent) -> bool:
+        if webhook_event.id in self.rows:
             return False
-        self.rows[news.id] = news
-        self.waiting[news.id] = True
+        self.rows[webhook_event.id] = webhook_event
+        self.waiting[webhook_event.id] = True
         return True
 
-    async def done(self, news_id: str) -> None:
-        self.waiting.pop(news_id, None)
+    async def mark_processed(self, webhook_event_id: str) -> None:
+        self.waiting.pop(webhook_event_id, None)
 
-    async def claim(self) -> News | None:
+    async def claim(self) -> WebhookEvent | None:
         return next((self.rows[key] for key in self.waiting), None)
 
 
 class Provider(Remote):
-    """Takes money from whoever a test says has paid."""
+    """A fake payment provider. Tests call `pay` to simulate a buyer's payment."""
 
     def __init__(self, database: Database) -> None:
         super().__init__(database)
-        self.pages: dict[str, str] = {}
+        self.sessions: dict[str, str] = {}
         self.payments: dict[str, Payment] = {}
         self.refunds: dict[str, int] = {}
 
     def min_charge(self, currency: str) -> int:
         return {"JPY": 50, "USD": 50}.get(currency, 0)
 
-    async def open(self, order: Order, cancel_url: str) -> Checkout:
+    async def create_session(self, order: Order, cancel_url: str) -> Checkout:
         await self._called()
-        assert order.total, "a page on which nothing is to be paid"
-        page = self.pages.setdefault(order.id, f"cs_{len(self.pages)}")
+        assert order.total, "a free order needs no Checkout Session"
+        session_id = self.sessions.setdefault(order.id, f"cs_{len(self.sessions)}")
         await self._wrote()
-        return replace(order.checkout, id=page, url=f"http://pay.test/{page}?{cancel_url}")
+        return replace(
+            order.checkout, id=session_id, url=f"http://pay.test/{session_id}?{cancel_url}"
+        )
 
-    async def end(self, order: Order, cancel_url: str) -> Payment:
+    async def expire_session(self, order: Order, cancel_url: str) -> Payment:
         assert cancel_url
         await self._called()
         paid = self.payments.setdefault(order.id, Payment(has_ended=True))
@@ -354,25 +404,46 @@ class Provider(Remote):
 
     async def refund(self, order: Order) -> Payment:
         await self._called()
-        if self.refunds.setdefault(order.refund_key, order.payable) != order.payable:
+        if self.refunds.setdefault(order.refund_key, order.refundable_now) != order.refundable_now:
             raise UnavailableError("the key was used with another amount")
         await self._wrote()
-        return replace(order.payment, refunded=order.payment.refunded + order.payable)
+        return replace(order.payment, refunded=order.payment.refunded + order.refundable_now)
 
-    def read(self, body: bytes, signature: str) -> News | None:
+    def parse_webhook(self, body: bytes, signature: str) -> WebhookEvent | None:
         raise NotImplementedError
 
     def pay(self, order: Order) -> Payment:
-        """Return what is known once somebody has paid an order."""
+        """Record a full payment for an order and return the payment state."""
         paid = Payment(id=f"pi_{order.id}", received=order.total)
         self.payments[order.id] = paid
         return paid
 
 
 class Printer:
-    async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
-        return f"{language}:{','.join(one.address for one in tickets)}".encode()
+    async def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
+        return f"{language}:{','.join(ticket.qr_url for ticket in tickets)}".encode()
+
+
+class CancelLinks:
+    def url(self, order: Order) -> str:
+        return f"http://ticketing.test/cancel?token={order.id}"
+
+    def order_id(self, token: str) -> str | None:
+        return token if token.startswith("order_") else None
+
+
+class ReturnUrls:
+    def sanitize(self, url: str) -> str:
+        return url
+
+
+class EventsClient:
+    def __init__(self) -> None:
+        self.events: dict[str, Event] = {}
+
+    async def get(self, event_id: str) -> Event | None:
+        return self.events.get(event_id)
 
 
 async def signed_in() -> None:
-    """Check a session that lives."""
+    """Simulate a login check that succeeds."""

@@ -1,4 +1,4 @@
-"""How the routes of ticketing are called: the owner sells tickets, and buys some."""
+"""Builds a valid request for each ticketing route. The owner is both organizer and buyer."""
 
 import hashlib
 import hmac
@@ -10,7 +10,6 @@ from typing import Any
 from scene import Asked, Call, Scene, request
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
-READING = Asked("", "", "", allowed=False)
 
 
 @request("ticketing POST /internal/events/{event_id}")
@@ -19,20 +18,20 @@ async def _new_event(_: Scene, __: Asked) -> Call:
     return Call(f"/internal/events/{uuid.uuid4()}", {"json": body})
 
 
-async def _ask(scene: Scene, method: str, path: str, body: dict[str, Any]) -> Any:
-    answer = await scene.client.ticketing(method, path, headers=scene.owner.auth, json=body)
-    assert answer.is_success, answer.text
-    return answer.json()
+async def _call_as_owner(scene: Scene, method: str, path: str, body: dict[str, Any]) -> Any:
+    response = await scene.client.ticketing(method, path, headers=scene.owner.auth, json=body)
+    assert response.is_success, response.text
+    return response.json()
 
 
 async def _type(scene: Scene, case: str = "", *, fresh: bool = False) -> tuple[str, str]:
-    """Return an event and what is sold for it; a fresh one may be changed."""
+    """Return the IDs of an event and its ticket type. Pass `fresh` if the test modifies them."""
     event_id = await scene.event(case, fresh=fresh)
     key = f"type of {event_id}"
     if key not in scene.kept:
         path = f"/events/{event_id}/ticket-types"
-        made = await _ask(scene, "POST", path, {**TERMS, "type": "STANDARD"})
-        scene.kept[key] = made["id"]
+        ticket_type = await _call_as_owner(scene, "POST", path, {**TERMS, "type": "STANDARD"})
+        scene.kept[key] = ticket_type["id"]
     return event_id, scene.kept[key]
 
 
@@ -45,8 +44,8 @@ def _purchase(scene: Scene, type_id: str) -> dict[str, Any]:
     }
 
 
-async def _bought(scene: Scene, asked: Asked) -> tuple[str, str]:
-    """Return an event and an order of it that the owner paid; a new one for who may change it."""
+async def _paid_order(scene: Scene, asked: Asked) -> tuple[str, str]:
+    """Return the IDs of an event and a paid order. Authorized callers get a new order each time."""
     key = "" if asked.allowed else "order"
     if key not in scene.kept:
         event_id, type_id = await _type(scene)
@@ -69,8 +68,8 @@ async def _cancel(_: Scene, __: Asked) -> Call:
 
 
 @request("ticketing POST /webhooks/stripe")
-async def _told(scene: Scene, _: Asked) -> Call:
-    keys = scene.client.servers.setup.site.secret("payments")
+async def _webhook(scene: Scene, _: Asked) -> Call:
+    keys = scene.client.servers.setup.paths.secret("payments")
     event = {"id": "evt_1", "object": "event", "type": "payout.paid", "data": {"object": {}}}
     body = json.dumps(event)
     now = int(time.time())
@@ -84,7 +83,7 @@ async def _told(scene: Scene, _: Asked) -> Call:
 @request("ticketing PUT /ticket-types/{type_id}")
 @request("ticketing DELETE /ticket-types/{type_id}")
 @request("ticketing DELETE /events/{event_id}/ticket-types")
-async def _of_a_type(scene: Scene, asked: Asked) -> Call:
+async def _ticket_type_request(scene: Scene, asked: Asked) -> Call:
     is_read = asked.case or not asked.allowed
     event_id, type_id = await _type(scene, asked.case, fresh=not is_read)
     return Call(asked.path.format(event_id=event_id, type_id=type_id), {"json": TERMS})
@@ -112,8 +111,8 @@ async def _refund_all(scene: Scene, _: Asked) -> Call:
 @request("ticketing POST /orders/{order_id}/refund")
 @request("ticketing POST /orders/{order_id}/refund/retry")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
-async def _of_an_order(scene: Scene, asked: Asked) -> Call:
-    _, order_id = await _bought(scene, asked)
+async def _order_request(scene: Scene, asked: Asked) -> Call:
+    _, order_id = await _paid_order(scene, asked)
     options: dict[str, Any] = {"json": {}} if asked.path.endswith("refund") else {}
     return Call(asked.path.format(order_id=order_id), options)
 
@@ -124,8 +123,8 @@ async def _of_an_order(scene: Scene, asked: Asked) -> Call:
 @request("ticketing PUT /tickets/{ticket_id}/verify")
 @request("ticketing POST /tickets/{ticket_id}/admission")
 @request("ticketing DELETE /tickets/{ticket_id}/admission")
-async def _of_a_ticket(scene: Scene, asked: Asked) -> Call:
-    _, order_id = await _bought(scene, asked)
+async def _ticket_request(scene: Scene, asked: Asked) -> Call:
+    _, order_id = await _paid_order(scene, asked)
     path = f"/orders/{order_id}"
     auth = scene.owner.auth
     order = (await scene.client.ticketing("GET", path, headers=auth)).json()
@@ -137,8 +136,8 @@ async def _of_a_ticket(scene: Scene, asked: Asked) -> Call:
 @request("ticketing GET /events/{event_id}/attendees")
 @request("ticketing GET /events/{event_id}/attendees/csv")
 @request("ticketing GET /users/{user_id}/events/{event_id}/pdf")
-async def _of_a_night(scene: Scene, asked: Asked) -> Call:
-    event_id, _ = await _bought(scene, asked)
+async def _event_request(scene: Scene, asked: Asked) -> Call:
+    event_id, _ = await _paid_order(scene, asked)
     return Call(asked.path.format(user_id=scene.owner.id, event_id=event_id))
 
 

@@ -40,7 +40,7 @@ async def test_cool_down_grows_with_each_abandoned_hold(context: Context) -> Non
     ticket_type = await context.sell()
     for minutes in (0, 0, 5, 30, 120):
         order = await context.buy(ticket_type.id)
-        await context.checkouts.settle(order.id, Payment(page="cs_1", has_ended=True))
+        await context.payments.settle(order.id, Payment(session_id="cs_1", has_ended=True))
         if minutes:
             with pytest.raises(TooManyRequestsError) as caught:
                 await context.buy(ticket_type.id)
@@ -62,9 +62,9 @@ async def test_failed_refund_is_owed_in_any_order_of_repeated_webhooks(
     order = await context.paid((await context.sell()).id)
     await context.refunds.refund(CLUB, order.id, None)
     for update in updates * 2:
-        await context.checkouts.settle(order.id, update)
+        await context.payments.settle(order.id, update)
 
     stored = context.orders.rows[order.id]
-    assert (stored.owed, stored.payable, stored.status) == (1500, 0, "CANCELLED")
+    assert (stored.owed, stored.refundable_now, stored.status) == (1500, 0, "CANCELLED")
     assert stored.refund_key != order.refund_key
     context.check()

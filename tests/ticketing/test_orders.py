@@ -1,4 +1,4 @@
-"""Orders as a state machine: news in any order, late and repeated, comes to the same end."""
+"""The order state machine under late, duplicate and reordered payment updates."""
 
 from collections import Counter
 from datetime import UTC, datetime, timedelta
@@ -28,14 +28,14 @@ NOW = datetime(2026, 5, 1, 20, tzinfo=UTC)
 def order_of(*prices: int, order_id: str = "order_1") -> Order:
     tickets = [
         Ticket(
-            id=f"{order_id}_{place}",
+            id=f"{order_id}_{index}",
             type_id="ett_1",
             type_name="STANDARD",
             attendee_name="Ada",
             price=price,
             status="PENDING_PAYMENT",
         )
-        for place, price in enumerate(prices)
+        for index, price in enumerate(prices)
     ]
     return Order(
         id=order_id,
@@ -45,15 +45,15 @@ def order_of(*prices: int, order_id: str = "order_1") -> Order:
         tickets=tuple(tickets),
         status="PENDING",
         created_at=NOW,
-        held_until=NOW + orders.HOLD,
+        held_until=NOW + orders.HOLD_DURATION,
         checkout=Checkout(success_url="http://x", cancel_url="http://y", ends_at=NOW),
     )
 
 
-def told(order: Order, *news: Payment, deliverable: bool = True) -> Order:
-    for one in news:
-        informed = replace(order, payment=order.payment.with_news(one))
-        order = orders.settled(informed, NOW, deliverable=deliverable)
+def with_updates(order: Order, *updates: Payment, deliverable: bool = True) -> Order:
+    for update in updates:
+        merged = replace(order, payment=order.payment.merged(update))
+        order = orders.settled(merged, NOW, deliverable=deliverable)
     return order
 
 
@@ -67,7 +67,7 @@ WON = Payment(id="pi", disputes=(Dispute(id="d", amount=3_000, state="won"),))
 
 
 @pytest.mark.parametrize(
-    ("news", "good"),
+    ("updates", "is_valid"),
     [
         ((PAID,), True),
         ((SLOW, PAID), True),
@@ -80,39 +80,39 @@ WON = Payment(id="pi", disputes=(Dispute(id="d", amount=3_000, state="won"),))
     ],
 )
 @given(shuffled=st.data())
-def test_news_comes_to_the_same_end_in_any_order(
-    news: tuple[Payment, ...], good: object, shuffled: st.DataObject
+def test_payment_updates_in_any_order_give_same_ticket_status(
+    updates: tuple[Payment, ...], is_valid: object, shuffled: st.DataObject
 ) -> None:
-    mixed = shuffled.draw(st.permutations([*news, *news]))
-    order = told(order_of(1_000, 2_000), *mixed)
-    assert order.has_tickets("ACTIVE") is good
+    mixed = shuffled.draw(st.permutations([*updates, *updates]))
+    order = with_updates(order_of(1_000, 2_000), *mixed)
+    assert order.has_tickets("ACTIVE") is is_valid
     assert order.has_tickets("PENDING_PAYMENT") is False
     assert orders.next_step(order) is None
 
 
 @given(st.permutations([0, 1, 2]))
-def test_single_refunds_sum_to_what_was_paid(order_of_refunds: list[int]) -> None:
-    paid = told(order_of(3_333, 3_333, 3_334), Payment(id="pi", received=10_000))
-    for place in order_of_refunds:
-        paid = orders.refunded(paid, [f"order_1_{place}"], "REFUNDED")
-        paid = told(paid, Payment(refunded=paid.payment.refunded + paid.owed))
-    assert (paid.payment.refunded, paid.payment.left, paid.status) == (10_000, 0, "CANCELLED")
+def test_refunding_each_ticket_separately_returns_full_payment(order_of_refunds: list[int]) -> None:
+    paid = with_updates(order_of(3_333, 3_333, 3_334), Payment(id="pi", received=10_000))
+    for index in order_of_refunds:
+        paid = orders.refunded(paid, [f"order_1_{index}"], "REFUNDED")
+        paid = with_updates(paid, Payment(refunded=paid.payment.refunded + paid.owed))
+    assert (paid.payment.refunded, paid.payment.balance, paid.status) == (10_000, 0, "CANCELLED")
     with pytest.raises(ConflictError):
         orders.refunded(paid, None, "REFUNDED")
 
 
-def test_a_free_ticket_outlives_the_refund_of_those_bought_with_it() -> None:
-    paid = told(order_of(3_000, 0), PAID)
-    back = orders.refunded(paid, ["order_1_0"], "REFUNDED")
-    back = told(back, Payment(refunded=back.owed))
-    assert [ticket.status for ticket in back.tickets] == ["REFUNDED", "ACTIVE"]
-    assert back.status == "COMPLETED"
-    # Refunded as a whole by the provider, or lost, nothing of an order is good.
-    assert not told(paid, REFUNDED).has_tickets("ACTIVE")
+def test_free_ticket_stays_active_when_paid_ticket_in_same_order_is_refunded() -> None:
+    paid = with_updates(order_of(3_000, 0), PAID)
+    refunded = orders.refunded(paid, ["order_1_0"], "REFUNDED")
+    refunded = with_updates(refunded, Payment(refunded=refunded.owed))
+    assert [ticket.status for ticket in refunded.tickets] == ["REFUNDED", "ACTIVE"]
+    assert refunded.status == "COMPLETED"
+    # A full refund in the provider's dashboard also revokes the free ticket.
+    assert not with_updates(paid, REFUNDED).has_tickets("ACTIVE")
 
 
 @pytest.mark.parametrize(
-    ("refunds", "good"),
+    ("refunds", "active_prices"),
     [
         ((999,), [1_000, 1_000, 2_000]),
         ((1_000,), [1_000, 2_000]),
@@ -123,22 +123,22 @@ def test_a_free_ticket_outlives_the_refund_of_those_bought_with_it() -> None:
     ],
 )
 @pytest.mark.parametrize("paid_first", [True, False])
-def test_a_refund_at_the_provider_takes_back_the_tickets_that_it_covers(
-    refunds: tuple[int, ...], good: list[int], *, paid_first: bool
+def test_dashboard_refund_revokes_tickets_covered_by_its_amount(
+    refunds: tuple[int, ...], active_prices: list[int], *, paid_first: bool
 ) -> None:
-    news = [Payment(received=4_000), *(Payment(refunded=amount) for amount in refunds)]
-    order = told(order_of(1_000, 1_000, 2_000), *(news if paid_first else news[::-1]))
-    assert [ticket.price for ticket in order.tickets if ticket.status == "ACTIVE"] == good
+    updates = [Payment(received=4_000), *(Payment(refunded=amount) for amount in refunds)]
+    order = with_updates(order_of(1_000, 1_000, 2_000), *(updates if paid_first else updates[::-1]))
+    assert [ticket.price for ticket in order.tickets if ticket.status == "ACTIVE"] == active_prices
     assert (order.owed, order.payment.lost) == (0, 0)
 
 
-def test_less_than_an_order_costs_buys_nothing_and_goes_back() -> None:
-    order = told(order_of(1_000, 2_000), Payment(id="pi", received=1))
+def test_underpaid_order_is_cancelled_and_refunded() -> None:
+    order = with_updates(order_of(1_000, 2_000), Payment(id="pi", received=1))
     assert (order.status, order.has_tickets(*SOLD), order.owed) == ("CANCELLED", False, 1)
 
 
 class Sale(RuleBasedStateMachine):
-    """A type of ten tickets, bought, paid, refunded and disputed at random."""
+    """Randomly buys, pays, refunds and disputes the ten tickets of one ticket type."""
 
     ids = Bundle("orders")
 
@@ -154,7 +154,7 @@ class Sale(RuleBasedStateMachine):
         for change in orders.stock_changes(before, changed):
             if not self.take(change):
                 return False
-        self.ledger.update(orders.bookings(before, changed))
+        self.ledger.update(orders.ledger_changes(before, changed))
         self.orders[changed.id] = changed
         return True
 
@@ -166,45 +166,45 @@ class Sale(RuleBasedStateMachine):
         self.sold += change.sold
         return True
 
-    def tell(self, order_id: str, news: Payment, *, deliverable: bool = True) -> None:
+    def apply_update(self, order_id: str, update: Payment, *, deliverable: bool = True) -> None:
         order = self.orders[order_id]
-        informed = replace(order, payment=order.payment.with_news(news))
-        changed = orders.settled(informed, NOW, deliverable=deliverable)
-        assert self.store(order, changed) or self.store(order, orders.returned(informed))
+        merged = replace(order, payment=order.payment.merged(update))
+        changed = orders.settled(merged, NOW, deliverable=deliverable)
+        assert self.store(order, changed) or self.store(order, orders.with_full_refund_due(merged))
 
     @rule(target=ids, count=st.integers(1, 4))
     def buy(self, count: int) -> str:
         order = order_of(*[1_000] * count, order_id=f"order_{len(self.orders)}")
         if not self.store(None, order):
-            self.orders[order.id] = orders.after(order, orders.Step.RELEASE)
+            self.orders[order.id] = orders.apply_step(order, orders.Step.RELEASE)
         return order.id
 
     @rule(order_id=ids, deliverable=st.booleans())
     def pay(self, order_id: str, *, deliverable: bool) -> None:
         paid = Payment(id="pi", received=self.orders[order_id].total)
-        self.tell(order_id, paid, deliverable=deliverable)
+        self.apply_update(order_id, paid, deliverable=deliverable)
 
     @rule(order_id=ids, share=st.integers(0, 10))
     def refund_at_the_provider(self, order_id: str, share: int) -> None:
         payment = self.orders[order_id].payment
-        self.tell(order_id, Payment(refunded=payment.received * share // 10))
+        self.apply_update(order_id, Payment(refunded=payment.received * share // 10))
 
     @rule(order_id=ids, state=st.sampled_from(["open", "won", "lost"]))
     def dispute(self, order_id: str, state: str) -> None:
         payment = self.orders[order_id].payment
         if payment.received:
             dispute = Dispute(id="d", amount=payment.received, state=state)  # type: ignore[arg-type]
-            self.tell(order_id, Payment(disputes=(dispute,)))
+            self.apply_update(order_id, Payment(disputes=(dispute,)))
 
     @rule(order_id=ids)
-    def end(self, order_id: str) -> None:
-        self.tell(order_id, ENDED)
+    def expire_session(self, order_id: str) -> None:
+        self.apply_update(order_id, ENDED)
 
     @rule(order_id=ids, place=st.integers(0, 3))
-    def take_back(self, order_id: str, place: int) -> None:
+    def revoke_ticket(self, order_id: str, index: int) -> None:
         order = self.orders[order_id]
         try:
-            changed = orders.refunded(order, [f"{order_id}_{place}"], "REFUNDED")
+            changed = orders.refunded(order, [f"{order_id}_{index}"], "REFUNDED")
         except (ConflictError, InvalidError):
             return
         assert self.store(order, changed)
@@ -212,15 +212,15 @@ class Sale(RuleBasedStateMachine):
     @rule(order_id=consumes(ids))
     def use(self, order_id: str) -> None:
         order = self.orders[order_id]
-        assert self.store(order, order.moved({"ACTIVE"}, "USED"))
+        assert self.store(order, order.with_ticket_status({"ACTIVE"}, "USED"))
 
     @rule(order_id=ids)
-    def pay_back(self, order_id: str) -> None:
+    def send_refund(self, order_id: str) -> None:
         order = self.orders[order_id]
-        self.tell(order_id, Payment(refunded=order.payment.refunded + order.owed))
+        self.apply_update(order_id, Payment(refunded=order.payment.refunded + order.owed))
 
     @invariant()
-    def places_add_up(self) -> None:
+    def stock_is_consistent(self) -> None:
         tickets = [ticket.status for order in self.orders.values() for ticket in order.tickets]
         assert self.free + self.held + self.sold == 10
         assert min(self.free, self.held, self.sold) >= 0
@@ -228,7 +228,7 @@ class Sale(RuleBasedStateMachine):
         assert self.sold == sum(status in SOLD for status in tickets)
 
     @invariant()
-    def money_adds_up(self) -> None:
+    def ledger_is_consistent(self) -> None:
         assert sum(self.ledger.values()) == 0
         assert self.ledger["buyers"] == -sum(order.owed for order in self.orders.values())
         for order in self.orders.values():
@@ -250,7 +250,9 @@ TestSale.settings = settings(max_examples=200, stateful_step_count=50, deadline=
         (1.25, "KWD", 1_250),
     ],
 )
-def test_amounts_are_whole_minor_units_both_ways(amount: float, currency: str, minor: int) -> None:
+def test_amount_round_trips_between_major_and_minor_units(
+    amount: float, currency: str, minor: int
+) -> None:
     assert money.minor("price", amount, currency) == minor
     assert money.major(minor, currency) == amount
 
@@ -266,19 +268,19 @@ def test_amounts_are_whole_minor_units_both_ways(amount: float, currency: str, m
         (float("nan"), "EUR"),
     ],
 )
-def test_amounts_with_more_digits_than_their_currency_are_refused(
+def test_amount_out_of_range_or_with_too_many_decimals_is_rejected(
     amount: float, currency: str
 ) -> None:
     with pytest.raises(InvalidError, match="price:"):
         money.minor("price", amount, currency)
 
 
-def test_phases_end_one_after_the_other() -> None:
+def test_price_phases_apply_in_chronological_order() -> None:
     first = NOW + timedelta(days=1)
     second = NOW + timedelta(days=2)
     early = ticket_types.Phase(until=first, price=500)
     late = ticket_types.Phase(until=second, price=900)
-    sold = ticket_types.TicketType(
+    ticket_type = ticket_types.TicketType(
         id="ett_1",
         event_id="event",
         name="STANDARD",
@@ -290,6 +292,6 @@ def test_phases_end_one_after_the_other() -> None:
         phases=ticket_types.phases([early, late]),
     )
     moments = (NOW, first, second)
-    assert [sold.price_at(moment) for moment in moments] == [500, 900, 1_500]
+    assert [ticket_type.price_at(moment) for moment in moments] == [500, 900, 1_500]
     with pytest.raises(InvalidError):
         ticket_types.phases([late, early])

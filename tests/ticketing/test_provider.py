@@ -1,7 +1,7 @@
-"""The payment provider's client in front of Stripe's own mock, which knows every parameter.
+"""Tests the Stripe client against stripe-mock and the payment simulator.
 
-The mock is built where Go is at hand. It keeps no state: what becomes of a payment is tried on the
-simulation, whose answers are read by the same client.
+stripe-mock validates request parameters and needs Go to build. It is stateless, so payment flows
+are tested against the simulator.
 """
 
 import asyncio
@@ -26,17 +26,17 @@ from prometheus_client import REGISTRY
 from stripe import APIConnectionError
 
 from local import fetch
-from local.payments import server, sessions
-from local.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
-from local.payments.store import Store
 from servers import free_port
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.domain.money import DIGITS
 from services.ticketing.domain.orders import Order, Payment
-from services.ticketing.gateways import provider as chosen
 from services.ticketing.gateways import stripe
+from services.ticketing.gateways.provider import build_provider
 from services.ticketing.gateways.stripe import StripePayments, _dispute, proxy_to_stripe
+from simulators.payments import server, sessions
+from simulators.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
+from simulators.payments.store import Store
 from ticketing.test_orders import order_of
 
 MOCK = "github.com/stripe/stripe-mock@v0.203.0"
@@ -44,8 +44,8 @@ BUILD_SECONDS = 300
 CANCEL = "http://ticketing.test/checkout-sessions/{CHECKOUT_SESSION_ID}/cancel"
 
 
-def built() -> Path:
-    """Return the mock, built once and kept with the other programs."""
+def build_stripe_mock() -> Path:
+    """Return the path of the stripe-mock binary, building and caching it on first use."""
     folder = fetch.cache() / MOCK.rpartition("/")[2].replace("@", "-")
     program = folder / "stripe-mock"
     if not program.exists():
@@ -66,11 +66,11 @@ def built() -> Path:
 
 @asynccontextmanager
 async def mock_at(port: int) -> AsyncIterator[None]:
-    program = await asyncio.to_thread(built)
-    words: tuple[str, ...] = ("-strict-version-check=false", "-http-addr", f"127.0.0.1:{port}")
-    words += ("-https-addr", "127.0.0.1:0")  # else every mock takes the same port for that
+    program = await asyncio.to_thread(build_stripe_mock)
+    arguments: tuple[str, ...] = ("-strict-version-check=false", "-http-addr", f"127.0.0.1:{port}")
+    arguments += ("-https-addr", "127.0.0.1:0")  # Otherwise all instances share one HTTPS port.
     process = await asyncio.create_subprocess_exec(
-        program, *words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        program, *arguments, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
     assert process.stdout is not None
     async with asyncio.timeout(30):
@@ -94,8 +94,8 @@ async def provider_at(port: int) -> AsyncIterator[StripePayments]:
 
 @pytest.fixture(scope="module")
 async def provider() -> AsyncIterator[StripePayments]:
-    async with mock_at(port := free_port()), provider_at(port) as made:
-        yield made
+    async with mock_at(port := free_port()), provider_at(port) as client:
+        yield client
 
 
 def paid_order() -> Order:
@@ -104,92 +104,99 @@ def paid_order() -> Order:
     checkout = replace(
         order.checkout, title="Notte", language="it", ends_at=now + timedelta(hours=1)
     )
-    payment = Payment(id="pi_1", page="cs_1", received=3_000)
+    payment = Payment(id="pi_1", session_id="cs_1", received=3_000)
     return replace(order, checkout=checkout, payment=payment, refund_due=1_000)
 
 
 @pytest.mark.system
-async def test_stripe_takes_every_parameter_that_is_sent(provider: StripePayments) -> None:
+async def test_stripe_mock_accepts_all_request_parameters(provider: StripePayments) -> None:
     order = paid_order()
-    page = await provider.open(order, CANCEL)
-    assert page.id
-    ended = await provider.end(order, CANCEL)
-    assert ended.page
+    session = await provider.create_session(order, CANCEL)
+    assert session.id
+    ended = await provider.expire_session(order, CANCEL)
+    assert ended.session_id
     refunded = await provider.refund(order)
     assert refunded.refunded == 1_000
     assert (await provider._with_outcome(Payment(id="pi_1", is_processing=True))).has_ended
 
 
 @pytest.mark.system
-async def test_a_parameter_that_stripe_does_not_know_is_refused(
+async def test_stripe_mock_rejects_unknown_parameter(
     provider: StripePayments, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The control of the test before: the mock does look at parameters."""
-    known = stripe._session
-    monkeypatch.setattr(stripe, "_session", lambda *given: known(*given) | {"expires_in": 5})
+    """Negative control: proves that stripe-mock validates request parameters."""
+    original = stripe._session_params
+    monkeypatch.setattr(
+        stripe, "_session_params", lambda *arguments: original(*arguments) | {"expires_in": 5}
+    )
     with pytest.raises(ConflictError):
-        await provider.open(paid_order(), CANCEL)
+        await provider.create_session(paid_order(), CANCEL)
     monkeypatch.setattr(stripe, "KEY_LIFETIME", timedelta.min)
-    # With the page refused, the list is asked for; it would raise for a wrong parameter.
-    assert await provider._find_page(paid_order(), CANCEL) is None
+    # The lookup now falls back to listing sessions, which would raise on an invalid parameter.
+    assert await provider._find_session_id(paid_order(), CANCEL) is None
 
 
 @pytest.mark.system
-async def test_the_provider_is_down_from_a_call_that_fails_until_it_answers() -> None:
+async def test_provider_health_check_fails_after_failed_call_until_stripe_recovers() -> None:
     async with provider_at(port := free_port()) as provider:
         await provider.ping()
         with pytest.raises(UnavailableError):
-            await provider.open(paid_order(), CANCEL)
+            await provider.create_session(paid_order(), CANCEL)
         with pytest.raises(APIConnectionError):
             await provider.ping()
         async with mock_at(port):
             await provider.ping()
-        await provider.ping()  # it is gone again, and not asked
+        await provider.ping()  # Stripe is down again, but ping does not probe it.
 
 
 @pytest.mark.parametrize("then", ["hangs up", "hangs"])
-async def test_an_answer_that_breaks_off_is_asked_for_again_and_then_an_outage(
+async def test_truncated_stripe_response_is_retried_once_then_raises_unavailable(
     then: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(stripe, "TIMEOUT_SECONDS", 1.0)
-    asked = []
+    requests = []
 
-    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    async def respond(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer):
-            asked.append(await reader.read(65_536))
+            requests.append(await reader.read(65_536))
             writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")
             if then == "hangs":
                 await reader.read()
 
     port = free_port()
-    async with await asyncio.start_server(answer, "127.0.0.1", port), provider_at(port) as provider:
+    async with (
+        await asyncio.start_server(respond, "127.0.0.1", port),
+        provider_at(port) as provider,
+    ):
         with pytest.raises(UnavailableError):
-            await provider.open(paid_order(), CANCEL)
-    assert len(asked) == 2
+            await provider.create_session(paid_order(), CANCEL)
+    assert len(requests) == 2
 
 
 @asynccontextmanager
-async def answering(status: int, error: str, header: str = "") -> AsyncIterator[StripePayments]:
-    """Yield the client of a provider that has one error for every write."""
+async def failing_provider(
+    status: int, error: str, header: str = ""
+) -> AsyncIterator[StripePayments]:
+    """Yield a client for a fake Stripe server that fails every write with the same error."""
 
-    async def answer(request: web.BaseRequest) -> web.Response:
+    async def respond(request: web.BaseRequest) -> web.Response:
         if request.method == "GET":
             return web.json_response({"object": "list", "data": [], "has_more": False})
         headers = {header: "true"} if header else {}
         return web.json_response({"error": {"type": error}}, status=status, headers=headers)
 
     port = free_port()
-    async with RawTestServer(answer, port=port), provider_at(port) as provider:
+    async with RawTestServer(respond, port=port), provider_at(port) as provider:
         yield provider
 
 
-async def test_a_hold_ends_whose_page_stripe_will_never_make() -> None:
+async def test_expiring_session_ends_payment_when_stripe_replays_server_error() -> None:
     order = order_of(1_000)
-    async with answering(500, "api_error") as provider:
+    async with failing_provider(500, "api_error") as provider:
         with pytest.raises(UnavailableError):
-            await provider.end(order, CANCEL)
-    async with answering(500, "api_error", "idempotent-replayed") as provider:
-        assert await provider.end(order, CANCEL) == Payment(has_ended=True)
+            await provider.expire_session(order, CANCEL)
+    async with failing_provider(500, "api_error", "idempotent-replayed") as provider:
+        assert await provider.expire_session(order, CANCEL) == Payment(has_ended=True)
 
 
 Simulation = tuple[StripePayments, sessions.Sessions]
@@ -197,7 +204,7 @@ Simulation = tuple[StripePayments, sessions.Sessions]
 
 @pytest.fixture
 async def simulation(tmp_path: Path) -> AsyncIterator[Simulation]:
-    """The simulated provider, which delivers no webhook here, and its client."""
+    """Yield a Stripe client and the payment simulator, with webhook delivery disabled."""
     store = Store(tmp_path / "payments.db")
     port = free_port()
     simulated = sessions.Sessions(store, "http://pay.test")
@@ -213,38 +220,44 @@ async def simulation(tmp_path: Path) -> AsyncIterator[Simulation]:
         store.close()
 
 
-async def test_a_refund_whose_answer_was_lost_is_found_and_not_made_again(
+async def test_refund_with_lost_response_is_not_sent_twice(
     simulation: Simulation,
 ) -> None:
     provider, simulated = simulation
-    payment_id = simulated.pay((await provider.open(paid_order(), CANCEL)).id)["payment_intent"]
+    payment_id = simulated.pay((await provider.create_session(paid_order(), CANCEL)).id)[
+        "payment_intent"
+    ]
     order = replace(paid_order(), payment=Payment(id=payment_id, received=3_000))
     await provider.refund(order)
     assert (await provider.refund(replace(order, refund_due=2_000))).refunded == 1_000
     assert simulated.charge(payment_id)["amount_refunded"] == 1_000
 
 
-async def test_a_payment_is_found_when_the_key_of_its_page_is_forgotten(
+async def test_paid_session_is_found_after_idempotency_key_expires(
     simulation: Simulation, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     provider, simulated = simulation
     order = replace(paid_order(), payment=Payment(), created_at=datetime.now(UTC))
-    simulated.pay((await provider.open(order, CANCEL)).id)
+    simulated.pay((await provider.create_session(order, CANCEL)).id)
     monkeypatch.setattr(Store, "answer", lambda *_: None)
-    over = replace(order, checkout=replace(order.checkout, ends_at=order.created_at))
-    assert await provider._find_page(over, CANCEL) is None  # no list while a key would be known
+    expired = replace(order, checkout=replace(order.checkout, ends_at=order.created_at))
+    assert (
+        await provider._find_session_id(expired, CANCEL) is None
+    )  # Recent orders skip the search.
     monkeypatch.setattr(stripe, "KEY_LIFETIME", timedelta(0))
-    assert (await provider.end(over, CANCEL)).received == 3_000
-    assert await provider.end(replace(over, id="another"), CANCEL) == Payment(has_ended=True)
+    assert (await provider.expire_session(expired, CANCEL)).received == 3_000
+    assert await provider.expire_session(replace(expired, id="another"), CANCEL) == Payment(
+        has_ended=True
+    )
 
 
-async def test_a_slow_payment_that_failed_ends_without_its_webhook(simulation: Simulation) -> None:
+async def test_failed_delayed_payment_is_detected_without_webhook(simulation: Simulation) -> None:
     provider, simulated = simulation
     order = replace(paid_order(), payment=Payment())
-    page = simulated.pay_slowly((await provider.open(order, CANCEL)).id)
-    assert not (await provider.end(order, CANCEL)).has_ended
-    simulated.finish(page["id"], comes=False)
-    assert (await provider.end(order, CANCEL)).has_ended
+    session = simulated.pay_slowly((await provider.create_session(order, CANCEL)).id)
+    assert not (await provider.expire_session(order, CANCEL)).has_ended
+    simulated.finish(session["id"], succeeded=False)
+    assert (await provider.expire_session(order, CANCEL)).has_ended
 
 
 def failed_refunds() -> float:
@@ -252,32 +265,34 @@ def failed_refunds() -> float:
 
 
 @pytest.mark.parametrize("error", ["invalid_request_error", "idempotency_error"])
-async def test_a_refused_refund_counts_as_failed(error: str) -> None:
+async def test_rejected_refund_increments_failed_refunds_metric(error: str) -> None:
     before = failed_refunds()
-    async with answering(400, error) as provider:
+    async with failing_provider(400, error) as provider:
         with pytest.raises(UnavailableError):
             await provider.refund(paid_order())
     assert failed_refunds() - before == 1
 
 
-def test_a_refund_that_the_bank_sends_back_counts_as_failed() -> None:
+def test_refund_failed_webhook_increments_failed_refunds_metric() -> None:
     before = failed_refunds()
     for metadata in ({"orderId": "order_1"}, {}):
         refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "metadata": metadata}
-        assert stripe._news({"id": "evt_1", "type": "refund.failed", "data": {"object": refund}})
+        assert stripe._webhook_event(
+            {"id": "evt_1", "type": "refund.failed", "data": {"object": refund}}
+        )
     assert failed_refunds() - before == 1
 
 
-def test_the_least_that_stripe_charges_is_known_of_usual_currencies() -> None:
+def test_minimum_charge_is_defined_for_common_currencies() -> None:
     provider = StripePayments("sk_test_123", "whsec_x")
-    known = [provider.min_charge(currency) for currency in ("EUR", "GBP", "JPY", "HUF", "VND")]
-    assert known == [50, 30, 50, 17_500, 0]
+    minimums = [provider.min_charge(currency) for currency in ("EUR", "GBP", "JPY", "HUF", "VND")]
+    assert minimums == [50, 30, 50, 17_500, 0]
     assert set(stripe.MIN_CHARGES) <= set(DIGITS)
     assert min(stripe.MIN_CHARGES.values()) == sessions.MIN_AMOUNT
 
 
-def test_the_simulation_takes_what_is_sent_and_nothing_else() -> None:
-    session = stripe._session(paid_order(), CANCEL)
+def test_simulator_supports_all_parameters_sent_by_stripe_client() -> None:
+    session = stripe._session_params(paid_order(), CANCEL)
     assert set(session) <= SESSION_PARAMETERS
     assert {"payment_intent", "amount", "metadata"} == REFUND_PARAMETERS
 
@@ -291,7 +306,7 @@ def test_the_simulation_takes_what_is_sent_and_nothing_else() -> None:
         ({"https_proxy": "http://one", "no_proxy": "example.com,.stripe.com"}, None),
     ],
 )
-def test_stripe_is_called_by_the_proxy_that_the_environment_names(
+def test_stripe_proxy_follows_environment_variables(
     environment: dict[str, str], expected: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("os.environ", environment)
@@ -301,24 +316,24 @@ def test_stripe_is_called_by_the_proxy_that_the_environment_names(
 @pytest.mark.parametrize(
     "body", [b"[]", b"{}", b"null", b'{"type": "charge.refunded", "data": {"object": null}}']
 )
-async def test_what_is_signed_but_no_event_is_refused_in_words(body: bytes) -> None:
+async def test_signed_webhook_with_malformed_body_is_rejected(body: bytes) -> None:
     now = int(time.time())
     signed = hmac.new(b"whsec", b"%d.%s" % (now, body), "sha256").hexdigest()
     with pytest.raises(InvalidError, match="body: expected an event"):
-        StripePayments("sk_test_1", "whsec").read(body, f"t={now},v1={signed}")
+        StripePayments("sk_test_1", "whsec").parse_webhook(body, f"t={now},v1={signed}")
 
 
 @pytest.mark.parametrize(("case", "state"), [("block", "won"), ("resolution", "lost")])
-def test_a_dispute_that_was_prevented_does_not_stay_open(case: str, state: str) -> None:
+def test_prevented_dispute_is_mapped_to_won_or_lost(case: str, state: str) -> None:
     details = {"card": {"case_type": case}}
-    told = {"id": "du_1", "amount": 1, "status": "prevented", "payment_method_details": details}
-    assert _dispute(told).state == state
+    dispute = {"id": "du_1", "amount": 1, "status": "prevented", "payment_method_details": details}
+    assert _dispute(dispute).state == state
 
 
 @pytest.mark.parametrize("key", ["sk_live_1", "rk_live_1"])
-def test_neither_side_of_the_simulation_takes_a_live_key(key: str) -> None:
-    with pytest.raises(ValueError, match="no live one"):
+def test_simulator_and_its_client_reject_live_stripe_key(key: str) -> None:
+    with pytest.raises(ValueError, match="expected a test key"):
         server.Provider(Mock(), Mock(), key)
     settings = Mock(payments_provider="simulated", payments_url="http://x", payments_secret_key=key)
-    with pytest.raises(SettingsError, match="takes no live key"):
-        chosen.provider(settings)
+    with pytest.raises(SettingsError, match="requires a URL and a test key"):
+        build_provider(settings)

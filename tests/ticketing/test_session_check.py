@@ -1,22 +1,22 @@
-"""Checkout asks late whether a buyer is still signed in: for tickets, not for a refusal."""
+"""Checkout verifies the login session only when it is about to reserve or return an order."""
 
 from collections.abc import AsyncIterator
 
 import httpx
 import pytest
 
-from kit.test_session_check import CALLER, Realm, Time, Verdict
+from kit.test_session_check import CALLER, FakeClock, Realm, StubVerifier
 from services.kit.http.app import Api, build_app
 from services.kit.http.error_responses import status_object
 from services.kit.identity.session_check import SessionCheck
 from services.kit.runtime.health import Health
-from services.ticketing.http.addresses import ReturnAddress
 from services.ticketing.http.tickets import CheckoutController
+from services.ticketing.http.urls import SameSiteReturnUrls
 from ticketing.test_use_cases import URLS, Context
 
 
 class Shop(Context):
-    """The route of checkout on fakes, and a caller whose token is older than a minute."""
+    """Serves the checkout route on fakes, for a caller whose token is older than a minute."""
 
     def __init__(self, realm: Realm, keycloak: httpx.AsyncClient) -> None:
         super().__init__()
@@ -24,10 +24,14 @@ class Shop(Context):
         self._app = build_app(
             "ticketing",
             Api(summary="", routes=[CheckoutController], error_format=status_object, parameters={}),
-            verifier=Verdict(),
-            sessions=SessionCheck("http://k/realms/r", keycloak, Time()),
+            verifier=StubVerifier(),
+            sessions=SessionCheck("http://k/realms/r", keycloak, FakeClock()),
             health=Health("ticketing", {}),
-            dependencies={"checkouts": self.checkouts, "back": ReturnAddress("http://localhost")},
+            dependencies={
+                "checkouts": self.checkouts,
+                "payments": self.payments,
+                "return_urls": SameSiteReturnUrls("http://localhost"),
+            },
         )
 
     async def status(self, type_id: str, key: str | None) -> int:
@@ -50,34 +54,38 @@ pytestmark = pytest.mark.parametrize("key", [None, "k"])
 async def shop() -> AsyncIterator[Shop]:
     realm = Realm()
     async with httpx.AsyncClient(transport=realm) as keycloak:
-        made = Shop(realm, keycloak)
-        await made.publish()
-        yield made
+        shop = Shop(realm, keycloak)
+        await shop.publish()
+        yield shop
 
 
-async def test_who_finds_all_sold_costs_keycloak_nothing(shop: Shop, key: str | None) -> None:
-    sold = await shop.sell(quantity=1)
-    await shop.buy(sold.id)
-    assert (await shop.status(sold.id, key), shop.realm.asked) == (409, 0)
+async def test_sold_out_checkout_does_not_call_keycloak(shop: Shop, key: str | None) -> None:
+    ticket_type = await shop.sell(quantity=1)
+    await shop.buy(ticket_type.id)
+    assert (await shop.status(ticket_type.id, key), shop.realm.requests) == (409, 0)
 
 
-async def test_who_gets_tickets_is_asked_about(shop: Shop, key: str | None) -> None:
-    assert (await shop.status((await shop.sell()).id, key), shop.realm.asked) == (201, 1)
+async def test_successful_checkout_verifies_session_with_keycloak(
+    shop: Shop, key: str | None
+) -> None:
+    assert (await shop.status((await shop.sell()).id, key), shop.realm.requests) == (201, 1)
 
 
 @pytest.mark.parametrize("price", [0.0, 15.0])
-async def test_who_was_signed_out_holds_nothing(shop: Shop, key: str | None, price: float) -> None:
+async def test_signed_out_buyer_gets_401_and_holds_no_tickets(
+    shop: Shop, key: str | None, price: float
+) -> None:
     shop.realm.ended.add("token")
-    sold = await shop.sell(price=price)
-    assert await shop.status(sold.id, key) == 401
-    assert await shop.checkouts.types.get(sold.id) == sold
+    ticket_type = await shop.sell(price=price)
+    assert await shop.status(ticket_type.id, key) == 401
+    assert await shop.types.get(ticket_type.id) == ticket_type
 
 
 @pytest.mark.parametrize("quantity", [1, 2])
-async def test_who_was_signed_out_is_not_led_to_an_earlier_page(
+async def test_signed_out_buyer_cannot_retrieve_existing_checkout(
     shop: Shop, key: str | None, quantity: int
 ) -> None:
-    sold = await shop.sell(quantity=quantity)
-    await shop.buy(sold.id, buyer=CALLER, key=key)
+    ticket_type = await shop.sell(quantity=quantity)
+    await shop.buy(ticket_type.id, buyer=CALLER, key=key)
     shop.realm.ended.add("token")
-    assert await shop.status(sold.id, key) == 401
+    assert await shop.status(ticket_type.id, key) == 401

@@ -1,4 +1,4 @@
-"""The sale on a real database: a rush on several replicas, and the race for one ticket."""
+"""Ticket sales on a real MongoDB, with several service replicas competing for the same data."""
 
 import asyncio
 import contextvars
@@ -27,25 +27,27 @@ from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
-from services.ticketing.application.checkout import CheckoutUseCases, Item, Purchase
+from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.ticketing.application.payments import DUE_WORKERS
-from services.ticketing.application.ports import News, PriceRange
-from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.sales_monitor import RECENT, SalesMonitor
 from services.ticketing.application.statement import Statement, StatementUseCases
-from services.ticketing.application.ticket_types import PhaseTerms, Terms, TicketTypeUseCases
-from services.ticketing.application.watch import RECENT, SaleWatch
-from services.ticketing.domain.events import Event
-from services.ticketing.domain.orders import Order, Payment, StockChange
+from services.ticketing.application.ticket_types import PhaseTerms, Terms
+from services.ticketing.domain.events import Event, User
+from services.ticketing.domain.money import PriceRange
+from services.ticketing.domain.orders import Order, Payment, StockChange, WebhookEvent
+from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.ticket_types import TicketType
-from services.ticketing.gateways.rates import CentralBankRates
-from services.ticketing.storage.provider_news import MongoProviderNews
-from services.ticketing.storage.rush import RushCommit
-from services.ticketing.storage.stores import INDEXES, stores
+from services.ticketing.storage.events import MongoEvents
+from services.ticketing.storage.indexes import INDEXES
+from services.ticketing.storage.ledger import MongoLedger
+from services.ticketing.storage.load_shedding import LoadSheddingCommit
+from services.ticketing.storage.orders import MongoOrders
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.webhook_events import MongoWebhookEvents
 from ticketing.fakes import Provider, signed_in
 from ticketing.test_orders import order_of
-from ticketing.test_use_cases import Back, Links, NewEvents
+from ticketing.wiring import UseCases
 
 pytestmark = pytest.mark.shared_database
 
@@ -58,11 +60,11 @@ def as_caller(user_id: str) -> Identity:
     return Identity("s", user_id, frozenset(), "web", 0.0)
 
 
-class Unhurried(Provider):
-    """A provider without a database of its own."""
+class StandaloneProvider(Provider):
+    """A fake payment provider that does not need the fake database."""
 
     def __init__(self) -> None:
-        self.pages = {}
+        self.sessions = {}
         self.payments = {}
         self.refunds = {}
 
@@ -73,163 +75,184 @@ class Unhurried(Provider):
         await asyncio.sleep(0)
 
 
-class Replica:
-    """One process' use cases."""
+class Replica(UseCases):
+    """The use cases of one service replica, with its own MongoDB client."""
 
     def __init__(self, url: str) -> None:
         self.database = Mongo(url, service="test")
-        self.ports: dict[str, Any] = {**stores(self.database), "outbox": Outbox(self.database)}
-        self.checkouts = CheckoutUseCases(
-            **self.ports,
-            transaction=GroupCommit(self.database),
-            provider=Unhurried(),
-            links=Links(),
-            back=Back(),
-            news=MongoProviderNews(self.database),
+        self.event_store = MongoEvents(self.database)
+        self.users = MongoReplica(self.database, USERS_COLLECTION, User)
+        self.types = MongoTicketTypes(self.database)
+        self.orders = MongoOrders(self.database)
+        self.ledger = MongoLedger(self.database)
+        self.webhook_events = MongoWebhookEvents(self.database)
+        self.outbox = Outbox(self.database)
+        self.transaction = self.database.transaction
+        self.sales_transaction = GroupCommit(self.database)
+        self.clock = utc_now
+        self.wire(StandaloneProvider())
+        self.statements = StatementUseCases(
+            ticket_types=self.types,
+            orders=self.orders,
+            ledger=self.ledger,
+            snapshot=self.database.snapshot,
         )
-        self.ports["transaction"] = self.database.transaction
-        self.selling = TicketTypeUseCases(
-            **self.ports, rates=CentralBankRates(), new_events=NewEvents({}), provider=Unhurried()
+        self.monitor = SalesMonitor(
+            statements=self.statements,
+            ticket_types=self.types,
+            orders=self.orders,
+            ledger=self.ledger,
         )
 
     async def buy(self, type_id: str, buyer: str, count: int = 1, key: str | None = None) -> Order:
         items = [Item(type_id, "Ada")] * count
-        wanted = Purchase(user_id=buyer, items=items, **URLS)
-        return await self.checkouts.place(as_caller(buyer), wanted, key, check_session=signed_in)
+        purchase = Purchase(user_id=buyer, items=items, **URLS)
+        return await self.checkouts.place(as_caller(buyer), purchase, key, check_login=signed_in)
 
     async def statement(self) -> Statement:
-        return await StatementUseCases(**self.ports | {"transaction": self.database.snapshot}).of(
-            EVENT
-        )
+        return await self.statements.of_event(EVENT)
 
 
 @pytest.fixture
 async def replicas(mongo_url: str) -> AsyncIterator[list[Replica]]:
-    made = [Replica(mongo_url) for _ in range(REPLICAS)]
-    await made[0].database.ensure_indexes({**database_context.INDEXES, **INDEXES})
+    instances = [Replica(mongo_url) for _ in range(REPLICAS)]
+    await instances[0].database.ensure_indexes({**database_context.INDEXES, **INDEXES})
     event = Event(creator_id="club", status="PUBLISHED", title="Notte")
-    await made[0].ports["events"].put(EVENT, event, 1)
-    yield made
-    for one in made:
-        await one.database.close()
+    await instances[0].event_store.put(EVENT, event, 1)
+    yield instances
+    for replica in instances:
+        await replica.database.close()
 
 
 async def sell(replica: Replica, **terms: Any) -> TicketType:
-    wanted = Terms(**{"price": 15.0, "quantity": 50, **terms})
-    return await replica.selling.create(as_caller("club"), EVENT, "STANDARD", wanted)
+    all_terms = Terms(**{"price": 15.0, "quantity": 50, **terms})
+    return await replica.selling.create(as_caller("club"), EVENT, "STANDARD", all_terms)
 
 
-async def rush(replicas: list[Replica], type_id: str, buyers: int) -> Counter[str]:
-    """Have many buy at once and return how each fared."""
+async def buy_concurrently(replicas: list[Replica], type_id: str, buyers: int) -> Counter[str]:
+    """Run concurrent purchases across the replicas and count their outcomes."""
 
-    async def one(number: int) -> str:
+    async def buy(number: int) -> str:
         try:
             await replicas[number % REPLICAS].buy(type_id, f"buyer-{number}")
         except RefusedError as error:
             return error.code
         return "held"
 
-    return Counter(await asyncio.gather(*map(one, range(buyers))))
+    return Counter(await asyncio.gather(*map(buy, range(buyers))))
 
 
-async def test_take_rejects_more_tickets_than_are_free(replicas: list[Replica]) -> None:
+async def test_change_stock_rejects_more_tickets_than_are_free(replicas: list[Replica]) -> None:
     ticket_type = await sell(replicas[0])
     stock = MongoTicketTypes(replicas[0].database)
-    assert not await stock.take(StockChange(ticket_type.id, held=51, sold=0))
-    assert await stock.take(StockChange(ticket_type.id, held=50, sold=0))
-    assert not await stock.take(StockChange(ticket_type.id, held=0, sold=1))
+    assert not await stock.change_stock(StockChange(ticket_type.id, held=51, sold=0))
+    assert await stock.change_stock(StockChange(ticket_type.id, held=50, sold=0))
+    assert not await stock.change_stock(StockChange(ticket_type.id, held=0, sold=1))
 
 
-async def test_a_rush_on_three_replicas_sells_each_ticket_once(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
-    outcomes = await rush(replicas, sold.id, 300)
+async def test_concurrent_purchases_on_three_replicas_do_not_oversell(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0])
+    outcomes = await buy_concurrently(replicas, ticket_type.id, 300)
     assert outcomes == {"held": 50, "in-carts": 250}
     statement = await replicas[0].statement()
     assert statement.problems == []
     assert (statement.types[0].held, statement.types[0].free) == (50, 0)
 
 
-async def test_a_rush_without_the_guard_is_noticed(
+async def test_overselling_is_detected_when_stock_guard_is_disabled(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The control of the test before: what is only looked at before the hold is sold twice."""
+    """Negative control: without the conditional stock update, concurrent purchases oversell."""
 
     async def unguarded(self: MongoTicketTypes, change: StockChange) -> bool:
         return await guarded(self, change) or await guarded(self, replace(change, held=0, sold=0))
 
-    guarded = MongoTicketTypes.take
-    sold = await sell(replicas[0])
-    monkeypatch.setattr(MongoTicketTypes, "take", unguarded)
-    outcomes = await rush(replicas, sold.id, 300)
+    guarded = MongoTicketTypes.change_stock
+    ticket_type = await sell(replicas[0])
+    monkeypatch.setattr(MongoTicketTypes, "change_stock", unguarded)
+    outcomes = await buy_concurrently(replicas, ticket_type.id, 300)
     assert outcomes["held"] > 50
     assert (await replicas[0].statement()).problems
 
 
-async def test_a_type_does_not_get_smaller_than_what_the_same_commit_sells(
+async def test_reducing_quantity_preserves_hold_made_in_same_group_commit(
     replicas: list[Replica],
 ) -> None:
-    sold = await sell(replicas[0])
-    types = replicas[0].ports["types"]
+    ticket_type = await sell(replicas[0])
+    types = replicas[0].types
 
     async def take() -> None:
-        assert await types.take(StockChange(sold.id, held=5, sold=0))
+        assert await types.change_stock(StockChange(ticket_type.id, held=5, sold=0))
 
     async def shrink() -> None:
-        await types.save((await types.get(sold.id)).resized(3))
+        current = await types.get(ticket_type.id)
+        assert current is not None
+        await types.save(current.resized(3))
 
     commit = GroupCommit(replicas[0].database)
     await asyncio.gather(commit(take), commit(shrink))
-    found = await types.get(sold.id)
-    assert (found.total, found.held, found.available) == (5, 5, 0)
+    stored = await types.get(ticket_type.id)
+    assert stored is not None
+    assert (stored.total, stored.held, stored.available) == (5, 5, 0)
 
 
 @pytest.mark.parametrize("buyers", [1, 3])
-async def test_terms_that_change_after_the_buyer_looked_count_for_the_hold(
+async def test_checkout_with_stale_ticket_type_retries_at_new_price(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, buyers: int
 ) -> None:
-    sold = await sell(replicas[0], price=0, currency="EUR")
-    look = MongoTicketTypes.look
-    dearer = Terms(price=100, quantity=50, currency="JPY")
-    await replicas[1].selling.change(as_caller("club"), sold.id, dearer)
-    earlier = [{sold.id: sold}] * buyers
+    ticket_type = await sell(replicas[0], price=0, currency="EUR")
+    read_current = MongoTicketTypes.get_many_batched
+    new_terms = Terms(price=100, quantity=50, currency="JPY")
+    await replicas[1].selling.change(as_caller("club"), ticket_type.id, new_terms)
+    stale_reads = [{ticket_type.id: ticket_type}] * buyers
 
-    async def as_it_was(self: MongoTicketTypes, type_ids: set[str]) -> object:
-        return earlier.pop() if earlier else await look(self, type_ids)
+    async def read_stale(self: MongoTicketTypes, type_ids: set[str]) -> object:
+        return stale_reads.pop() if stale_reads else await read_current(self, type_ids)
 
-    monkeypatch.setattr(MongoTicketTypes, "look", as_it_was)
-    orders = await asyncio.gather(*(replicas[0].buy(sold.id, f"b{n}") for n in range(buyers)))
-    assert {(one.total, one.currency) for one in orders} == {(100, "JPY")}
+    monkeypatch.setattr(MongoTicketTypes, "get_many_batched", read_stale)
+    orders = await asyncio.gather(
+        *(replicas[0].buy(ticket_type.id, f"b{n}") for n in range(buyers))
+    )
+    assert {(order.total, order.currency) for order in orders} == {(100, "JPY")}
     assert (await replicas[0].statement()).types[0].held == buyers
 
 
-async def test_a_statement_is_in_the_currency_of_the_orders_and_notices_a_second_one(
+async def test_statement_reports_mixed_currencies_and_underpaid_orders(
     replicas: list[Replica],
 ) -> None:
-    one = replicas[0]
-    await one.selling.withdraw(as_caller("club"), (await sell(one, currency="EUR")).id)
-    sold = await sell(one, currency="JPY", price=100)
-    order = await one.buy(sold.id, "anna")
-    _ = await one.buy(sold.id, "ben")
-    statement = await one.statement()
+    replica = replicas[0]
+    await replica.selling.withdraw(as_caller("club"), (await sell(replica, currency="EUR")).id)
+    ticket_type = await sell(replica, currency="JPY", price=100)
+    order = await replica.buy(ticket_type.id, "anna")
+    _ = await replica.buy(ticket_type.id, "ben")
+    statement = await replica.statement()
     assert (statement.currency, statement.problems) == ("JPY", [])
-    await one.ports["orders"].save(replace(order, currency="EUR"))
-    assert (await one.statement()).problems == ["PROBLEM orders in EUR and JPY were added up"]
-    cheap = replace(order.moved({"PENDING_PAYMENT"}, "ACTIVE"), payment=Payment(received=1))
-    await one.ports["orders"].save(cheap)
-    assert (await one.statement()).miscounted == [
-        f"PROBLEM {order.id} has good tickets for 1 of 100",
-        "PROBLEM 0 is there by the ledger, 1 by orders",
+    await replica.orders.save(replace(order, currency="EUR"))
+    assert (await replica.statement()).problems == [
+        "PROBLEM orders use different currencies: EUR, JPY"
+    ]
+    cheap = replace(
+        order.with_ticket_status({"PENDING_PAYMENT"}, "ACTIVE"), payment=Payment(received=1)
+    )
+    await replica.orders.save(cheap)
+    assert (await replica.statement()).money_problems == [
+        f"PROBLEM {order.id} has valid tickets, but only 1 of 100 was paid",
+        "PROBLEM provider balance: 0 in the ledger, 1 in orders",
     ]
 
 
-async def test_one_key_sent_twenty_times_at_once_is_one_order(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], quantity=1)
-    wanted = [replicas[n % REPLICAS].buy(sold.id, "anna", key="k") for n in range(20)]
-    orders = await asyncio.gather(*wanted)
+async def test_concurrent_checkouts_with_same_idempotency_key_create_one_order(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0], quantity=1)
+    purchases = [replicas[n % REPLICAS].buy(ticket_type.id, "anna", key="k") for n in range(20)]
+    orders = await asyncio.gather(*purchases)
     assert len({order.id for order in orders}) == 1
 
 
-async def test_buyer_limit_in_a_group_counts_each_buyers_own_orders(
+async def test_buyer_limit_in_group_commit_counts_each_buyers_own_orders(
     replicas: list[Replica],
 ) -> None:
     ticket_type = await sell(replicas[0], price=0, buyer_limit=2)
@@ -241,11 +264,11 @@ async def test_buyer_limit_in_a_group_counts_each_buyers_own_orders(
     assert buyers == {"bob": 1, "cleo": 2}
 
 
-async def test_of_buyer_in_a_group_sees_an_order_saved_by_an_earlier_member(
+async def test_buyer_orders_query_sees_order_saved_earlier_in_same_group_commit(
     replicas: list[Replica],
 ) -> None:
     order = await replicas[0].buy((await sell(replicas[0])).id, "ada")
-    orders = replicas[0].ports["orders"]
+    orders = replicas[0].orders
 
     async def read_statuses() -> list[str]:
         return [stored.status for stored in await orders.of_buyer("ada", EVENT)]
@@ -260,47 +283,55 @@ async def test_of_buyer_in_a_group_sees_an_order_saved_by_an_earlier_member(
     assert (before, after) == (["PENDING"], ["COMPLETED"])
 
 
-async def test_a_buyers_limit_holds_for_purchases_at_once(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], buyer_limit=2)
-    wanted = [replicas[n % REPLICAS].buy(sold.id, "anna") for n in range(12)]
-    found = await asyncio.gather(*wanted, return_exceptions=True)
-    assert len({one.id for one in found if isinstance(one, Order)}) == 2
-    assert all(isinstance(one, Order | ConflictError | TooManyRequestsError) for one in found)
+async def test_buyer_limit_is_enforced_for_concurrent_purchases(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0], buyer_limit=2)
+    purchases = [replicas[n % REPLICAS].buy(ticket_type.id, "anna") for n in range(12)]
+    results = await asyncio.gather(*purchases, return_exceptions=True)
+    assert len({result.id for result in results if isinstance(result, Order)}) == 2
+    assert all(
+        isinstance(result, Order | ConflictError | TooManyRequestsError) for result in results
+    )
 
 
-async def test_nobody_holds_more_than_they_may_by_buying_at_once(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], quantity=1_000)
-    wanted = [replicas[n % REPLICAS].buy(sold.id, "anna", 50 - n) for n in range(9)]
-    await asyncio.gather(*wanted, return_exceptions=True)
+async def test_concurrent_purchases_cannot_exceed_unpaid_ticket_limit(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0], quantity=1_000)
+    purchases = [replicas[n % REPLICAS].buy(ticket_type.id, "anna", 50 - n) for n in range(9)]
+    await asyncio.gather(*purchases, return_exceptions=True)
     assert (await replicas[0].statement()).types[0].held <= 100
 
 
-async def test_events_are_found_by_the_price_that_counts_now(replicas: list[Replica]) -> None:
+async def test_price_filter_uses_price_of_current_phase(replicas: list[Replica]) -> None:
     first = replicas[0]
     clock = Clock()
     types = MongoTicketTypes(first.database, clock=clock)
-    whole = Window(10, 0)
-    first.selling = dataclasses.replace(first.selling, types=types, clock=clock)
+    window = Window(10, 0)
+    first.types = types
+    first.clock = clock
+    first.wire(StandaloneProvider())
     await sell(first, phases=[PhaseTerms(clock() + timedelta(minutes=1), 9.0)])
     now, later = ([PriceRange("USD", cents, cents)] for cents in (900, 1_500))
-    assert await types.events_priced(now, whole) == [EVENT]
+    assert await types.event_ids_by_price(now, window) == [EVENT]
     assert not await first.selling.reprice_next()
     clock.advance(minutes=2)
     assert await first.selling.reprice_next()
-    assert await types.events_priced(now, whole) == []
-    assert await types.events_priced(later, whole) == [EVENT]
+    assert await types.event_ids_by_price(now, window) == []
+    assert await types.event_ids_by_price(later, window) == [EVENT]
     assert not await first.selling.reprice_next()
 
 
-async def test_payments_are_settled_once_by_any_replica(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
-    orders = [await replicas[0].buy(sold.id, f"b{number}", 2) for number in range(10)]
-    told = [
-        replica.checkouts.settle(order.id, Payment(id=f"pi_{order.id}", received=order.total))
+async def test_payment_applied_by_several_replicas_is_recorded_once(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0])
+    orders = [await replicas[0].buy(ticket_type.id, f"b{number}", 2) for number in range(10)]
+    settlements = [
+        replica.payments.settle(order.id, Payment(id=f"pi_{order.id}", received=order.total))
         for order in orders
         for replica in replicas
     ]
-    await asyncio.gather(*told)
+    await asyncio.gather(*settlements)
     statement = await replicas[0].statement()
     assert statement.problems == []
     assert (statement.types[0].sold, statement.received) == (20, 30_000)
@@ -312,143 +343,147 @@ async def test_payments_are_settled_once_by_any_replica(replicas: list[Replica])
     assert rows == 10
 
 
-async def test_the_watch_tells_places_and_money_apart(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
+async def test_sales_monitor_reports_stock_and_money_problems_separately(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0])
     first = replicas[0]
-    order = await first.buy(sold.id, "anna")
-    await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
-    watch = SaleWatch(**first.ports)
+    order = await first.buy(ticket_type.id, "anna")
+    await first.payments.settle(order.id, Payment(id="pi", received=order.total))
+    monitor = first.monitor
 
-    def told(kind: str) -> float | None:
+    def problem_count(kind: str) -> float | None:
         return REGISTRY.get_sample_value("eventonight_sale_problems", {"kind": kind})
 
-    assert await watch.look() == 0
-    await first.database["ticket_types"].update_one({"_id": sold.id}, {"$inc": {"free": 1}})
-    assert await watch.look() == 1
-    assert (told("places"), told("money")) == (1, 0)
+    assert await monitor.check() == 0
+    await first.database["ticket_types"].update_one({"_id": ticket_type.id}, {"$inc": {"free": 1}})
+    assert await monitor.check() == 1
+    assert (problem_count("places"), problem_count("money")) == (1, 0)
     await first.database["ledger"].update_one({}, {"$inc": {"moved.buyers": 100}})
-    assert await watch.look() > 1
-    assert told("money")
+    assert await monitor.check() > 1
+    assert problem_count("money")
 
 
-async def test_what_does_not_add_up_is_told_until_it_does(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
+async def test_sales_monitor_reports_inconsistency_until_it_is_fixed(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0])
     first = replicas[0]
-    order = await first.buy(sold.id, "anna")
-    await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
-    watch = SaleWatch(**first.ports)
+    order = await first.buy(ticket_type.id, "anna")
+    await first.payments.settle(order.id, Payment(id="pi", received=order.total))
+    monitor = first.monitor
     types = first.database["ticket_types"]
     await types.update_one({}, {"$inc": {"free": 1}})
-    assert await watch.look() == 1
+    assert await monitor.check() == 1
     await first.database["ledger"].update_many({}, {"$set": {"at": order.created_at - 2 * RECENT}})
-    assert await watch.look() == 1
-    with patch.object(SaleWatch, "of", side_effect=TimeoutError):
-        assert await watch.look() == 1
+    assert await monitor.check() == 1
+    with patch.object(StatementUseCases, "of_event", side_effect=TimeoutError):
+        assert await monitor.check() == 1
     await types.update_one({}, {"$inc": {"free": -1}})
-    assert await watch.look() == 0
+    assert await monitor.check() == 0
 
 
-async def test_the_watch_counts_places_and_orders_to_be_paid(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], quantity=10)
+async def test_sales_monitor_exports_stock_and_unpaid_order_metrics(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0], quantity=10)
     first = replicas[0]
-    paid = await first.buy(sold.id, "anna", 2)
-    await first.checkouts.settle(paid.id, Payment(id="pi", received=paid.total))
-    await first.buy(sold.id, "bruno", 3)
-    await SaleWatch(**first.ports).look()
-    found = {
+    paid = await first.buy(ticket_type.id, "anna", 2)
+    await first.payments.settle(paid.id, Payment(id="pi", received=paid.total))
+    await first.buy(ticket_type.id, "bruno", 3)
+    await first.monitor.check()
+    stock = {
         state: REGISTRY.get_sample_value("eventonight_places", {"state": state})
         for state in ("free", "held", "sold")
     }
-    assert found == {"free": 5, "held": 3, "sold": 2}
+    assert stock == {"free": 5, "held": 3, "sold": 2}
     assert REGISTRY.get_sample_value("eventonight_unpaid_orders") == 1
 
 
-async def test_refunds_at_once_never_exceed_what_was_paid(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
-    order = await replicas[0].buy(sold.id, "anna", 5)
+async def test_concurrent_refunds_never_exceed_amount_paid(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0])
+    order = await replicas[0].buy(ticket_type.id, "anna", 5)
     paid = Payment(id="pi", received=order.total)
-    await replicas[0].checkouts.settle(order.id, paid)
-    refunds = [RefundUseCases(**one.ports) for one in replicas]
+    await replicas[0].payments.settle(order.id, paid)
+    refunds = [replica.refunds for replica in replicas]
     club = as_caller("club")
     ids = [ticket.id for ticket in order.tickets]
-    asked = [
+    requests = [
         refunds[number % REPLICAS].refund(club, order.id, [ids[number % 5]]) for number in range(20)
     ]
-    found = await asyncio.gather(*asked, return_exceptions=True)
-    assert sum(isinstance(one, Order) for one in found) == 5
-    while any([await one.checkouts.look_after_next("refund") for one in replicas]):
+    results = await asyncio.gather(*requests, return_exceptions=True)
+    assert sum(isinstance(result, Order) for result in results) == 5
+    while any([await replica.payments.process_next_due("refund") for replica in replicas]):
         pass
     statement = await replicas[0].statement()
     assert (statement.received, statement.refunded, statement.owed) == (7_500, 7_500, 0)
     assert (statement.problems, statement.types[0].free) == ([], 50)
 
 
-async def test_of_a_buyers_orders_refunded_at_once_the_last_leaves_no_tickets(
+async def test_concurrent_refunds_of_all_buyers_orders_report_no_tickets_left_once(
     replicas: list[Replica],
 ) -> None:
     club = as_caller("club")
-    one = replicas[0]
+    replica = replicas[0]
     bought = []
     for name in ("A", "B", "C"):
-        sold = await one.selling.create(club, EVENT, name, Terms(price=15.0, quantity=5))
-        order = await one.buy(sold.id, "anna")
-        await one.checkouts.settle(order.id, Payment(id=name, received=order.total))
+        ticket_type = await replica.selling.create(club, EVENT, name, Terms(price=15.0, quantity=5))
+        order = await replica.buy(ticket_type.id, "anna")
+        await replica.payments.settle(order.id, Payment(id=name, received=order.total))
         bought.append(order.id)
-    refunds = RefundUseCases(**one.ports)
+    refunds = replica.refunds
     await asyncio.gather(*(refunds.refund(club, order_id, None) for order_id in bought))
-    told = [str(row) async for row in one.database["outbox"].find()]
-    assert sum("order.refunded" in row for row in told) == 3
-    assert sum('"keepsTickets":true' in row for row in told) == 2
+    messages = [str(row) async for row in replica.database["outbox"].find()]
+    assert sum("order.refunded" in row for row in messages) == 3
+    assert sum('"keepsTickets":true' in row for row in messages) == 2
 
 
 @pytest.mark.parametrize("used", [0, 1])
-async def test_who_was_let_in_has_attended_whatever_is_paid_back(
+async def test_refund_after_check_in_keeps_buyer_as_attendee(
     replicas: list[Replica], used: int
 ) -> None:
-    """Else an organization could keep a guest from reviewing, by taking a free ticket back."""
+    """Otherwise an organizer could prevent a review by revoking the attendee's free ticket."""
     first = replicas[0]
-    sold = await sell(replicas[0], price=0.0)
-    orders = [await first.buy(sold.id, "anna") for _ in range(2)]
-    assert await first.ports["orders"].admit(orders[used].tickets[0].id, utc_now(), None)
+    ticket_type = await sell(replicas[0], price=0.0)
+    orders = [await first.buy(ticket_type.id, "anna") for _ in range(2)]
+    assert await first.orders.admit(orders[used].tickets[0].id, utc_now(), None)
     for order in orders:
-        await RefundUseCases(**first.ports).refund(
-            as_caller("club"), order.id, [order.tickets[0].id]
-        )
+        await first.refunds.refund(as_caller("club"), order.id, [order.tickets[0].id])
     rows = first.database["outbox"].find({"routingKey": "payments.order.refunded"})
     assert ['"keepsTickets":true' in str(row) async for row in rows] == [True] * 2
 
 
-async def test_fifty_doors_let_one_in(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], price=0.0)
-    ticket = (await replicas[0].buy(sold.id, "anna")).tickets[0].id
+async def test_fifty_concurrent_check_ins_admit_ticket_once(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0], price=0.0)
+    ticket = (await replicas[0].buy(ticket_type.id, "anna")).tickets[0].id
     now = utc_now()
-    let_in = [replicas[n % REPLICAS].ports["orders"].admit(ticket, now, None) for n in range(50)]
-    assert sum(await asyncio.gather(*let_in)) == 1
+    check_ins = [replicas[n % REPLICAS].orders.admit(ticket, now, None) for n in range(50)]
+    assert sum(await asyncio.gather(*check_ins)) == 1
 
 
-async def test_due_orders_are_looked_after_by_one_replica(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
-    order = await replicas[0].buy(sold.id, "anna")
+async def test_expired_hold_is_claimed_by_only_one_replica(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0])
+    order = await replicas[0].buy(ticket_type.id, "anna")
     later = utc_now() + timedelta(hours=1)
-    claims = [one.ports["orders"].claim_due("hold", later) for one in replicas * 5]
-    found = [one for one in await asyncio.gather(*claims) if one is not None]
-    assert [one.id for one in found] == [order.id]
-    await asyncio.gather(*(one.checkouts.cancel(order.id) for one in replicas * 5))
+    claims = [replica.orders.claim_due("hold", later) for replica in replicas * 5]
+    results = [claim for claim in await asyncio.gather(*claims) if claim is not None]
+    assert [claim.id for claim in results] == [order.id]
+    await asyncio.gather(*(replica.payments.cancel_by_link(order.id) for replica in replicas * 5))
     assert (await replicas[0].statement()).types[0].free == 50
 
 
-async def test_reapers_with_clocks_30_s_apart_free_each_unpaid_place_once(
+async def test_replicas_with_clock_skew_release_each_expired_hold_once(
     replicas: list[Replica],
 ) -> None:
-    sold = await sell(replicas[0])
-    provider = Unhurried()
-    orders = [await replicas[0].buy(sold.id, f"buyer-{number}") for number in range(12)]
+    ticket_type = await sell(replicas[0])
+    provider = StandaloneProvider()
+    orders = [await replicas[0].buy(ticket_type.id, f"buyer-{number}") for number in range(12)]
     for order in orders[:5]:
-        provider.pay(order)  # and its webhook is lost
+        provider.pay(order)  # No webhook is delivered for this payment.
 
     async def reap(replica: Replica, now: datetime) -> None:
-        reaper = dataclasses.replace(replica.checkouts, provider=provider, clock=lambda: now)
-        while await reaper.look_after_next("hold"):
+        reaper = dataclasses.replace(replica.payments, provider=provider, clock=lambda: now)
+        while await reaper.process_next_due("hold"):
             pass
 
     for now, expected in (
@@ -462,44 +497,44 @@ async def test_reapers_with_clocks_30_s_apart_free_each_unpaid_place_once(
         assert (statement.problems, (stock.free, stock.held, stock.sold)) == ([], expected)
 
 
-async def test_a_payment_that_meets_its_buyers_cancellation_has_its_ticket(
+async def test_payment_concurrent_with_cancellation_still_confirms_order(
     replicas: list[Replica],
 ) -> None:
     browser, webhook, other = replicas
-    sold = await sell(browser)
-    orders = [await browser.buy(sold.id, f"buyer-{number}") for number in range(20)]
+    ticket_type = await sell(browser)
+    orders = [await browser.buy(ticket_type.id, f"buyer-{number}") for number in range(20)]
     for order in orders:
         await asyncio.gather(
-            browser.checkouts.give_up(order),
-            webhook.checkouts.settle(order.id, Payment(id=order.id, received=order.total)),
-            other.checkouts.cancel(order.id),
+            browser.payments.cancel_order(order),
+            webhook.payments.settle(order.id, Payment(id=order.id, received=order.total)),
+            other.payments.cancel_by_link(order.id),
         )
     statement = await browser.statement()
     assert (statement.problems, statement.types[0].sold, statement.received) == ([], 20, 30_000)
 
 
-async def test_a_hold_ends_while_refunds_hang(replicas: list[Replica]) -> None:
+async def test_expired_hold_is_released_while_refund_calls_hang(replicas: list[Replica]) -> None:
     first = replicas[0]
-    sold = await sell(replicas[0])
+    ticket_type = await sell(replicas[0])
     for number in range(2 * DUE_WORKERS):
-        order = await first.buy(sold.id, f"buyer-{number}")
-        await first.checkouts.settle(order.id, Payment(id=order.id, received=order.total))
-        await RefundUseCases(**first.ports).refund(as_caller("club"), order.id, None)
-    await first.ports["orders"].shorten_hold((await first.buy(sold.id, "anna")).id, utc_now())
+        order = await first.buy(ticket_type.id, f"buyer-{number}")
+        await first.payments.settle(order.id, Payment(id=order.id, received=order.total))
+        await first.refunds.refund(as_caller("club"), order.id, None)
+    await first.orders.shorten_hold((await first.buy(ticket_type.id, "anna")).id, utc_now())
 
     async def is_free() -> bool:
         return (await first.statement()).types[0].held == 0
 
-    with patch.object(Unhurried, "refund", lambda *_: asyncio.Event().wait()):
-        jobs = [asyncio.ensure_future(job()) for job in first.checkouts.jobs.values()]
+    with patch.object(StandaloneProvider, "refund", lambda *_: asyncio.Event().wait()):
+        jobs = [asyncio.ensure_future(job()) for job in first.payments.jobs.values()]
         try:
             await eventually(is_free)
         finally:
             await cancel_and_wait(*jobs)
 
 
-async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Replica]) -> None:
-    orders = replicas[0].ports["orders"]
+async def test_refunds_are_claimed_round_robin_by_event(replicas: list[Replica]) -> None:
+    orders = replicas[0].orders
     paid = Payment(received=100)
     for number, event_id in enumerate("aaaaabc"):
         order = replace(order_of(100), id=str(number), event_id=event_id)
@@ -507,40 +542,42 @@ async def test_a_refund_waits_for_no_backlog_of_another_event(replicas: list[Rep
         await orders.insert(order)
         await orders.save(replace(order, status="CANCELLED", payment=paid, refund_due=100))
     claimed = [await orders.claim_due("refund", utc_now()) for _ in range(8)]
-    assert [one and one.event_id for one in claimed] == [*"abcaaaa", None]
+    assert [claim and claim.event_id for claim in claimed] == [*"abcaaaa", None]
 
 
-async def test_an_order_is_paid_back_by_one_worker_at_a_time(replicas: list[Replica]) -> None:
+async def test_order_is_refunded_by_one_worker_at_a_time(replicas: list[Replica]) -> None:
     first = replicas[0]
-    sold = await sell(replicas[0])
-    order = await first.buy(sold.id, "anna", 2)
-    orders = first.ports["orders"]
-    await first.checkouts.settle(order.id, Payment(id="pi", received=order.total))
+    ticket_type = await sell(replicas[0])
+    order = await first.buy(ticket_type.id, "anna", 2)
+    orders = first.orders
+    await first.payments.settle(order.id, Payment(id="pi", received=order.total))
     claims = []
     for ticket in order.tickets:
-        await RefundUseCases(**first.ports).refund(as_caller("club"), order.id, [ticket.id])
+        await first.refunds.refund(as_caller("club"), order.id, [ticket.id])
         claims.append(await orders.claim_due("refund", utc_now()))
-    await first.checkouts.settle(order.id, Payment(refunded=1_500))
+    await first.payments.settle(order.id, Payment(refunded=1_500))
     claims.append(await orders.claim_due("refund", utc_now()))
-    assert [one and one.payable for one in claims] == [1_500, None, 1_500]
+    assert [claim and claim.refundable_now for claim in claims] == [1_500, None, 1_500]
 
 
-async def test_a_snapshot_sees_no_sale_that_is_made_meanwhile(replicas: list[Replica]) -> None:
+async def test_snapshot_read_does_not_see_concurrent_purchase(replicas: list[Replica]) -> None:
     first = replicas[0]
-    sold = await sell(replicas[0])
+    ticket_type = await sell(replicas[0])
 
     async def read() -> list[Order]:
-        await first.ports["types"].every(EVENT)
-        await asyncio.create_task(replicas[1].buy(sold.id, "anna"), context=contextvars.Context())
-        return [one async for one in first.ports["orders"].of_event(EVENT)]
+        await first.types.all_of_event(EVENT)
+        await asyncio.create_task(
+            replicas[1].buy(ticket_type.id, "anna"), context=contextvars.Context()
+        )
+        return [order async for order in first.orders.of_event(EVENT)]
 
     assert await first.database.snapshot(read) == []
 
 
-async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0])
-    orders = replicas[0].ports["orders"]
-    order = await replicas[0].buy(sold.id, "anna")
+async def test_hold_can_be_extended_unless_it_is_being_released(replicas: list[Replica]) -> None:
+    ticket_type = await sell(replicas[0])
+    orders = replicas[0].orders
+    order = await replicas[0].buy(ticket_type.id, "anna")
     await orders.shorten_hold(order.id, utc_now())
     assert await orders.extend_hold(order.id, order.held_until)
     assert not await orders.shorten_hold(order.id, utc_now(), unless_extended=True)
@@ -551,110 +588,122 @@ async def test_a_hold_is_extended_unless_it_is_being_ended(replicas: list[Replic
     assert not await orders.extend_hold(order.id, order.held_until)
 
 
-async def test_news_that_finds_no_order_is_tried_ever_less_often(database: Mongo) -> None:
+async def test_unmatched_webhook_event_is_retried_with_backoff(database: Mongo) -> None:
     clock = Clock()
     tries = 0
-    news = MongoProviderNews(database, clock=clock)
-    await news.add(News(id="foreign", payment=Payment(id="pi")))
+    store = MongoWebhookEvents(database, clock=clock)
+    await store.add(WebhookEvent(id="foreign", payment=Payment(id="pi")))
     clock.now += timedelta(days=1)
     for _ in range(24):
         clock.now += timedelta(hours=1)
-        tries += await news.claim() is not None
+        tries += await store.claim() is not None
     assert 4 <= tries <= 8
 
 
-async def test_a_busy_database_is_told_from_one_that_is_away(database: Mongo) -> None:
-    async def too_late() -> None:
+async def test_transaction_timeout_becomes_429_only_if_database_is_reachable(
+    database: Mongo,
+) -> None:
+    async def time_out() -> None:
         raise ExecutionTimeout("operation would exceed time limit")
 
     with pytest.raises(TooManyRequestsError):
-        await RushCommit(database)(too_late)
-    away = Mongo(f"mongodb://127.0.0.1:{free_port()}/away", service="test")
+        await LoadSheddingCommit(database)(time_out)
+    unreachable = Mongo(f"mongodb://127.0.0.1:{free_port()}/away", service="test")
     with pytest.raises(ConnectionFailure):
-        await RushCommit(away)(too_late)
-    await away.close()
+        await LoadSheddingCommit(unreachable)(time_out)
+    await unreachable.close()
 
 
-async def test_holds_of_an_event_are_ended_unless_money_is_on_its_way(
+async def test_ending_event_holds_skips_orders_with_processing_payment(
     replicas: list[Replica],
 ) -> None:
-    sold = await sell(replicas[0])
-    orders = replicas[0].ports["orders"]
-    unpaid, slow = [await replicas[0].buy(sold.id, name) for name in ("anna", "bruno")]
-    await replicas[0].checkouts.settle(slow.id, Payment(is_processing=True))
+    ticket_type = await sell(replicas[0])
+    orders = replicas[0].orders
+    unpaid, slow = [await replicas[0].buy(ticket_type.id, name) for name in ("anna", "bruno")]
+    await replicas[0].payments.settle(slow.id, Payment(is_processing=True))
     await orders.end_holds("another")
     assert await orders.claim_due("hold", utc_now()) is None
     await orders.end_holds(EVENT)
-    assert (await orders.claim_due("hold", utc_now())).id == unpaid.id
+    claimed = await orders.claim_due("hold", utc_now())
+    assert claimed is not None
+    assert claimed.id == unpaid.id
     assert await orders.claim_due("hold", utc_now()) is None
 
 
-async def test_news_is_kept_once_until_it_has_its_effect(replicas: list[Replica]) -> None:
+async def test_webhook_event_is_stored_once_and_retried_until_processed(
+    replicas: list[Replica],
+) -> None:
     now = utc_now()
-    store = MongoProviderNews(replicas[0].database, clock=lambda: now)
-    news = News(id="evt_1", order_id="order_1", payment=Payment(received=5))
-    assert [await store.add(news), await store.add(news)] == [True, False]
+    store = MongoWebhookEvents(replicas[0].database, clock=lambda: now)
+    webhook_event = WebhookEvent(id="evt_1", order_id="order_1", payment=Payment(received=5))
+    assert [await store.add(webhook_event), await store.add(webhook_event)] == [True, False]
     assert await store.claim() is None
     now += timedelta(seconds=11)
-    assert await store.claim() == news
+    assert await store.claim() == webhook_event
     assert await store.claim() is None
     now += timedelta(seconds=11)
-    await store.done("evt_1")
+    await store.mark_processed("evt_1")
     assert await store.claim() is None
 
 
-async def test_tickets_and_events_are_found_by_page_and_price(replicas: list[Replica]) -> None:
-    sold = await sell(replicas[0], currency="EUR")
-    await replicas[0].buy(sold.id, "anna", 3)
-    orders = replicas[0].ports["orders"]
-    types = replicas[0].ports["types"]
+async def test_tickets_are_paginated_and_events_are_filtered_by_price(
+    replicas: list[Replica],
+) -> None:
+    ticket_type = await sell(replicas[0], currency="EUR")
+    await replicas[0].buy(ticket_type.id, "anna", 3)
+    orders = replicas[0].orders
+    types = replicas[0].types
     first, total = await orders.tickets("anna", None, Window(2, 0))
     rest, _ = await orders.tickets("anna", EVENT, Window(2, 2))
     assert (len(first), len(rest), total) == (2, 1, 3)
     assert len({ticket.id for _, ticket in [*first, *rest]}) == 3
-    assert await types.events_priced([PriceRange("EUR", 1_000, 1_500)], Window(9, 0)) == [EVENT]
-    assert await types.events_priced([PriceRange("EUR", 1_501, 9_999)], Window(9, 0)) == []
-    found, count = await replicas[0].selling.events_priced(5, 40, "USD", Window(9, 0))
-    assert (found, count) == ([EVENT], 1)
+    assert await types.event_ids_by_price([PriceRange("EUR", 1_000, 1_500)], Window(9, 0)) == [
+        EVENT
+    ]
+    assert await types.event_ids_by_price([PriceRange("EUR", 1_501, 9_999)], Window(9, 0)) == []
+    results, count = await replicas[0].selling.event_ids_by_price(5, 40, "USD", Window(9, 0))
+    assert (results, count) == ([EVENT], 1)
 
 
-async def test_keys_are_shared_and_older_ones_stay(replicas: list[Replica]) -> None:
+async def test_signing_keys_are_shared_by_replicas_and_stay_valid_after_rotation(
+    replicas: list[Replica],
+) -> None:
     now = utc_now()
-    keys = [TicketKeys(one.database, clock=lambda: now) for one in replicas]
-    await asyncio.gather(*(one.prepare() for one in keys))
+    keys = [TicketKeys(replica.database, clock=lambda: now) for replica in replicas]
+    await asyncio.gather(*(key_store.prepare() for key_store in keys))
     signed = keys[0].sign("ticket_1")
-    assert all(one.is_genuine("ticket_1", signed) for one in keys)
-    assert not keys[0].is_genuine("ticket_2", signed)
-    assert not keys[0].is_genuine("ticket_1", "9.x")
+    assert all(key_store.verify("ticket_1", signed) for key_store in keys)
+    assert not keys[0].verify("ticket_2", signed)
+    assert not keys[0].verify("ticket_1", "9.x")
     now += timedelta(days=91)
     await keys[1].prepare()
-    assert keys[1].sign("ticket_1").startswith("1.")  # others may not know the new one yet
+    assert keys[1].sign("ticket_1").startswith("1.")  # Other replicas may not have key 2 yet.
     now += timedelta(hours=1)
     await keys[0].prepare()
     assert keys[1].sign("ticket_1").startswith("2.")
-    assert keys[0].is_genuine("ticket_1", signed)
-    assert keys[0].is_genuine("ticket_1", keys[1].sign("ticket_1"))
+    assert keys[0].verify("ticket_1", signed)
+    assert keys[0].verify("ticket_1", keys[1].sign("ticket_1"))
 
 
-async def test_a_refund_does_not_miss_the_buyers_order_that_is_paid_meanwhile(
+async def test_refund_sees_buyers_other_order_that_is_paid_concurrently(
     replicas: list[Replica],
 ) -> None:
-    sold = await sell(replicas[0])
-    orders = replicas[0].ports["orders"]
-    refunded, other = [await replicas[0].buy(sold.id, "anna", count) for count in (1, 2)]
-    payment = replicas[1].checkouts.settle(other.id, Payment(id="pi", received=other.total))
+    ticket_type = await sell(replicas[0])
+    orders = replicas[0].orders
+    refunded, other = [await replicas[0].buy(ticket_type.id, "anna", count) for count in (1, 2)]
+    payment = replicas[1].payments.settle(other.id, Payment(id="pi", received=other.total))
     assert await run_overtaken(
-        replicas[0].database, lambda: orders.has_others(refunded), by=payment
+        replicas[0].database, lambda: orders.has_other_tickets(refunded), by=payment
     )
 
 
-async def test_a_withdrawn_type_is_closing_until_its_tickets_are_taken_back(
+async def test_withdrawn_ticket_type_stays_marked_for_refund_until_tickets_are_revoked(
     replicas: list[Replica],
 ) -> None:
-    sold = await sell(replicas[0])
-    types = replicas[1].ports["types"]
-    assert await types.closing_status(sold.id) is None
-    await replicas[0].selling.withdraw(as_caller("club"), sold.id)
-    assert await types.closing_status(sold.id) == "CANCELLED"
-    await RefundUseCases(**replicas[0].ports).take_back_closed()
-    assert await types.closing_status(sold.id) is None
+    ticket_type = await sell(replicas[0])
+    types = replicas[1].types
+    assert await types.scheduled_refund_status(ticket_type.id) is None
+    await replicas[0].selling.withdraw(as_caller("club"), ticket_type.id)
+    assert await types.scheduled_refund_status(ticket_type.id) == "CANCELLED"
+    await replicas[0].refunds.revoke_scheduled()
+    assert await types.scheduled_refund_status(ticket_type.id) is None

@@ -1,1 +1,1 @@
-"""What can be done with ticketing."""
+"""The use cases of the ticketing service."""

@@ -1,48 +1,66 @@
-"""What happens to events, and what follows for their tickets."""
+"""Updates ticket sales when an event is created, changed, cancelled or deleted."""
 
+from dataclasses import dataclass
 from datetime import datetime
 
 from services.contracts.errors import ConflictError
 from services.kit.identity.verifier import Identity
-from services.ticketing.application.ports import Ports
-from services.ticketing.domain.events import Event, begins
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application.event_replica import get_event, store_event
+from services.ticketing.application.ports import Events, Orders, TicketTypes
+from services.ticketing.application.refunds import schedule_event_refunds
+from services.ticketing.application.ticket_type_writer import TicketTypeWriter
+from services.ticketing.domain.events import Event, User, start_time
 
 
-class EventUseCases(Ports):
-    """The use cases, on ports; each is safe to be done again."""
+@dataclass(frozen=True, kw_only=True)
+class EventUseCases:
+    """Applies changes of an event to its ticket types and orders. All methods are idempotent."""
 
-    async def made(self, caller: Identity, event_id: str, event: Event) -> None:
-        """Know an event at once, of which a message comes a little later, or came already.
+    events: Events
+    users: Replica[User]
+    ticket_types: TicketTypes
+    ticket_type_writer: TicketTypeWriter
+    orders: Orders
+    transaction: Transaction
+    clock: Clock = utc_now
+
+    async def register(self, caller: Identity, event_id: str, event: Event) -> None:
+        """Store a new event without waiting for its `event.created` message.
 
         Raises:
-            ForbiddenError: who is calling is no service.
+            ForbiddenError: the caller is not a service.
         """
         caller.check_service()
 
         async def work() -> None:
-            # What the message says counts, whichever comes first.
+            # Version 0 gives the broker message precedence, whichever arrives first.
             await self.changed(event_id, event, version=0)
 
         await self.transaction(work)
 
     async def changed(self, event_id: str, event: Event, version: int) -> None:
-        """Keep what is known of an event, and sell tickets while it is public.
+        """Update the local copy of an event, and open or close its sale to match its status.
 
         Sale ends and price phases move with the event. A cancellation releases all holds and
         refunds all tickets.
         """
-        known = await self.keep_event(event_id, event, version)
-        if known is None:
+        stored_event = await store_event(self.events, self.users, event_id, event, version)
+        if stored_event is None:
             return
-        await self.types.set_open(event_id, is_open=known.is_on_sale)
-        if known.status == "CANCELLED":
+        await self.ticket_types.set_open(event_id, is_open=stored_event.is_on_sale)
+        if stored_event.status == "CANCELLED":
             await self.orders.end_holds(event_id)
-            await self.pay_back(event_id, "REFUNDED")
+            await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
             return
-        for ticket_type in await self.types.of_event(event_id):
+        for ticket_type in await self.ticket_types.of_event(event_id):
             has_schedule = ticket_type.sale_start or ticket_type.sale_end or ticket_type.phases
-            if has_schedule and (moved := ticket_type.rescheduled(begins(known))) != ticket_type:
-                await self.save_type(moved)
+            if (
+                has_schedule
+                and (moved := ticket_type.rescheduled(start_time(stored_event))) != ticket_type
+            ):
+                await self.ticket_type_writer.update(moved)
 
     async def set_buyer_limit(self, caller: Identity, event_id: str, limit: int) -> None:
         """Set how many tickets of an event one buyer may have. Existing orders stay valid.
@@ -51,34 +69,35 @@ class EventUseCases(Ports):
             ForbiddenError: the caller did not create the event.
             NotFoundError: the event is unknown.
         """
-        (await self.event(event_id, caller.user_id)).check_seller(caller.user_id)
+        event = await get_event(self.events, event_id, caller.user_id)
+        event.check_seller(caller.user_id)
         await self.events.set_buyer_limit(event_id, limit)
 
-    async def deleted(self, event_id: str, at: datetime) -> None:
-        """Sell nothing any more; tickets for an event that had not begun by then are paid back.
+    async def deleted(self, event_id: str, deleted_at: datetime) -> None:
+        """Stop the sale of a deleted event, and refund its tickets if it had not started.
 
-        One that did is still known if it has orders: its tickets open the door as before, and can
-        be paid back one by one.
+        An event that had started and has orders stays in the database. Its tickets remain valid and
+        can still be refunded.
         """
         event = await self.events.get(event_id)
-        has_begun = event is not None and event.has_begun(at)
+        has_begun = event is not None and event.has_begun(deleted_at)
         await self.orders.end_holds(event_id)
         if event is not None and not has_begun:
-            await self.pay_back(event_id, "CANCELLED")
-        for one in await self.types.of_event(event_id):
-            await self.remove(one)
+            await schedule_event_refunds(self.ticket_types, event_id, "CANCELLED")
+        for ticket_type in await self.ticket_types.of_event(event_id):
+            await self.ticket_type_writer.withdraw(ticket_type)
         if not has_begun or await self.orders.currency(event_id) is None:
             await self.events.delete(event_id)
 
     async def refund(self, caller: Identity, event_id: str) -> None:
-        """Take back and pay back all tickets of an event that is cancelled, or was called off.
+        """Schedule the refund of all tickets of a cancelled or completed event.
 
         Raises:
-            ForbiddenError: somebody else's event.
-            NotFoundError: it is not known.
-            ConflictError: it is still on sale: it has to be cancelled first.
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: the event is unknown.
+            ConflictError: the event is still on sale.
         """
-        event = await self.event(event_id, caller.user_id)
+        event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
         if event.status != "CANCELLED" and not event.has_completed(self.clock()):
             raise ConflictError(
@@ -86,9 +105,10 @@ class EventUseCases(Ports):
             )
 
         async def work() -> None:
-            # For money that is on its way; version 0 leaves what messages told as it is.
+            # `refunded_at` causes payments that are still processing to be refunded on arrival.
+            # Version 0 leaves the replicated fields unchanged.
             await self.events.put(event_id, Event(refunded_at=self.clock()), version=0)
             await self.orders.end_holds(event_id)
-            await self.pay_back(event_id, "REFUNDED")
+            await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
 
         await self.transaction(work)

@@ -32,7 +32,9 @@ class OrderDetails(NamedTuple):
 class OrderSearch(Protocol):
     """Read-only queries on orders."""
 
-    async def search(self, wanted: OrderFilter, window: Window) -> tuple[Sequence[Order], int]:
+    async def search(
+        self, order_filter: OrderFilter, window: Window
+    ) -> tuple[Sequence[Order], int]:
         """Return a page of the matching orders, newest first, and their total number."""
         ...
 
@@ -70,7 +72,7 @@ class OrderUseCases:
         return OrderDetails(order, await self.users.get(order.user_id) or User())
 
     async def search(
-        self, caller: Identity, wanted: OrderFilter, window: Window
+        self, caller: Identity, order_filter: OrderFilter, window: Window
     ) -> tuple[Sequence[OrderDetails], int]:
         """Return a page of a buyer's or an event's orders, newest first, and their total number.
 
@@ -78,14 +80,14 @@ class OrderUseCases:
             ForbiddenError: the caller is not that buyer, or did not create that event.
             NotFoundError: no such event.
         """
-        if wanted.user_id is not None:
-            caller.check_self(wanted.user_id)
+        if order_filter.user_id is not None:
+            caller.check_self(order_filter.user_id)
         else:
-            event = await self.events.get(wanted.event_id or "")
+            event = await self.events.get(order_filter.event_id or "")
             if event is None or event.is_hidden_from(caller.user_id):
                 raise NotFoundError("no such event")
             event.check_seller(caller.user_id)
-        orders, total = await self.order_search.search(wanted, window)
+        orders, total = await self.order_search.search(order_filter, window)
         buyers = await self.users.get_many([order.user_id for order in orders])
         return [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders], total
 

@@ -1,4 +1,4 @@
-"""What others are told of orders and ticket types."""
+"""Builds the broker messages that announce changes to orders and ticket types."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -20,55 +20,53 @@ from services.ticketing.domain.ticket_types import TicketType
 
 
 def order_changed(
-    before: Order | None, changed: Order, *, creator_id: str | None, has_others: bool = False
+    before: Order | None, after: Order, *, creator_id: str | None, has_other_tickets: bool = False
 ) -> Sequence[Message]:
-    """Return what is told of an order's change, nothing where it concerns nobody else.
+    """Return the messages to publish for a change of an order. The list can be empty.
 
     Args:
-        before: the order as it was, ``None`` for a new one.
-        changed: the order as it is.
-        creator_id: whose event it is for.
-        has_others: whether the buyer has good or used tickets for the event by other orders.
+        before: the previous state of the order, or None for a new order.
+        after: the new state of the order.
+        creator_id: the ID of the event's creator.
+        has_other_tickets: whether the buyer has valid or used tickets for the event in other
+            orders.
     """
     ids: dict[str, Any] = {
-        "order_id": changed.id,
-        "user_id": changed.user_id,
-        "event_id": changed.event_id,
-        "event_name": changed.checkout.title,
+        "order_id": after.id,
+        "user_id": after.user_id,
+        "event_id": after.event_id,
+        "event_name": after.checkout.title,
     }
     messages: list[Message] = [
         OrderDisputed(**ids, creator_id=creator_id, outcome=dispute.outcome, dispute_id=dispute.id)
-        for dispute in changed.payment.disputes
+        for dispute in after.payment.disputes
         if before is not None and dispute not in before.payment.disputes
     ]
-    if changed.status == "COMPLETED" and (before is None or before.status != "COMPLETED"):
+    if after.status == "COMPLETED" and (before is None or before.status != "COMPLETED"):
         return [OrderConfirmed(**ids, creator_id=creator_id), *messages]
     if before is None:
         return []
-    if changed.status == "CANCELLED" and before.status == "PENDING":
-        has_failed = changed.payment.is_processing and not changed.payment.received
+    if after.status == "CANCELLED" and before.status == "PENDING":
+        has_failed = after.payment.is_processing and not after.payment.received
         messages.append(OrderRejected(**ids, payment_failed=has_failed))
-    if (
-        changed.has_failed_refund
-        and changed.payment.failed_refunds != before.payment.failed_refunds
-    ):
-        owed = major(changed.owed, changed.currency)
+    if after.has_failed_refund and after.payment.failed_refunds != before.payment.failed_refunds:
+        owed = major(after.owed, after.currency)
         messages.append(
-            OrderRefundFailed(**ids, creator_id=creator_id, amount=owed, currency=changed.currency)
+            OrderRefundFailed(**ids, creator_id=creator_id, amount=owed, currency=after.currency)
         )
-    elif changed.refund_due > before.refund_due or _is_taken_back(before, changed):
-        is_whole = not changed.has_tickets(*SOLD)
-        keeps = has_others or any(ticket.keeps_place for ticket in changed.tickets)
-        unaware = creator_id if _is_refunded_unasked(before, changed) else None
-        amount = major(_total_refund(changed) - _total_refund(before), changed.currency)
+    elif after.refund_due > before.refund_due or _lost_tickets(before, after):
+        is_whole = not after.has_tickets(*SOLD)
+        keeps_tickets = has_other_tickets or any(ticket.counts_as_sold for ticket in after.tickets)
+        creator_to_notify = creator_id if _is_external_refund(before, after) else None
+        amount = major(_total_refund(after) - _total_refund(before), after.currency)
         messages.append(
             OrderRefunded(
                 **ids,
-                keeps_tickets=keeps,
+                keeps_tickets=keeps_tickets,
                 is_whole=is_whole,
-                creator_id=unaware,
+                creator_id=creator_to_notify,
                 amount=amount,
-                currency=changed.currency,
+                currency=after.currency,
             )
         )
     return messages
@@ -78,20 +76,21 @@ def _total_refund(order: Order) -> int:
     return max(order.refund_due, order.payment.refunded)
 
 
-def _is_taken_back(before: Order, changed: Order) -> bool:
-    """Tell whether an order lost a good ticket, a free one too, or all its money after the door."""
-    had, has = (sum(one.status in SOLD for one in order.tickets) for order in (before, changed))
-    return has < had or (before.status, changed.status) == ("COMPLETED", "CANCELLED")
+def _lost_tickets(before: Order, after: Order) -> bool:
+    """Return whether a sold ticket was revoked or a completed order was cancelled."""
+    sold_before = sum(ticket.status in SOLD for ticket in before.tickets)
+    sold_after = sum(ticket.status in SOLD for ticket in after.tickets)
+    return sold_after < sold_before or (before.status, after.status) == ("COMPLETED", "CANCELLED")
 
 
-def _is_refunded_unasked(before: Order, changed: Order) -> bool:
-    """Tell whether somebody at the provider paid back more of a sold order than we asked for."""
-    known = max(before.refund_due, before.payment.refunded)
-    return before.status == "COMPLETED" and changed.payment.refunded > known
+def _is_external_refund(before: Order, after: Order) -> bool:
+    """Return whether a completed order was refunded in the payment provider's dashboard."""
+    expected_refund = max(before.refund_due, before.payment.refunded)
+    return before.status == "COMPLETED" and after.payment.refunded > expected_refund
 
 
 def type_created(ticket_type: TicketType, now: datetime) -> Message:
-    """Return what is told of a new type."""
+    """Return the `ticket-type.created` message for a new ticket type."""
     price = major(ticket_type.price_at(now), ticket_type.currency)
     return TicketTypeCreated(
         event_id=ticket_type.event_id,
@@ -103,7 +102,7 @@ def type_created(ticket_type: TicketType, now: datetime) -> Message:
 
 
 def type_updated(ticket_type: TicketType, now: datetime) -> Message:
-    """Return what is told of a changed type, or price."""
+    """Return the `ticket-type.updated` message with the current price and availability."""
     price = major(ticket_type.price_at(now), ticket_type.currency)
     return TicketTypeUpdated(
         ticket_type_id=ticket_type.id,

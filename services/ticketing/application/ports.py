@@ -1,22 +1,14 @@
-"""What the use cases need from outside."""
+"""Interfaces of the repositories and gateways that the ticketing use cases depend on."""
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager
-from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
-import msgspec
-from msgspec.structs import replace
-
-from services.contracts.errors import NotFoundError
-from services.contracts.messages import Message, TicketTypeDeleted
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Replica, Transaction
-from services.ticketing.application import outgoing_messages
-from services.ticketing.domain import orders
-from services.ticketing.domain.events import Event, User
+from services.kit.storage.ports import Replica
+from services.ticketing.domain.events import Event
+from services.ticketing.domain.money import PriceRange
 from services.ticketing.domain.orders import (
     Checkout,
     Due,
@@ -25,127 +17,137 @@ from services.ticketing.domain.orders import (
     StockChange,
     Ticket,
     TicketStatus,
+    WebhookEvent,
 )
 from services.ticketing.domain.ticket_types import TicketType
 
 
 class Events(Replica[Event], Protocol):
-    """The copies of events."""
+    """The local copies of events, replicated from the events service."""
 
     async def lock(self, event_id: str) -> Event | None:
-        """Return an event that nobody else changes before the running transaction has ended."""
+        """Return an event and lock it against other writers until the transaction ends."""
         ...
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
 
     async def forget_user(self, user_id: str) -> Collection[str]:
-        """Take somebody's name off the events that they made or collaborate on.
+        """Remove a user as creator or collaborator from all events.
 
         Returns:
-            The cancelled ones that they made.
+            The IDs of the cancelled events that the user created.
         """
         ...
 
 
-class NewEvents(Protocol):
-    """Events that no message has told of yet."""
+class EventsClient(Protocol):
+    """Fetches events from the events service when the local copy is missing or may be stale."""
 
     async def get(self, event_id: str) -> Event | None:
-        """Return an event, ``None`` if there is none.
+        """Return an event, or None if it does not exist.
 
         Raises:
-            UnavailableError: nobody can tell now.
+            UnavailableError: the events service is unavailable.
         """
         ...
 
 
-class PriceRange(msgspec.Struct, frozen=True):
-    """Prices of one currency, in its minor unit."""
+class LoginCheck(Protocol):
+    """Verifies that the caller's login session is still active."""
 
-    currency: str
-    least: int
-    most: int
+    async def __call__(self) -> None:
+        """Raise `UnauthenticatedError` if the caller has been signed out."""
+        ...
 
 
 class Rates(Protocol):
-    """What prices in one currency are in others."""
+    """Converts prices between currencies."""
 
-    def ranges(self, least: float, most: float | None, currency: str) -> Sequence[PriceRange]:
-        """Return a range of prices, in the major unit of its currency, in each currency."""
+    def ranges(self, minimum: float, maximum: float | None, currency: str) -> Sequence[PriceRange]:
+        """Convert a price range in major units into a range for each supported currency."""
         ...
 
 
 class TicketTypes(Protocol):
-    """The stored ticket types, and how many tickets there are of each."""
+    """The repository of ticket types and their stock."""
 
     async def get(self, type_id: str) -> TicketType | None:
-        """Return a type, ``None`` where there is none or it was withdrawn."""
+        """Return a ticket type, or None if it does not exist or was withdrawn."""
         ...
 
     async def get_many(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        """Return the types that there are, by id."""
+        """Return ticket types by ID, omitting unknown and withdrawn ones."""
         ...
 
-    async def look(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        """Do what `get_many` does, for many callers at once."""
+    async def get_many_batched(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
+        """Return ticket types by ID, combining concurrent calls into one query."""
         ...
 
     async def of_event(self, event_id: str) -> Sequence[TicketType]:
-        """Return an event's types, the first made first."""
+        """Return an event's ticket types, oldest first, without withdrawn ones."""
         ...
 
-    async def every(self, event_id: str) -> Sequence[TicketType]:
-        """Return an event's types, withdrawn ones among them."""
+    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+        """Return an event's ticket types, including withdrawn ones."""
         ...
 
     async def insert(self, ticket_type: TicketType) -> None: ...
     async def save(self, ticket_type: TicketType) -> None: ...
-    async def repriced(self, now: datetime) -> TicketType | None:
-        """Return a type whose price or availability has changed since it was last saved."""
+    async def next_outdated(self, now: datetime) -> TicketType | None:
+        """Return a ticket type whose price or availability has changed since it was saved."""
         ...
 
-    async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: not that many are on sale, in that version."""
+    async def change_stock(self, change: StockChange) -> bool:
+        """Atomically update the held, sold and free counts of a ticket type.
+
+        Returns:
+            False if the change needs tickets, and the ticket type has too few, is not on sale, or
+                does not have the expected version.
+        """
         ...
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
         """Open or close the sale of an event."""
         ...
 
-    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
-        """Have all good tickets of some types taken back and paid back, in the background."""
+    async def schedule_refunds(
+        self, type_ids: Collection[str], ticket_status: TicketStatus
+    ) -> None:
+        """Mark ticket types so that a background job refunds all their sold tickets."""
         ...
 
-    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
-        """Return types whose tickets are being taken back, each with the status these get."""
+    async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
+        """Return the ticket types marked for refund, each with the new status for its tickets."""
         ...
 
-    async def closing_status(self, type_id: str) -> TicketStatus | None:
-        """Return the status that a type's tickets are about to get, ``None`` if they stay good."""
+    async def scheduled_refund_status(self, type_id: str) -> TicketStatus | None:
+        """Return the status that a scheduled refund will give a type's tickets, or None."""
         ...
 
-    async def closed(self, type_id: str) -> None:
-        """Note that all tickets of a type were taken back."""
+    async def finish_refunds(self, type_id: str) -> None:
+        """Record that all tickets of a type marked for refund have been revoked."""
         ...
 
-    async def events_priced(self, ranges: Sequence[PriceRange], asked: Window) -> Sequence[str]:
-        """Return ids of events on sale that have a type in one of the ranges.
+    async def event_ids_by_price(
+        self, ranges: Sequence[PriceRange], window: Window
+    ) -> Sequence[str]:
+        """Return the IDs of events on sale that have a ticket type in one of the price ranges.
 
-        Without ranges, any price is in them.
+        An empty list of ranges matches every price.
         """
         ...
 
     async def count_events(self, ranges: Sequence[PriceRange]) -> int:
-        """Return how many events `events_priced` has in all."""
+        """Count the events on sale that have a ticket type in one of the price ranges."""
         ...
 
-    async def places(self) -> Mapping[str, int]:
-        """Return how many places of what is on sale are free, held and sold."""
+    async def stock_totals(self) -> Mapping[str, int]:
+        """Return the free, held and sold counts, summed over all ticket types on sale."""
         ...
 
 
 class Orders(Protocol):
-    """The stored orders with their tickets."""
+    """The repository of orders. Tickets are stored inside their order."""
 
     async def get(self, order_id: str) -> Order | None: ...
     async def of_ticket(self, ticket_id: str) -> Order | None: ...
@@ -158,15 +160,15 @@ class Orders(Protocol):
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False
     ) -> bool:
-        """Have the hold of an unpaid order end earlier; return whether it does."""
+        """Bring the expiry of a pending order's hold forward. Return whether the order matched."""
         ...
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
-        """Have the hold of an unpaid order end later; ``False`` if it is being ended."""
+        """Postpone the expiry of an order's hold. Return False if the hold is being released."""
         ...
 
     async def end_holds(self, event_id: str) -> None:
-        """Make an event's unpaid orders due at once, but for those whose money is on its way."""
+        """Expire all holds of an event now, except for orders whose payment is processing."""
         ...
 
     async def currency(self, event_id: str) -> str | None:
@@ -174,15 +176,15 @@ class Orders(Protocol):
         ...
 
     async def has_used(self, ticket_type: TicketType) -> bool:
-        """Tell whether somebody was let in with a ticket of a type."""
+        """Return whether any ticket of a ticket type has been checked in."""
         ...
 
-    async def unpaid(self, user_id: str) -> int:
-        """Return how many tickets somebody may still pay."""
+    async def count_unpaid_tickets(self, user_id: str) -> int:
+        """Return the number of tickets in a user's pending orders."""
         ...
 
-    async def unpaid_of(self, request: str) -> Order | None:
-        """Return the unpaid order that such a request made, for many callers at once."""
+    async def find_unpaid(self, purchase_digest: str) -> Order | None:
+        """Return the pending order that was created for the purchase with this digest."""
         ...
 
     def prefetching(self, user_id: str, event_id: str, /) -> AbstractContextManager[None]:
@@ -201,37 +203,37 @@ class Orders(Protocol):
         ...
 
     async def tickets(
-        self, user_id: str, event_id: str | None, asked: Window
+        self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a part of somebody's tickets, the last bought first, and how many there are."""
+        """Return a page of a user's tickets, newest first, and their total number."""
         ...
 
-    async def has_others(self, order: Order) -> bool:
-        """Tell whether a buyer has good or used tickets for the same event by other orders."""
+    async def has_other_tickets(self, order: Order) -> bool:
+        """Return whether the buyer has valid or used tickets for the event in other orders."""
         ...
 
     async def event_ids(self, user_id: str) -> Collection[str]:
-        """Return the events that somebody has good tickets of."""
+        """Return the IDs of the events for which a user has valid or used tickets."""
         ...
 
     async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
-        """Note that somebody is let in with a ticket; ``False`` unless it was good until now."""
+        """Atomically mark a ticket as used. Return False if the ticket was not active."""
         ...
 
-    async def sold(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
-        """Return orders with tickets of a type that are good, or were until they were used."""
+    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+        """Return orders that contain active, used or disputed tickets of a ticket type."""
         ...
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
-        """Return an order that has to be looked after; nobody else gets it for a while."""
+        """Claim an order with an expired hold or a pending refund, for a limited time."""
         ...
 
-    async def overdue(self, since: datetime) -> int:
-        """Return how many holds were over before a moment and are still there."""
+    async def count_holds_expiring_before(self, since: datetime) -> int:
+        """Count the pending orders whose hold expires before the given time."""
         ...
 
-    async def of_user(self, user_id: str, asked: Window) -> Sequence[Order]:
-        """Return somebody's orders, the first first."""
+    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+        """Return a page of a user's orders, oldest first."""
         ...
 
     def of_event(self, event_id: str) -> AsyncIterator[Order]:
@@ -239,203 +241,102 @@ class Orders(Protocol):
         ...
 
     async def forget_user(self, user_id: str) -> int:
-        """Take somebody's name off their orders, end unpaid ones, and return how many there are."""
+        """Anonymize a user's orders and expire their holds. Return the number of orders."""
         ...
 
 
 class Ledger(Protocol):
-    """What was moved between accounts, by order."""
+    """The double-entry ledger of payments and refunds."""
 
-    async def append(self, order: Order, moved: Mapping[str, int], at: datetime) -> None:
-        """Store what a change of an order moved; the amounts sum to zero."""
+    async def append(self, order: Order, amounts: Mapping[str, int], at: datetime) -> None:
+        """Store the ledger entry for a change of an order. The amounts by account sum to zero."""
         ...
 
     async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
-        """Return events for which money moved lately."""
+        """Return the IDs of events that have ledger entries since the given time."""
         ...
 
     async def balances(self, event_id: str) -> Mapping[str, int]:
-        """Return an event's accounts."""
+        """Return the balance of each ledger account for an event, in minor units."""
         ...
 
 
-class News(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """Something that the payment provider told.
+class WebhookEvents(Protocol):
+    """The repository of received Stripe webhook events."""
 
-    Args:
-        id: the provider's; the same news has the same.
-        order_id: the order that it is about, empty where only the payment is named.
-        payment: what it says of the order's money.
-    """
-
-    id: str
-    order_id: str = ""
-    payment: Payment
-
-
-class ProviderNews(Protocol):
-    """What the provider told, stored until it has had its effect."""
-
-    async def add(self, news: News) -> bool:
-        """Store news; ``False`` if it came before."""
+    async def add(self, webhook_event: WebhookEvent) -> bool:
+        """Store a webhook event. Return False if it is a duplicate."""
         ...
 
-    async def done(self, news_id: str) -> None:
-        """Note that news has had its effect."""
+    async def mark_processed(self, webhook_event_id: str) -> None:
+        """Mark a webhook event as processed, so that it is not retried."""
         ...
 
-    async def claim(self) -> News | None:
-        """Return news that waits for its effect; nobody else gets it for a while."""
+    async def claim(self) -> WebhookEvent | None:
+        """Claim an unprocessed webhook event. Other workers skip it until the claim expires."""
         ...
 
 
 class PaymentProvider(Protocol):
-    """What takes money for us."""
+    """The gateway to the payment provider (Stripe or its simulator)."""
 
     def min_charge(self, currency: str) -> int:
-        """Return the least that it charges, in the currency's minor unit."""
+        """Return the provider's minimum charge for a currency, in minor units."""
         ...
 
-    async def open(self, order: Order, cancel_url: str) -> Checkout:
-        """Return the page on which an order is paid; for the same order it is the same.
+    async def create_session(self, order: Order, cancel_url: str) -> Checkout:
+        """Create the Checkout Session for an order. Repeated calls return the same session.
 
-        `cancel_url` is where it sends a buyer who gives up.
+        The provider redirects the buyer to `cancel_url` if the buyer cancels the payment.
 
         Raises:
-            ConflictError: it takes no such payment.
-            UnavailableError: it does not answer.
+            ConflictError: the provider rejects the payment.
+            UnavailableError: the provider is unavailable.
         """
         ...
 
-    async def end(self, order: Order, cancel_url: str) -> Payment:
-        """Have an order's page end, unless somebody has paid on it, and return what is known.
+    async def expire_session(self, order: Order, cancel_url: str) -> Payment:
+        """Expire an order's Checkout Session unless it is paid, and return the payment state.
 
-        `cancel_url` is as in `open`, in case that nobody knows whether the page was ever made.
+        The session is looked up by repeating its creation, which needs the original `cancel_url`.
 
         Raises:
-            UnavailableError: the provider does not answer.
+            UnavailableError: the provider is unavailable.
         """
         ...
 
     async def refund(self, order: Order) -> Payment:
-        """Pay back what an order owes, once however often it is called, and return what is known.
+        """Refund the amount owed on an order, idempotently, and return the payment state.
 
         Raises:
-            UnavailableError: the provider does not answer, or cannot now.
+            UnavailableError: the provider is unavailable or rejects the refund.
         """
         ...
 
-    def read(self, body: bytes, signature: str) -> News | None:
-        """Return what a message of the provider says, ``None`` if it is of no use here.
+    def parse_webhook(self, body: bytes, signature: str) -> WebhookEvent | None:
+        """Verify and parse a webhook request. Return None if its event type is ignored.
 
         Raises:
-            InvalidError: it is not the provider's, or too old.
+            InvalidError: the body is malformed, or the signature is invalid or too old.
         """
         ...
 
 
 class CancelLinks(Protocol):
-    """Links by which only the buyer can give an order up."""
+    """Signed links that let a buyer cancel an unpaid order without an access token."""
 
-    def make(self, order: Order) -> str:
-        """Return the link of an order, into which the provider fills the id of its page."""
+    def url(self, order: Order) -> str:
+        """Return an order's cancel URL, with a placeholder for the Checkout Session ID."""
         ...
 
     def order_id(self, token: str) -> str | None:
-        """Return the order of a link's token, ``None`` if it is not one of ours."""
+        """Return the order ID in a cancel link's token, or None if the token is invalid."""
         ...
 
 
-class ReturnAddresses(Protocol):
-    """Where buyers may be sent back to."""
+class ReturnUrls(Protocol):
+    """Restricts the URLs that buyers are redirected to after checkout."""
 
-    def checked(self, address: str) -> str:
-        """Return an address, or the app's first page in place of one on a foreign host."""
+    def sanitize(self, url: str) -> str:
+        """Return the URL if its host is ours, or else the URL of the app's home page."""
         ...
-
-
-@dataclass(frozen=True, kw_only=True)
-class Ports:
-    """What all use cases stand on; each class of them extends it."""
-
-    events: Events
-    users: Replica[User]
-    types: TicketTypes
-    orders: Orders
-    ledger: Ledger
-    outbox: Outbox
-    transaction: Transaction
-    clock: Clock = utc_now
-
-    async def event(self, event_id: str, user_id: str | None) -> Event:
-        """Return an event on behalf of a user.
-
-        Raises:
-            NotFoundError: the event is unknown, or is a draft that the user cannot see.
-        """
-        event = await self.events.get(event_id)
-        if event is None or event.is_hidden_from(user_id):
-            raise NotFoundError("no such event")
-        return event
-
-    async def store(
-        self,
-        before: Order | None,
-        changed: Order,
-        *messages: Message,
-        seen: Collection[TicketType] = (),
-    ) -> bool:
-        """Store an order with what follows for stock and ledger; in the caller's transaction.
-
-        Args:
-            before: the order as it is stored, ``None`` for a new one.
-            changed: the order as it is to be.
-            messages: what others are told of it.
-            seen: the types as a new order was made of them; it is not stored if one has changed.
-
-        Returns:
-            ``False``: there are not that many tickets, and nothing is changed.
-        """
-        taken: list[StockChange] = []
-        versions = {one.id: one.version for one in seen}
-        for change in orders.stock_changes(before, changed):
-            if not await self.types.take(replace(change, version=versions.get(change.type_id))):
-                for one in taken:
-                    await self.types.take(replace(one, held=-one.held, sold=-one.sold))
-                return False
-            taken.append(change)
-        if before is None:
-            await self.orders.insert(changed)
-        else:
-            await self.orders.save(changed)
-        if moved := orders.bookings(before, changed):
-            await self.ledger.append(changed, moved, self.clock())
-        if messages:
-            await self.outbox.append(*messages, key=changed.id, version=changed.version)
-        return True
-
-    async def keep_event(self, event_id: str, event: Event, version: int) -> Event | None:
-        """Store a copy as `Replica.put` does, without those who have left since it was told."""
-        gone = await self.users.deleted(event.creator_id, *(event.collaborator_ids or ()))
-        return await self.events.put(event_id, event.without(gone), version)
-
-    async def pay_back(self, event_id: str, ticket_status: TicketStatus) -> None:
-        """Have all tickets of an event taken back and paid back, in the background."""
-        types = await self.types.every(event_id)
-        await self.types.close([one.id for one in types], ticket_status)
-
-    async def save_type(self, ticket_type: TicketType) -> TicketType:
-        """Store the next version of a ticket type and publish it, in the caller's transaction."""
-        changed = replace(ticket_type, version=ticket_type.version + 1)
-        await self.types.save(changed)
-        message = outgoing_messages.type_updated(changed, self.clock())
-        await self.outbox.append(message, key=changed.id, version=changed.version)
-        return changed
-
-    async def remove(self, ticket_type: TicketType) -> None:
-        """Take a type off the lists for good and tell of it; in the caller's transaction."""
-        version = ticket_type.version + 1
-        gone = replace(ticket_type, is_open=False, is_withdrawn=True, version=version)
-        await self.types.save(gone)
-        message = TicketTypeDeleted(ticket_type_id=gone.id)
-        await self.outbox.append(message, key=gone.id, version=version)

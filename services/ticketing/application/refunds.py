@@ -1,15 +1,19 @@
-"""Taking tickets back: some of an order, or all of a type, in the background."""
+"""Revokes tickets and records the refund that is owed for them."""
 
 import asyncio
 from collections.abc import Collection
+from dataclasses import dataclass
 
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Transaction
 from services.ticketing.application import outgoing_messages
+from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.orders import check_buyer_or_seller
-from services.ticketing.application.ports import Ports
+from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain import orders
 from services.ticketing.domain.orders import SOLD, Order, TicketStatus
 
@@ -17,29 +21,46 @@ BATCH = 50
 POLL_SECONDS = 2.0
 
 
-class RefundUseCases(Ports):
-    """The use cases, on ports. The money itself goes back by `PaymentUseCases.run_due`."""
+async def schedule_event_refunds(
+    ticket_types: TicketTypes, event_id: str, ticket_status: TicketStatus
+) -> None:
+    """Mark all ticket types of an event so that a background job refunds their tickets."""
+    event_types = await ticket_types.all_of_event(event_id)
+    type_ids = [ticket_type.id for ticket_type in event_types]
+    await ticket_types.schedule_refunds(type_ids, ticket_status)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RefundUseCases:
+    """Revokes tickets. `PaymentUseCases.run_due` then sends the refunds to the payment provider."""
+
+    events: Events
+    ticket_types: TicketTypes
+    orders: Orders
+    order_writer: OrderWriter
+    transaction: Transaction
 
     async def refund(
         self, caller: Identity, order_id: str, ticket_ids: Collection[str] | None
     ) -> Order:
-        """Take tickets of an order back, ``None`` for all that are good; their price is paid back.
+        """Refund the given tickets of an order, or all unused tickets if `ticket_ids` is None.
 
         Raises:
-            ForbiddenError: somebody else's event.
+            ForbiddenError: the caller did not create the event.
             NotFoundError: no such order.
-            InvalidError: as `orders.refunded`.
-            ConflictError: as there, or its payment is disputed.
+            InvalidError: a ticket does not belong to the order.
+            ConflictError: a ticket is not refundable, or the payment is disputed.
         """
 
         async def work() -> Order:
             order = await self.orders.get(order_id)
             if order is None:
                 raise NotFoundError("no such order")
-            (await self.event(order.event_id, caller.user_id)).check_seller(caller.user_id)
+            event = await get_event(self.events, order.event_id, caller.user_id)
+            event.check_seller(caller.user_id)
             if order.payment.disputed:
                 raise ConflictError("its payment is disputed: the buyer's bank decides about it")
-            return await self._take_back(order, ticket_ids, "REFUNDED")
+            return await self._revoke(order, ticket_ids, "REFUNDED")
 
         return await self.transaction(work)
 
@@ -60,7 +81,7 @@ class RefundUseCases(Ports):
                 return order
             failures = len(order.payment.failed_refunds)
             retried = replace(order, retried_refunds=failures, version=order.version + 1)
-            await self.store(order, retried)
+            await self.order_writer.write(order, retried)
             return retried
 
         return await self.transaction(work)
@@ -84,55 +105,56 @@ class RefundUseCases(Ports):
                 message = "ticketId: only an unused free ticket can be returned"
                 raise ConflictError(message, field="ticketId")
             if ticket.status == "ACTIVE":
-                await self._take_back(order, [ticket_id], "CANCELLED")
+                await self._revoke(order, [ticket_id], "CANCELLED")
 
         await self.transaction(work)
 
-    async def _take_back(
+    async def _revoke(
         self, order: Order, ticket_ids: Collection[str] | None, status: TicketStatus
     ) -> Order:
         changed = orders.refunded(order, ticket_ids, status)
-        numbered = replace(changed, version=order.version + 1)
-        has_others = await self.orders.has_others(order)
+        next_version = replace(changed, version=order.version + 1)
+        has_other_tickets = await self.orders.has_other_tickets(order)
         messages = outgoing_messages.order_changed(
-            order, numbered, creator_id=None, has_others=has_others
+            order, next_version, creator_id=None, has_other_tickets=has_other_tickets
         )
-        await self.store(order, numbered, *messages)
-        return numbered
+        await self.order_writer.write(order, next_version, *messages)
+        return next_version
 
     async def run(self) -> None:
-        """Take back all tickets of types that are closed, until cancelled."""
+        """Periodically revoke the tickets of ticket types marked for refund, until cancelled."""
         while True:
-            await self.take_back_closed()
+            await self.revoke_scheduled()
             await asyncio.sleep(POLL_SECONDS)
 
-    async def take_back_closed(self) -> None:
-        """Take back all tickets of the types that are closed by now.
+    async def revoke_scheduled(self) -> None:
+        """Revoke all sold tickets of the ticket types that are marked for refund.
 
-        Those of one order go together, so that its buyer has one refund and hears of it once.
-        Types take turns by the batch: a large night needs minutes.
+        The tickets of one order are revoked together, so the buyer gets one refund and one
+        notification. Ticket types are processed round robin, so a large event does not delay
+        others.
         """
-        while closing := await self.types.closing():
-            for ticket_type, status in closing:
-                alike = {other.id for other, its_status in closing if its_status == status}
-                found = await self.orders.sold(ticket_type, BATCH)
-                for order in found:
-                    await self._take_back_types(order.id, alike, status)
-                if not found:
-                    await self.types.closed(ticket_type.id)
+        while scheduled := await self.ticket_types.scheduled_refunds():
+            for ticket_type, status in scheduled:
+                type_ids = {other.id for other, other_status in scheduled if other_status == status}
+                batch = await self.orders.with_sold_tickets(ticket_type, BATCH)
+                for order in batch:
+                    await self._revoke_by_type(order.id, type_ids, status)
+                if not batch:
+                    await self.ticket_types.finish_refunds(ticket_type.id)
 
-    async def _take_back_types(
+    async def _revoke_by_type(
         self, order_id: str, type_ids: Collection[str], status: TicketStatus
     ) -> None:
         async def work() -> None:
             order = await self.orders.get(order_id)
             if order is not None:
-                good = [
+                ticket_ids = [
                     ticket.id
                     for ticket in order.tickets
                     if ticket.type_id in type_ids and ticket.status in SOLD
                 ]
-                if good:
-                    await self._take_back(order, good, status)
+                if ticket_ids:
+                    await self._revoke(order, ticket_ids, status)
 
         await self.transaction(work)

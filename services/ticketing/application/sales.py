@@ -1,4 +1,4 @@
-"""How the sale of an event goes, and who comes: for those who make it."""
+"""Sales reports and attendee lists for organizers."""
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
@@ -8,7 +8,8 @@ import msgspec
 
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.ticketing.application.ports import Ports
+from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain import buyer_limits
 from services.ticketing.domain.orders import Order, Ticket, TicketStatus
 from services.ticketing.domain.ticket_types import TicketType, currency_of
@@ -17,7 +18,7 @@ Attendee = tuple[Order, Ticket]
 
 
 class Total(msgspec.Struct, frozen=True):
-    """Tickets of a type that have the same status; the amount is in the minor unit."""
+    """The count and revenue (in minor units) of the tickets with one ticket type and status."""
 
     type_id: str
     status: TicketStatus
@@ -27,7 +28,7 @@ class Total(msgspec.Struct, frozen=True):
 
 
 class Day(msgspec.Struct, frozen=True):
-    """Places that were sold on a day, by the clocks of the event's place."""
+    """The tickets sold on one day in the event's time zone, and their revenue in minor units."""
 
     date: str
     count: int
@@ -35,13 +36,14 @@ class Day(msgspec.Struct, frozen=True):
 
 
 class Sales(msgspec.Struct, frozen=True, kw_only=True):
-    """What was sold for an event.
+    """The sales report of an event.
 
     Args:
-        currency: of all orders; types that were withdrawn before the first may have another.
-        types: withdrawn ones among them.
-        totals: by type and status.
-        days: the last ones with a sale, the first first.
+        currency: the currency of all orders. A ticket type that was withdrawn before the first
+            order can have a different one.
+        types: all ticket types, including withdrawn ones.
+        totals: the ticket totals by type and status.
+        days: the most recent days with sales, oldest first.
     """
 
     currency: str
@@ -51,74 +53,79 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     buyer_limit: int
 
 
-class Books(Protocol):
-    """Orders, read by event."""
+class SalesQueries(Protocol):
+    """Read-only queries for sales reports and attendee lists."""
 
     async def totals(self, event_id: str) -> Sequence[Total]:
-        """Return an event's tickets by type and status."""
+        """Return an event's ticket counts and revenue, grouped by ticket type and status."""
         ...
 
     async def days(self, event_id: str, time_zone: str) -> Sequence[Day]:
-        """Return the last days with a sale, the first first."""
+        """Return the totals of the most recent days with sales, oldest first."""
         ...
 
-    async def attendees(self, event_id: str, asked: Window) -> tuple[Sequence[Attendee], int]:
-        """Return a part of the guests, the first bought first, and how many there are."""
+    async def attendees(self, event_id: str, window: Window) -> tuple[Sequence[Attendee], int]:
+        """Return a page of an event's attendees in purchase order, and their total number."""
         ...
 
     async def attendees_named(
-        self, event_id: str, name: str, asked: Window
+        self, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
         """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
         ...
 
     def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
-        """Return all guests, the first bought first."""
+        """Iterate over all attendees of an event in purchase order."""
         ...
 
 
 @dataclass(frozen=True, kw_only=True)
-class SalesUseCases(Ports):
-    """The use cases, on ports."""
+class SalesUseCases:
+    """Reads the sales report and the attendee list of an event for its organizers."""
 
-    books: Books
+    events: Events
+    ticket_types: TicketTypes
+    orders: Orders
+    sales_queries: SalesQueries
 
     async def of_event(self, caller: Identity, event_id: str) -> Sales:
-        """Return what was sold for an event of the caller.
+        """Return the sales report of an event.
 
         Raises:
-            ForbiddenError: somebody else created it.
+            ForbiddenError: the caller did not create the event.
             NotFoundError: no such event.
         """
-        event = await self.event(event_id, caller.user_id)
+        event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        types = await self.types.every(event_id)
-        ordered_in = await self.orders.currency(event_id)
+        types = await self.ticket_types.all_of_event(event_id)
+        order_currency = await self.orders.currency(event_id)
         return Sales(
-            currency=ordered_in or currency_of(types),
+            currency=order_currency or currency_of(types),
             types=types,
             buyer_limit=event.buyer_limit or buyer_limits.DEFAULT_BUYER_LIMIT,
-            totals=await self.books.totals(event_id),
-            days=await self.books.days(event_id, event.time_zone or "UTC"),
+            totals=await self.sales_queries.totals(event_id),
+            days=await self.sales_queries.days(event_id, event.time_zone or "UTC"),
         )
 
     async def attendees(
-        self, caller: Identity, event_id: str, name: str, asked: Window
+        self, caller: Identity, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Return a part of those who come to an event that the caller makes, and how many come.
+        """Return a page of an event's attendees, and their total number.
 
-        With a `name`, only tickets whose attendee or buyer matches each of its words.
+        A non-empty `name` selects the tickets whose attendee or buyer matches each of its words.
 
         Raises:
-            ForbiddenError: the caller neither created it nor collaborates.
+            ForbiddenError: the caller is neither the creator nor a collaborator.
             NotFoundError: no such event.
         """
-        (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
+        event = await get_event(self.events, event_id, caller.user_id)
+        event.check_organizer(caller.user_id)
         if name.strip():
-            return await self.books.attendees_named(event_id, name, asked)
-        return await self.books.attendees(event_id, asked)
+            return await self.sales_queries.attendees_named(event_id, name, window)
+        return await self.sales_queries.attendees(event_id, window)
 
     async def every_attendee(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
-        """Return all who come; errors are as in `attendees`."""
-        (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
-        return self.books.every_attendee(event_id)
+        """Iterate over all attendees of an event. Raises the same errors as `attendees`."""
+        event = await get_event(self.events, event_id, caller.user_id)
+        event.check_organizer(caller.user_id)
+        return self.sales_queries.every_attendee(event_id)

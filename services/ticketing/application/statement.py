@@ -1,4 +1,4 @@
-"""An event's accounts: places and money, counted anew from the orders and compared."""
+"""Recomputes an event's stock and balances from its orders to detect inconsistencies."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -6,24 +6,25 @@ from dataclasses import dataclass, field
 
 import msgspec
 
-from services.ticketing.application.ports import Ports
+from services.kit.storage.ports import Transaction
+from services.ticketing.application.ports import Ledger, Orders, TicketTypes
 from services.ticketing.domain.money import DIGITS, major
-from services.ticketing.domain.orders import SOLD, Order, places
+from services.ticketing.domain.orders import SOLD, Order, count_held_and_sold
 from services.ticketing.domain.ticket_types import TicketType, currency_of
 
 
 class Statement(msgspec.Struct, frozen=True, kw_only=True):
-    """What was sold for an event, and what does not add up; amounts are in the minor unit.
+    """An event's sales totals and any inconsistencies in them. Amounts are in minor units.
 
     Args:
-        types: withdrawn ones among them.
-        received: what buyers paid.
-        refunded: what went back.
-        lost: what banks took back after a dispute.
-        owed: what has yet to go back.
-        unpaid: good tickets of orders that cost something and that nobody paid.
-        misplaced: empty as long as capacity is free, held and sold places.
-        miscounted: empty as long as money that came in is tickets and refunds.
+        types: all ticket types, including withdrawn ones.
+        received: the amount that buyers paid.
+        refunded: the amount refunded.
+        lost: the amount lost in disputes.
+        owed: the amount still to be refunded.
+        unpaid: the number of valid tickets in orders that have a price but no payment.
+        stock_problems: mismatches between the stock counters and the orders.
+        money_problems: mismatches between the payments, the tickets and the ledger.
     """
 
     event_id: str
@@ -34,53 +35,59 @@ class Statement(msgspec.Struct, frozen=True, kw_only=True):
     lost: int
     owed: int
     unpaid: int
-    misplaced: Sequence[str]
-    miscounted: Sequence[str]
+    stock_problems: Sequence[str]
+    money_problems: Sequence[str]
 
     @property
     def problems(self) -> Sequence[str]:
-        """What does not add up."""
-        return [*self.misplaced, *self.miscounted]
+        """All stock and money inconsistencies, as lines of text."""
+        return [*self.stock_problems, *self.money_problems]
 
     def __str__(self) -> str:
         def amount(minor: int) -> str:
             digits = DIGITS[self.currency]
             return f"{major(minor, self.currency):,.{digits}f} {self.currency}"
 
-        places = [
-            f"{one.name}: {one.capacity} places = "
-            f"{one.free} free + {one.held} held + {one.sold} sold"
-            for one in self.types
+        stock_lines = [
+            f"{ticket_type.name}: {ticket_type.capacity} tickets = "
+            f"{ticket_type.free} free + {ticket_type.held} held + {ticket_type.sold} sold"
+            for ticket_type in self.types
         ]
-        kept = amount(self.received - self.refunded - self.lost - self.owed)
-        money = (
-            f"{amount(self.received)} received = {kept} for tickets + {amount(self.refunded)} "
+        revenue = amount(self.received - self.refunded - self.lost - self.owed)
+        money_line = (
+            f"{amount(self.received)} received = {revenue} for tickets + {amount(self.refunded)} "
             f"refunded + {amount(self.owed)} to be refunded + {amount(self.lost)} lost to "
             f"disputes; {self.unpaid} tickets unpaid"
         )
-        verdict = self.problems or ["It adds up."]
-        return "\n".join([f"event {self.event_id}", *places, money, *verdict])
+        verdict = self.problems or ["No inconsistencies found."]
+        return "\n".join([f"event {self.event_id}", *stock_lines, money_line, *verdict])
 
 
-class StatementUseCases(Ports):
-    """The use case, on ports; it only reads, so a snapshot does as its transaction."""
+@dataclass(frozen=True, kw_only=True)
+class StatementUseCases:
+    """Builds the sales statement of an event from a consistent database snapshot."""
 
-    async def of(self, event_id: str) -> Statement:
-        """Return an event's statement, as of one moment; without types nothing was ever sold."""
+    ticket_types: TicketTypes
+    orders: Orders
+    ledger: Ledger
+    snapshot: Transaction
+
+    async def of_event(self, event_id: str) -> Statement:
+        """Return an event's sales statement. For an unknown event, `types` is empty."""
 
         async def work() -> Statement:
-            types = await self.types.every(event_id)
+            types = await self.ticket_types.all_of_event(event_id)
             tally = _Tally()
             async for order in self.orders.of_event(event_id):
                 tally.add(order)
             return _statement(event_id, types, tally, await self.ledger.balances(event_id))
 
-        return await self.transaction(work)
+        return await self.snapshot(work)
 
 
 @dataclass
 class _Tally:
-    """Sums over orders, which are not kept: those of a large event would not fit into a pod."""
+    """Running totals over an event's orders, which may be too many to load into memory."""
 
     held: Counter[str] = field(default_factory=Counter)
     sold: Counter[str] = field(default_factory=Counter)
@@ -89,27 +96,28 @@ class _Tally:
     received: int = 0
     refunded: int = 0
     lost: int = 0
-    left: int = 0
+    balance: int = 0
     owed: int = 0
     unpaid: int = 0
 
     def add(self, order: Order) -> None:
-        (held, sold) = places(order.tickets)
-        paid = order.payment
+        held, sold = count_held_and_sold(order.tickets)
+        payment = order.payment
         total = order.total
         self.held.update(held)
         self.sold.update(sold)
         self.currencies.add(order.currency)
-        self.received += paid.received
-        self.refunded += min(paid.refunded, paid.received)
-        self.lost += paid.lost
-        self.left += paid.left
+        self.received += payment.received
+        self.refunded += min(payment.refunded, payment.received)
+        self.lost += payment.lost
+        self.balance += payment.balance
         self.owed += order.owed
-        if total and not paid.received:
+        if total and not payment.received:
             self.unpaid += sum(ticket.status in SOLD for ticket in order.tickets)
-        elif paid.received < total and order.has_tickets(*SOLD):
+        elif payment.received < total and order.has_tickets(*SOLD):
             self.underpaid.append(
-                f"PROBLEM {order.id} has good tickets for {paid.received} of {total}"
+                f"PROBLEM {order.id} has valid tickets, "
+                f"but only {payment.received} of {total} was paid"
             )
 
 
@@ -125,37 +133,44 @@ def _statement(
         lost=tally.lost,
         owed=tally.owed,
         unpaid=tally.unpaid,
-        misplaced=_places(types, tally.held, tally.sold),
-        miscounted=[
+        stock_problems=_stock_problems(types, tally.held, tally.sold),
+        money_problems=[
             *tally.underpaid,
-            *_money(ledger, tally.owed, tally.left),
-            *_currencies(sorted(tally.currencies)),
+            *_ledger_problems(ledger, tally.owed, tally.balance),
+            *_currency_problems(sorted(tally.currencies)),
         ],
     )
 
 
-def _places(types: Sequence[TicketType], held: Counter[str], sold: Counter[str]) -> Sequence[str]:
+def _stock_problems(
+    types: Sequence[TicketType], held: Counter[str], sold: Counter[str]
+) -> Sequence[str]:
     return [
-        f"PROBLEM {one.name}: {held[one.id]} held and {sold[one.id]} sold tickets were found"
-        for one in types
-        if (one.held, one.sold) != (held[one.id], sold[one.id])
-        or one.capacity != one.free + one.held + one.sold
-        or one.free < -one.overbooked
+        f"PROBLEM {ticket_type.name}: the stock counters are inconsistent "
+        f"(orders contain {held[ticket_type.id]} held and {sold[ticket_type.id]} sold tickets)"
+        for ticket_type in types
+        if (ticket_type.held, ticket_type.sold) != (held[ticket_type.id], sold[ticket_type.id])
+        or ticket_type.capacity != ticket_type.free + ticket_type.held + ticket_type.sold
+        or ticket_type.free < -ticket_type.overbooked
     ]
 
 
-def _currencies(found: Sequence[str]) -> Sequence[str]:
-    return [f"PROBLEM orders in {' and '.join(found)} were added up"] if len(found) > 1 else []
+def _currency_problems(currencies: Sequence[str]) -> Sequence[str]:
+    if len(currencies) > 1:
+        return [f"PROBLEM orders use different currencies: {', '.join(currencies)}"]
+    return []
 
 
-def _money(ledger: Mapping[str, int], owed: int, left: int) -> Sequence[str]:
-    found = []
-    if ledger.get("provider", 0) != left:
-        found.append(
-            f"PROBLEM {ledger.get('provider', 0)} is there by the ledger, {left} by orders"
+def _ledger_problems(ledger: Mapping[str, int], owed: int, balance: int) -> Sequence[str]:
+    problems = []
+    ledger_balance = ledger.get("provider", 0)
+    ledger_owed = -ledger.get("buyers", 0)
+    if ledger_balance != balance:
+        problems.append(
+            f"PROBLEM provider balance: {ledger_balance} in the ledger, {balance} in orders"
         )
     if sum(ledger.values()):
-        found.append(f"PROBLEM the ledger sums to {sum(ledger.values())}")
-    if ledger.get("buyers", 0) != -owed:
-        found.append(f"PROBLEM {-ledger.get('buyers', 0)} is owed by the ledger, {owed} by orders")
-    return found
+        problems.append(f"PROBLEM the ledger sums to {sum(ledger.values())} instead of 0")
+    if ledger_owed != owed:
+        problems.append(f"PROBLEM refunds owed: {ledger_owed} in the ledger, {owed} in orders")
+    return problems

@@ -1,4 +1,4 @@
-"""What is sold for an event: making, reading, changing and withdrawing ticket types."""
+"""Creating, reading, updating and withdrawing ticket types."""
 
 import uuid
 from collections.abc import Mapping, Sequence
@@ -22,29 +22,40 @@ from services.contracts.errors import (
 from services.kit import worker_pool
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.ticketing.application import outgoing_messages
-from services.ticketing.application.ports import NewEvents, PaymentProvider, Ports, Rates
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application.event_replica import get_event, store_event
+from services.ticketing.application.ports import (
+    Events,
+    EventsClient,
+    Orders,
+    PaymentProvider,
+    Rates,
+    TicketTypes,
+)
+from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.domain import money, ticket_types
-from services.ticketing.domain.events import Event, begins
+from services.ticketing.domain.events import Event, User, start_time
 from services.ticketing.domain.ticket_types import MAX_PRICE, MAX_TYPES, Phase, TicketType
 
 POLL_SECONDS = 5.0
 
 
 class PhaseTerms(msgspec.Struct, frozen=True):
-    """A price, in the currency's major unit, that counts until a moment."""
+    """A price in major units that applies until a given time, such as an early-bird price."""
 
     until: datetime
     price: float
 
 
 class Terms(msgspec.Struct, frozen=True, kw_only=True):
-    """What an organization says of a type; what is unset stays as it is, or has its default.
+    """The organizer's settings for a ticket type. Unset fields keep their value or default.
 
     Args:
-        price: in the currency's major unit; with `phases` the one after them, without them the
-            present one, which clients that know of no phases read and write back.
-        quantity: how many tickets there are in all.
+        price: the price in major units. If `phases` is set, this is the price after the last phase.
+            Otherwise it is the current price, which clients without phase support read and send
+            back.
+        quantity: the total number of tickets.
     """
 
     price: float
@@ -58,46 +69,51 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
 
 
 @dataclass(frozen=True, kw_only=True)
-class TicketTypeUseCases(Ports):
-    """The use cases, on ports.
+class TicketTypeUseCases:
+    """Manages the ticket types of events.
 
     Args:
-        rates: of currencies.
-        new_events: those that no message has told of yet.
-        provider: takes the money; it charges nothing below some price.
+        provider: the payment provider, whose minimum charge is the lowest allowed non-zero price.
     """
 
+    events: Events
+    events_client: EventsClient
+    users: Replica[User]
+    ticket_types: TicketTypes
+    ticket_type_writer: TicketTypeWriter
+    orders: Orders
     rates: Rates
-    new_events: NewEvents
     provider: PaymentProvider | None
-    require_verified_email: bool = False
+    transaction: Transaction
+    require_verified_email: bool
+    clock: Clock = utc_now
 
     async def create(self, caller: Identity, event_id: str, name: str, terms: Terms) -> TicketType:
-        """Make a type and tell of it.
+        """Create a ticket type and publish `ticket-type.created`.
 
         Raises:
-            InvalidError: names the field.
-            ForbiddenError: somebody else's event, or one that is not known (yet).
-            ConflictError: the event has a type of this name, or too many, or is over.
-            UnavailableError: nobody can tell whether there is such an event.
+            InvalidError: a field is invalid.
+            ForbiddenError: the event is unknown, or the caller did not create it.
+            ConflictError: the name is taken, or the event is over or has too many ticket types.
+            UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
-        checked = ticket_types.name(name)
-        await self._learn(event_id)
+        valid_name = ticket_types.name(name)
+        await self._ensure_replicated(event_id)
         latest = await self._latest_event(event_id, terms)
 
         async def work() -> TicketType:
-            event = await self._own(caller, event_id)
+            event = await self._lock_own_event(caller, event_id)
             if event.is_over:
-                raise ConflictError(f"eventId: {_why_over(event)}", field="eventId")
-            others = await self.types.of_event(event_id)
-            if any(texts.folded(one.name) == texts.folded(checked) for one in others):
-                raise ConflictError(f"type: the event has {checked} already")
+                raise ConflictError(f"eventId: {_event_over_message(event)}", field="eventId")
+            others = await self.ticket_types.of_event(event_id)
+            if any(texts.folded(other.name) == texts.folded(valid_name) for other in others):
+                raise ConflictError(f"type: the event has {valid_name} already")
             if len(others) >= MAX_TYPES:
                 raise ConflictError(f"an event has at most {MAX_TYPES} ticket types")
-            new = TicketType(
+            blank = TicketType(
                 id=f"ett_{uuid.uuid4()}",
                 event_id=event_id,
-                name=checked,
+                name=valid_name,
                 price=0,
                 currency=money.DEFAULT_CURRENCY,
                 capacity=0,
@@ -105,39 +121,41 @@ class TicketTypeUseCases(Ports):
                 created_at=self.clock(),
                 is_open=event.is_on_sale,
             )
-            made = await self._with_terms(new.rescheduled(begins(latest or event)), terms, others)
-            self._check_may_charge(caller, made)
-            await self.types.insert(made)
-            message = outgoing_messages.type_created(made, self.clock())
-            await self.outbox.append(message, key=made.id, version=made.version)
-            return made
+            ticket_type = await self._with_terms(
+                blank.rescheduled(start_time(latest or event)), terms, others
+            )
+            self._check_may_charge(caller, ticket_type)
+            await self.ticket_type_writer.create(ticket_type)
+            return ticket_type
 
         return await self.transaction(work)
 
     async def change(self, caller: Identity, type_id: str, terms: Terms) -> TicketType:
-        """Change a type and publish the change. Held and sold tickets stay valid.
-
-        Who holds tickets pays the price at which they were held.
+        """Update a ticket type. Held and sold tickets stay valid and keep their price.
 
         Raises:
-            InvalidError: names the field.
-            ForbiddenError: somebody else's.
-            NotFoundError: no such type.
+            InvalidError: a field is invalid.
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: no such ticket type.
         """
-        latest = await self._latest_event((await self._type(caller, type_id)).event_id, terms)
+        latest = await self._latest_event(
+            (await self._get_ticket_type(caller, type_id)).event_id, terms
+        )
 
         async def work() -> TicketType:
-            before = await self._type(caller, type_id)
-            event = await self._own(caller, before.event_id)
+            before = await self._get_ticket_type(caller, type_id)
+            event = await self._lock_own_event(caller, before.event_id)
             if event.is_over and terms.quantity > before.total:
-                words = f"quantity: expected at most {before.total}, as {_why_over(event)}"
-                raise InvalidError(words, field="quantity")
-            types = await self.types.of_event(before.event_id)
-            others = [one for one in types if one.id != type_id]
-            current = before.rescheduled(begins(latest or event))
+                message = (
+                    f"quantity: expected at most {before.total}, as {_event_over_message(event)}"
+                )
+                raise InvalidError(message, field="quantity")
+            types = await self.ticket_types.of_event(before.event_id)
+            others = [other for other in types if other.id != type_id]
+            current = before.rescheduled(start_time(latest or event))
             changed = await self._with_terms(current, terms, others)
             self._check_may_charge(caller, changed)
-            return await self.save_type(changed)
+            return await self.ticket_type_writer.update(changed)
 
         return await self.transaction(work)
 
@@ -155,7 +173,7 @@ class TicketTypeUseCases(Ports):
         """
         if terms.sale_start or terms.sale_end or terms.phases:
             with suppress(UnavailableError):
-                return await self.new_events.get(event_id)
+                return await self.events_client.get(event_id)
         return None
 
     async def run(self) -> None:
@@ -166,10 +184,10 @@ class TicketTypeUseCases(Ports):
         """Publish one changed price or availability, and return whether there was one."""
 
         async def work() -> bool:
-            one = await self.types.repriced(self.clock())
-            if one is not None:
-                await self.save_type(one)
-            return one is not None
+            ticket_type = await self.ticket_types.next_outdated(self.clock())
+            if ticket_type is not None:
+                await self.ticket_type_writer.update(ticket_type)
+            return ticket_type is not None
 
         return await self.transaction(work)
 
@@ -186,8 +204,8 @@ class TicketTypeUseCases(Ports):
         if before.phases and terms.phases is UNSET and currency != before.currency:
             raise InvalidError(f"phases: expected their prices in {currency}", field="phases")
         has_limit = currency == money.DEFAULT_CURRENCY
-        least = 0 if self.provider is None else self.provider.min_charge(currency)
-        limits = {"least": least, "maximum": MAX_PRICE if has_limit else money.MAX_AMOUNT}
+        minimum = 0 if self.provider is None else self.provider.min_charge(currency)
+        limits = {"minimum": minimum, "maximum": MAX_PRICE if has_limit else money.MAX_AMOUNT}
         fields: dict[str, Any] = {
             "description": terms.description
             if terms.description is UNSET
@@ -197,139 +215,153 @@ class TicketTypeUseCases(Ports):
             "buyer_limit": terms.buyer_limit,
             "phases": terms.phases
             if terms.phases is UNSET
-            else ticket_types.phases([_phase(one, currency, limits) for one in terms.phases]),
+            else ticket_types.phases([_phase(phase, currency, limits) for phase in terms.phases]),
         }
-        given = {name: value for name, value in fields.items() if value is not UNSET}
-        changed = replace(before.resized(terms.quantity), currency=currency, **given)
+        updates = {name: value for name, value in fields.items() if value is not UNSET}
+        changed = replace(before.resized(terms.quantity), currency=currency, **updates)
         price = money.minor("price", terms.price, currency, **limits)
         ticket_types.check_period(changed.sale_start, changed.sale_end)
         if terms.phases is UNSET:
-            return changed.costing(price, self.clock())
+            return changed.with_current_price(price, self.clock())
         return replace(changed, price=price)
 
     async def _currency(
         self, before: TicketType, terms: Terms, others: Sequence[TicketType]
     ) -> str:
-        """Return the currency of a type: one for the whole event, fixed by its first order."""
-        fixed = others[0].currency if others else await self.orders.currency(before.event_id)
-        wanted = before.currency if terms.currency is UNSET else money.currency(terms.currency)
-        if fixed is not None and terms.currency is not UNSET and wanted != fixed:
-            raise InvalidError(f"currency: expected {fixed}, as the event has it", field="currency")
-        return fixed or wanted
+        """Return a ticket type's currency, which must match the event's other types and orders."""
+        event_currency = (
+            others[0].currency if others else await self.orders.currency(before.event_id)
+        )
+        requested = before.currency if terms.currency is UNSET else money.currency(terms.currency)
+        if (
+            event_currency is not None
+            and terms.currency is not UNSET
+            and requested != event_currency
+        ):
+            raise InvalidError(
+                f"currency: expected {event_currency}, as the event has it", field="currency"
+            )
+        return event_currency or requested
 
     async def withdraw(self, caller: Identity, type_id: str) -> None:
-        """Sell no more tickets of a type; those that were sold are taken back and paid back.
+        """Take a ticket type off sale and refund its sold tickets.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: no such type.
-            ConflictError: tickets of it were used, or are being paid.
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: no such ticket type.
+            ConflictError: some of its tickets are checked in or held.
         """
 
         async def work() -> None:
-            one = await self._type(caller, type_id)
-            await self._own(caller, one.event_id)
-            await self._withdraw([one])
+            ticket_type = await self._get_ticket_type(caller, type_id)
+            await self._lock_own_event(caller, ticket_type.event_id)
+            await self._withdraw([ticket_type])
 
         await self.transaction(work)
 
     async def withdraw_all(self, caller: Identity, event_id: str) -> None:
-        """Do the same with all types of an event.
+        """Take all ticket types of an event off sale and refund their sold tickets.
 
         Raises:
-            ForbiddenError, ConflictError: as `withdraw`.
+            ForbiddenError: the caller did not create the event.
+            ConflictError: some tickets are checked in or held.
         """
 
         async def work() -> None:
-            await self._own(caller, event_id)
-            await self._withdraw(await self.types.of_event(event_id))
+            await self._lock_own_event(caller, event_id)
+            await self._withdraw(await self.ticket_types.of_event(event_id))
 
         await self.transaction(work)
 
     async def _withdraw(self, types: Sequence[TicketType]) -> None:
-        for one in types:
-            if one.held or await self.orders.has_used(one):
-                raise ConflictError(f"{one.name}: tickets of it were used, or are being paid")
-        for one in types:
-            await self.remove(one)
-        await self.types.close([one.id for one in types], "CANCELLED")
+        for ticket_type in types:
+            if ticket_type.held or await self.orders.has_used(ticket_type):
+                raise ConflictError(
+                    f"{ticket_type.name}: tickets of it were used, or are being paid"
+                )
+        for ticket_type in types:
+            await self.ticket_type_writer.withdraw(ticket_type)
+        await self.ticket_types.schedule_refunds(
+            [ticket_type.id for ticket_type in types], "CANCELLED"
+        )
 
     async def get(self, visitor: Identity | None, type_id: str) -> TicketType:
-        """Return a type.
+        """Return a ticket type.
 
         Raises:
             ForbiddenError: the event is not public.
             NotFoundError: no such type.
         """
-        one = await self._type(visitor, type_id)
-        (await self.event(one.event_id, _id(visitor))).check_visible(_id(visitor))
-        return one
+        ticket_type = await self._get_ticket_type(visitor, type_id)
+        event = await get_event(self.events, ticket_type.event_id, _user_id(visitor))
+        event.check_visible(_user_id(visitor))
+        return ticket_type
 
     async def of_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
-        """Return what is sold for an event, the first made first.
+        """Return an event's ticket types, oldest first.
 
         Raises:
-            ForbiddenError: it is not public.
-            NotFoundError: there is none.
-            UnavailableError: nobody can tell whether there is.
+            ForbiddenError: the event is not public.
+            NotFoundError: no such event.
+            UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         await self.visible_event(visitor, event_id)
-        return await self.types.of_event(event_id)
+        return await self.ticket_types.of_event(event_id)
 
     async def visible_event(self, visitor: Identity | None, event_id: str) -> Event:
-        """Return an event that the visitor may see, also before any message has told of it.
+        """Return an event that the visitor may see, fetching it if it is not replicated yet.
 
-        Errors are as in `of_event`.
+        Raises the same errors as `of_event`.
         """
-        event = await self.events.get(event_id) or await self.new_events.get(event_id)
-        if event is None or event.is_hidden_from(_id(visitor)):
+        event = await self.events.get(event_id) or await self.events_client.get(event_id)
+        if event is None or event.is_hidden_from(_user_id(visitor)):
             raise NotFoundError("no such event")
-        event.check_visible(_id(visitor))
+        event.check_visible(_user_id(visitor))
         return event
 
-    async def _learn(self, event_id: str) -> None:
-        """Store an event that is not known yet; what a message says of it counts for more."""
+    async def _ensure_replicated(self, event_id: str) -> None:
+        """Fetch and store a missing event as version 0, which any broker message overrides."""
         if await self.events.get(event_id) is not None:
             return
-        event = await self.new_events.get(event_id)
+        event = await self.events_client.get(event_id)
         if event is None:
             return
 
         async def work() -> None:
-            await self.keep_event(event_id, event, 0)
+            await store_event(self.events, self.users, event_id, event, 0)
 
         await self.transaction(work)
 
-    async def events_priced(
-        self, least: float | None, most: float | None, currency: str, asked: Window
+    async def event_ids_by_price(
+        self, minimum: float | None, maximum: float | None, currency: str, window: Window
     ) -> tuple[Sequence[str], int]:
-        """Return ids of events for which tickets of some price are sold, and how many there are.
+        """Return a page of IDs of events with tickets in a price range, and their total number.
 
         Args:
-            least: in the major unit, ``None`` for any.
-            most: as `least`.
-            currency: theirs; prices in others are converted.
-            asked: which part of the list.
+            minimum: the lowest price in major units, or None for no limit.
+            maximum: the highest price in major units, or None for no limit.
+            currency: the currency of the range. Other currencies are converted.
+            window: the page to return.
 
         Raises:
-            InvalidError: no currency that can be sold in.
+            InvalidError: the currency is not supported.
         """
         code = money.currency(currency)
         ranges = []
-        if least is not None or most is not None:
-            ranges = list(self.rates.ranges(least or 0, most, code))
-        found = await self.types.events_priced(ranges, asked)
-        return found, await self.types.count_events(ranges)
+        if minimum is not None or maximum is not None:
+            ranges = list(self.rates.ranges(minimum or 0, maximum, code))
+        event_ids = await self.ticket_types.event_ids_by_price(ranges, window)
+        return event_ids, await self.ticket_types.count_events(ranges)
 
-    async def _type(self, visitor: Identity | None, type_id: str) -> TicketType:
-        ticket_type = await self.types.get(type_id)
+    async def _get_ticket_type(self, visitor: Identity | None, type_id: str) -> TicketType:
+        ticket_type = await self.ticket_types.get(type_id)
         event = await self.events.get(ticket_type.event_id) if ticket_type else None
-        if ticket_type is None or event is None or event.is_hidden_from(_id(visitor)):
+        if ticket_type is None or event is None or event.is_hidden_from(_user_id(visitor)):
             raise NotFoundError("no such ticket type")
         return ticket_type
 
-    async def _own(self, caller: Identity, event_id: str) -> Event:
-        """Return the caller's event, which nobody else changes before the transaction has ended."""
+    async def _lock_own_event(self, caller: Identity, event_id: str) -> Event:
+        """Lock an event for the current transaction, and check that the caller created it."""
         event = await self.events.lock(event_id)
         if event is None:
             raise ForbiddenError("eventId: is not yours")
@@ -342,9 +374,9 @@ def _phase(terms: PhaseTerms, currency: str, limits: Mapping[str, int]) -> Phase
     return Phase(until=terms.until, price=price)
 
 
-def _why_over(event: Event) -> str:
+def _event_over_message(event: Event) -> str:
     return f"the event is {event.status.lower()}: nothing more is sold for it"
 
 
-def _id(visitor: Identity | None) -> str | None:
+def _user_id(visitor: Identity | None) -> str | None:
     return None if visitor is None else visitor.user_id

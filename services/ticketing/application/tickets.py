@@ -1,4 +1,4 @@
-"""Tickets: who has them, how they are printed, and who is let in with them."""
+"""Listing, printing and checking in tickets."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -12,7 +12,11 @@ from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.ticketing.application.ports import Ports
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.order_writer import OrderWriter
+from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
     MAX_TICKETS,
@@ -23,10 +27,12 @@ from services.ticketing.domain.orders import (
     without_check_in,
 )
 
-Refusal = Literal["used", "unpaid", "disputed", "cancelled", "refunded", "other-event", "too-early"]
-# Of one event, those that were given up among them.
-EVERY_TICKET = Window(500, 0)
-REFUSALS: dict[TicketStatus, Refusal] = {
+RejectionReason = Literal[
+    "used", "unpaid", "disputed", "cancelled", "refunded", "other-event", "too-early"
+]
+# The maximum number of a user's tickets, including cancelled ones, read for an event PDF.
+EVENT_PDF_WINDOW = Window(500, 0)
+REJECTION_REASONS: dict[TicketStatus, RejectionReason] = {
     "PENDING_PAYMENT": "unpaid",
     "PAYMENT_FAILED": "unpaid",
     "USED": "used",
@@ -36,35 +42,35 @@ REFUSALS: dict[TicketStatus, Refusal] = {
 }
 
 
-class Printed(msgspec.Struct, frozen=True, kw_only=True):
-    """A ticket with what is printed on it.
+class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
+    """A ticket with the data needed to render it as a PDF page or a wallet pass.
 
     Args:
-        address: what its code says: where the door reads whether it is good.
+        qr_url: the signed verification URL in the ticket's QR code.
     """
 
     order: Order
     ticket: Ticket
     event: Event
-    address: str
+    qr_url: str
 
 
 class Printer(Protocol):
-    """Makes documents of tickets."""
+    """Renders tickets as PDF documents."""
 
-    async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
+    async def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
         """Return a PDF with a page for each ticket."""
         ...
 
 
 class Wallet(Protocol):
-    """Makes passes for the wallet on a phone."""
+    """Creates mobile wallet passes for tickets."""
 
-    async def package(self, ticket: Printed, language: str) -> bytes:
-        """Return a signed pass.
+    async def package(self, ticket: PrintableTicket, language: str) -> bytes:
+        """Return a signed wallet pass for a ticket.
 
         Raises:
-            UnavailableError: it cannot be signed now.
+            UnavailableError: the signing certificate has expired.
         """
         ...
 
@@ -76,52 +82,59 @@ class Keys(Protocol):
         """Return a ticket's signature."""
         ...
 
-    def is_genuine(self, ticket_id: str, signature: str) -> bool:
-        """Tell whether a ticket's signature is by one of them."""
+    def verify(self, ticket_id: str, signature: str) -> bool:
+        """Return whether a ticket's signature was created with one of the signing keys."""
         ...
 
     def public_keys(self) -> Mapping[str, str]:
-        """Return the public keys by their numbers, 32 bytes as base64url each."""
+        """Return the base64url-encoded 32-byte public keys by key ID."""
         ...
 
 
-class Addresses(Protocol):
-    """What tickets' codes say."""
+class TicketUrls(Protocol):
+    """Builds the URLs that are encoded in the QR codes of tickets."""
 
-    def address(self, ticket_id: str) -> str:
-        """Return the address of a ticket's page, with its signature."""
+    def qr_url(self, ticket_id: str) -> str:
+        """Return the signed verification URL of a ticket."""
         ...
 
 
 class Admission(msgspec.Struct, frozen=True, kw_only=True):
-    """Whether somebody is let in with a ticket, and if not, why.
+    """The result of a check-in attempt.
 
     Args:
-        refusal: why not, ``None`` if they are.
-        used_at: when somebody was let in with it first.
+        refusal: the reason for the rejection, or None if the attendee is admitted.
+        used_at: when the ticket was first checked in.
     """
 
     order: Order
     ticket: Ticket
     event: Event
-    refusal: Refusal | None = None
+    refusal: RejectionReason | None = None
     used_at: datetime | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
-class TicketUseCases(Ports):
-    """The use cases, on ports; ``wallet`` is there where passes can be signed."""
+class TicketUseCases:
+    """Reads, prints and checks in tickets. `wallet` is None without a signing certificate."""
 
+    events: Events
+    users: Replica[User]
+    ticket_types: TicketTypes
+    orders: Orders
+    order_writer: OrderWriter
     printer: Printer
-    wallet: Wallet | None = None
+    wallet: Wallet | None
     keys: Keys
-    addresses: Addresses
+    ticket_urls: TicketUrls
+    transaction: Transaction
+    clock: Clock = utc_now
 
     async def get(self, caller: Identity, ticket_id: str) -> tuple[Order, Ticket]:
         """Return the caller's ticket and its order.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the ticket belongs to another user.
             NotFoundError: no such ticket.
         """
         order = await self.orders.of_ticket(ticket_id)
@@ -134,7 +147,7 @@ class TicketUseCases(Ports):
         """Return the caller's order.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the order belongs to another user.
             NotFoundError: no such order.
         """
         order = await self.orders.get(order_id)
@@ -144,23 +157,23 @@ class TicketUseCases(Ports):
         return order
 
     async def page(
-        self, caller: Identity, user_id: str, event_id: str | None, asked: Window
+        self, caller: Identity, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a part of somebody's tickets, the last bought first, and how many there are.
+        """Return a page of a user's tickets, newest first, and their total number.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the caller is not that user.
         """
         caller.check_self(user_id)
-        return await self.orders.tickets(user_id, event_id, asked)
+        return await self.orders.tickets(user_id, event_id, window)
 
-    async def codes(self, found: Sequence[tuple[Order, Ticket]]) -> Mapping[str, str]:
-        """Return what the codes of tickets say, by their ids; only of those that open a door."""
-        events = await self.events.get_many(list({order.event_id for order, _ in found}))
+    async def codes(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, str]:
+        """Return the QR code URLs by ticket ID, for the tickets that can still be checked in."""
+        events = await self.events.get_many(list({order.event_id for order, _ in tickets}))
         cancelled = {key for key, event in events.items() if event.status == "CANCELLED"}
         return {
-            ticket.id: self.addresses.address(ticket.id)
-            for order, ticket in found
+            ticket.id: self.ticket_urls.qr_url(ticket.id)
+            for order, ticket in tickets
             if ticket.status == "ACTIVE" and order.event_id not in cancelled
         }
 
@@ -169,20 +182,22 @@ class TicketUseCases(Ports):
         caller: Identity,
         user_id: str,
         status: str | None,
-        asked: Window,
+        window: Window,
         *,
         newest: bool = False,
     ) -> tuple[Sequence[str], int]:
-        """Return the events that somebody has tickets of, by their dates, and how many there are.
+        """Return a page of IDs of the events a user has tickets for, by date, and the total.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the caller is not that user.
         """
         caller.check_self(user_id)
         events = await self.events.get_many(list(await self.orders.event_ids(user_id)))
-        fitting = [key for key, one in events.items() if status is None or one.status == status]
-        fitting.sort(key=lambda key: (events[key].date or "", key), reverse=newest)
-        return fitting[asked.offset : asked.offset + asked.limit], len(fitting)
+        event_ids = [
+            key for key, event in events.items() if status is None or event.status == status
+        ]
+        event_ids.sort(key=lambda key: (events[key].date or "", key), reverse=newest)
+        return event_ids[window.offset : window.offset + window.limit], len(event_ids)
 
     async def admit(
         self,
@@ -194,38 +209,39 @@ class TicketUseCases(Ports):
         key: str | None = None,
         is_legacy: bool = False,
     ) -> Admission:
-        """Let somebody in with a ticket, once, or return why not.
+        """Check in a ticket, or return the reason why it is rejected.
 
         Args:
-            caller: who is at the door.
-            ticket_id: the ticket's.
-            signature: from its code; one without is good, too, as long as the caller may know it.
-            event_id: at whose door the caller is, where that is known.
-            key: of this check; one that let somebody in says so again when its caller repeats it.
+            caller: the organizer who scans the ticket.
+            ticket_id: the ticket ID.
+            signature: the signature from the QR code. The event's organizers may omit it.
+            event_id: the event that the caller is checking attendees in for, if known.
+            key: the idempotency key. Repeating a successful check-in with its key succeeds again.
             is_legacy: admit at any time if the event has no end date, as the old contract does.
 
         Raises:
-            ForbiddenError: the signature is not ours, or the ticket is of nobody's whom the caller
-                lets in; whether there is such a ticket is not told.
+            ForbiddenError: the signature is invalid, the ticket is unknown, or the caller does not
+                organize its event.
             InvalidError: the key is empty or too long.
         """
         key = None if key is None else idempotency.digest(caller.user_id or "", key)
-        order = await self._order_of_code(ticket_id, signature)
+        order = await self._order_of_scanned_ticket(ticket_id, signature)
         event = await self.events.get(order.event_id) or Event()
         ticket = order.ticket(ticket_id)
         if event_id is not None and event_id != order.event_id:
-            (await self.event(event_id, caller.user_id)).check_door(caller.user_id)
+            current_event = await get_event(self.events, event_id, caller.user_id)
+            current_event.check_organizer(caller.user_id)
             if signature is None:
-                event.check_door(caller.user_id)
+                event.check_organizer(caller.user_id)
             return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
-        event.check_door(caller.user_id)
+        event.check_organizer(caller.user_id)
         checks_time = bool(event.end_date) or not is_legacy
         if checks_time and event_id is None and event.has_ended(self.clock()):
             return Admission(order=order, ticket=ticket, event=event, refusal="other-event")
         is_valid = ticket.status == "ACTIVE" and event.status != "CANCELLED"
         if checks_time and is_valid and event.is_too_early_to_admit(self.clock()):
             return Admission(order=order, ticket=ticket, event=event, refusal="too-early")
-        return await self._use(order, ticket, event, key)
+        return await self._mark_used(order, ticket, event, key)
 
     async def undo_check_in(self, caller: Identity, ticket_id: str) -> None:
         """Make a checked-in ticket usable again. An unused ticket stays as it is.
@@ -236,64 +252,69 @@ class TicketUseCases(Ports):
         """
 
         async def work() -> None:
-            order = await self._order_of_code(ticket_id, None)
-            (await self.events.get(order.event_id) or Event()).check_door(caller.user_id)
+            order = await self._order_of_scanned_ticket(ticket_id, None)
+            (await self.events.get(order.event_id) or Event()).check_organizer(caller.user_id)
             changed = without_check_in(order, ticket_id)
             if changed != order:
-                await self.store(order, replace(changed, version=order.version + 1))
+                await self.order_writer.write(order, replace(changed, version=order.version + 1))
 
         await self.transaction(work)
 
-    async def _order_of_code(self, ticket_id: str, signature: str | None) -> Order:
-        if signature is not None and not self.keys.is_genuine(ticket_id, signature):
+    async def _order_of_scanned_ticket(self, ticket_id: str, signature: str | None) -> Order:
+        if signature is not None and not self.keys.verify(ticket_id, signature):
             raise ForbiddenError("s: is not the signature of this ticket", code="forged", field="s")
         order = await self.orders.of_ticket(ticket_id)
         if order is None:
             raise ForbiddenError("ticketId: is not a ticket of your events")
         return order
 
-    async def _use(self, order: Order, ticket: Ticket, event: Event, key: str | None) -> Admission:
+    async def _mark_used(
+        self, order: Order, ticket: Ticket, event: Event, key: str | None
+    ) -> Admission:
         if event.status == "CANCELLED":
             return Admission(order=order, ticket=ticket, event=event, refusal="cancelled")
-        # To take back all tickets of a large type takes minutes.
+        # Refunding a large ticket type takes minutes, so reject tickets that await their refund.
         if ticket.status == "ACTIVE" and (
-            status := await self.types.closing_status(ticket.type_id)
+            status := await self.ticket_types.scheduled_refund_status(ticket.type_id)
         ):
-            return Admission(order=order, ticket=ticket, event=event, refusal=REFUSALS[status])
+            return Admission(
+                order=order, ticket=ticket, event=event, refusal=REJECTION_REASONS[status]
+            )
         now = self.clock()
         if await self.orders.admit(ticket.id, now, key):
             return Admission(order=order, ticket=ticket, event=event, used_at=now)
-        # Somebody else was faster, or it was not good before.
+        # The ticket was not active, or a concurrent request checked it in first.
         order = await self.orders.of_ticket(ticket.id) or order
         ticket = order.ticket(ticket.id)
         is_repeated = key is not None and (ticket.status, ticket.admission_key) == ("USED", key)
-        refusal = None if is_repeated else REFUSALS.get(ticket.status, "used")
+        reason = None if is_repeated else REJECTION_REASONS.get(ticket.status, "used")
         return Admission(
-            order=order, ticket=ticket, event=event, refusal=refusal, used_at=ticket.used_at
+            order=order, ticket=ticket, event=event, refusal=reason, used_at=ticket.used_at
         )
 
     async def ticket_pdf(self, caller: Identity, ticket_id: str) -> bytes:
-        """Return a ticket of the caller as PDF; errors are as in `get`."""
+        """Return the caller's ticket as a PDF. Raises the same errors as `get`."""
         order, ticket = await self.get(caller, ticket_id)
         return await self._pdf([(order, ticket)])
 
     async def ticket_pass(self, caller: Identity, ticket_id: str) -> bytes:
-        """Return a good ticket of the caller as pass for a wallet; errors are as in `get`.
+        """Return the caller's ticket as a wallet pass.
 
         Raises:
-            ConflictError: it opens no door.
-            NotFoundError: there are no passes here.
+            ForbiddenError: the ticket belongs to another user.
+            ConflictError: the ticket is not active, or its event is cancelled.
+            NotFoundError: no such ticket, or wallet passes are not configured.
         """
         order, ticket = await self.get(caller, ticket_id)
         if self.wallet is None:
             raise NotFoundError("there are no passes here: take the PDF")
-        (printed,), language = await self._printed([(order, ticket)])
-        if ticket.status != "ACTIVE" or printed.event.status == "CANCELLED":
+        (printable,), language = await self._print_data([(order, ticket)])
+        if ticket.status != "ACTIVE" or printable.event.status == "CANCELLED":
             raise ConflictError("ticketId: expected a ticket that is good")
-        return await self.wallet.package(printed, language)
+        return await self.wallet.package(printable, language)
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
-        """Return the tickets of an order of the caller as PDF; errors are as in `order`."""
+        """Return all tickets of the caller's order as a PDF. Raises the same errors as `order`."""
         order = await self.order(caller, order_id)
         return await self._pdf([(order, ticket) for ticket in order.tickets])
 
@@ -311,35 +332,36 @@ class TicketUseCases(Ports):
         )
 
     async def event_pdf(self, caller: Identity, user_id: str, event_id: str) -> bytes:
-        """Return somebody's good tickets of an event as PDF.
+        """Return a user's active tickets for an event as a PDF.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: there are none.
-            ConflictError: more than one document has.
+            ForbiddenError: the caller is not that user.
+            NotFoundError: the user has no active tickets for the event.
+            ConflictError: there are too many tickets for one PDF.
         """
-        found, total = await self.page(caller, user_id, event_id, EVERY_TICKET)
-        good = [(order, ticket) for order, ticket in found if ticket.status == "ACTIVE"]
-        if total > EVERY_TICKET.limit or len(good) > MAX_TICKETS:  # a page takes up to a megabyte
+        tickets, total = await self.page(caller, user_id, event_id, EVENT_PDF_WINDOW)
+        active = [(order, ticket) for order, ticket in tickets if ticket.status == "ACTIVE"]
+        # Rendering needs up to 1 MB of memory per page.
+        if total > EVENT_PDF_WINDOW.limit or len(active) > MAX_TICKETS:
             raise ConflictError(f"more than {MAX_TICKETS} tickets: take them order by order")
-        if not good:
+        if not active:
             raise NotFoundError("no ticket of this event")
-        return await self._pdf(good)
+        return await self._pdf(active)
 
-    async def _pdf(self, found: Sequence[tuple[Order, Ticket]]) -> bytes:
-        return await self.printer.pdf(*await self._printed(found))
+    async def _pdf(self, tickets: Sequence[tuple[Order, Ticket]]) -> bytes:
+        return await self.printer.pdf(*await self._print_data(tickets))
 
-    async def _printed(
-        self, found: Sequence[tuple[Order, Ticket]]
-    ) -> tuple[Sequence[Printed], str]:
-        """Return tickets of one order or event with what is printed, and the buyer's language."""
-        order, _ = found[0]
+    async def _print_data(
+        self, tickets: Sequence[tuple[Order, Ticket]]
+    ) -> tuple[Sequence[PrintableTicket], str]:
+        """Return the print data for tickets of one buyer and event, and the buyer's language."""
+        order, _ = tickets[0]
         event = await self.events.get(order.event_id) or Event(title=order.checkout.title)
         user = await self.users.get(order.user_id) or User()
-        printed = [
-            Printed(
-                order=order, ticket=ticket, event=event, address=self.addresses.address(ticket.id)
+        printable = [
+            PrintableTicket(
+                order=order, ticket=ticket, event=event, qr_url=self.ticket_urls.qr_url(ticket.id)
             )
-            for order, ticket in found
+            for order, ticket in tickets
         ]
-        return printed, user.language
+        return printable, user.language

@@ -1,38 +1,52 @@
-"""What ticketing keeps of people: its export, and its erasure."""
+"""Export and erasure of the personal data in the ticketing service."""
 
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from services.contracts.messages import Kept
+from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
-from services.ticketing.application.ports import Ports
+from services.kit.storage.ports import Replica
+from services.ticketing.application.order_writer import OrderWriter
+from services.ticketing.application.ports import Events, Orders, TicketTypes
+from services.ticketing.application.refunds import schedule_event_refunds
+from services.ticketing.domain.events import User
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import refunded
 
-PAGE = 500
-KEPT_REASON = "the law wants accounts to be kept for years; these no longer name who bought"
+PAGE_SIZE = 500
+RETENTION_REASON = "the law wants accounts to be kept for years; these no longer name who bought"
 
 
-class UserData(Ports):
-    """Exports and erases what is kept of a user."""
+@dataclass(frozen=True, kw_only=True)
+class UserData:
+    """Exports and erases a user's orders and replicated profile."""
+
+    events: Events
+    users: Replica[User]
+    ticket_types: TicketTypes
+    orders: Orders
+    order_writer: OrderWriter
 
     async def erase(self, user_id: str) -> Erased:
         """Anonymize a user's orders and return their free tickets. Paid tickets stay valid.
 
-        Whom they sold tickets for a cancelled event are paid back: nobody is left to ask for it.
+        The tickets of the user's cancelled events are refunded, because no organizer remains.
         """
         await self._return_free_tickets(user_id)
-        kept = await self.orders.forget_user(user_id)
+        order_count = await self.orders.forget_user(user_id)
         for event_id in await self.events.forget_user(user_id):
-            await self.pay_back(event_id, "REFUNDED")
+            await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
         return Erased(
             removed={"profile copies": await self.users.delete(user_id)},
-            kept=[Kept(kind="orders", count=kept, reason=KEPT_REASON)] if kept else [],
+            kept=[RetainedData(kind="orders", count=order_count, reason=RETENTION_REASON)]
+            if order_count
+            else [],
         )
 
     async def _return_free_tickets(self, user_id: str) -> None:
@@ -48,16 +62,16 @@ class UserData(Ports):
             ]
             changed = refunded(order, ticket_ids, "CANCELLED")
             # No message is published, because the other services erase this user themselves.
-            await self.store(order, replace(changed, version=order.version + 1))
+            await self.order_writer.write(order, replace(changed, version=order.version + 1))
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person."""
+        """Yield a user's orders and replicated profile as export lines."""
         yield Section(name="orders", about="What you bought, oldest first.")
         offset = 0
-        while found := await self.orders.of_user(user_id, Window(PAGE, offset)):
-            offset += len(found)
-            for order in found:
-                when = {"createdAt": instant_text(order.created_at)}
+        while orders := await self.orders.of_user(user_id, Window(PAGE_SIZE, offset)):
+            offset += len(orders)
+            for order in orders:
+                dates = {"createdAt": instant_text(order.created_at)}
                 tickets = [
                     {
                         "ticketId": ticket.id,
@@ -69,9 +83,9 @@ class UserData(Ports):
                     }
                     for ticket in order.tickets
                 ]
-                where = {"orderId": order.id, "eventId": order.event_id, "status": order.status}
-                paid = {"currency": order.currency, "paymentId": order.payment.id or None}
-                yield Item({**where, **when, **paid, "tickets": tickets})
+                summary = {"orderId": order.id, "eventId": order.event_id, "status": order.status}
+                payment = {"currency": order.currency, "paymentId": order.payment.id or None}
+                yield Item({**summary, **dates, **payment, "tickets": tickets})
         yield Section(
             name="profile copies", about="Your name as organizers see it, and your language."
         )

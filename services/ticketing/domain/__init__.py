@@ -1,1 +1,1 @@
-"""The rules of the sale: money, ticket types, orders."""
+"""Domain rules for money, ticket types, purchases and orders."""

@@ -1,4 +1,4 @@
-"""What the sale knows of an event, and who may do what about it."""
+"""Ticketing's view of events and users, and the permission checks on events."""
 
 from collections.abc import Collection
 from datetime import datetime, timedelta
@@ -7,21 +7,24 @@ import msgspec
 
 from services.contracts import nights
 from services.contracts.errors import ForbiddenError
-from services.contracts.messages import NOBODY, EventCreated, EventDetails, EventStatus
+from services.contracts.messages import DELETED_USER_ID, EventCreated, EventDetails, EventStatus
 
-# For so long the door admits to one without an end of its own, which may go on past its morning.
+# For check-in, an event without an end date is assumed to last this long.
 MAX_DURATION = timedelta(days=1)
 # How long before the start of an event its tickets can be checked in.
 ADMISSION_LEAD = timedelta(hours=12)
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A copy of an event; what a message does not tell has its default.
+    """The local copy of an event. Fields that no message has provided have their default.
 
-    ``date`` and ``end_date`` are UTC without saying so, ``time_zone`` is that of the place,
-    ``night_of`` the day there on which the night began. ``refunded_at`` is no copy: it is when
-    its organization first had all tickets paid back. ``buyer_limit`` is also set here: it is the
-    organizer's limit on tickets per buyer.
+    Args:
+        date: the start, as an ISO 8601 time in UTC without an offset.
+        end_date: the end, in the same format.
+        time_zone: the time zone of the venue.
+        night_of: the local date of the evening that the event belongs to.
+        refunded_at: when the organizer first refunded all tickets. Ticketing owns this field.
+        buyer_limit: the organizer's limit on tickets per buyer. Ticketing owns this field.
     """
 
     creator_id: str = ""
@@ -44,12 +47,14 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def is_over(self) -> bool:
-        """Whether nothing is sold for it ever again: it is cancelled or completed."""
+        """Whether the event is cancelled or completed, which ends its sale permanently."""
         return self.status in {"CANCELLED", "COMPLETED"}
 
     def is_on_sale_at(self, now: datetime) -> bool:
-        """Tell whether tickets can be bought, though the message that ends the sale may be late."""
-        return self.is_on_sale and self.creator_id != NOBODY and not self.has_completed(now)
+        """Return whether tickets can be bought, using the dates in case the status is stale."""
+        return (
+            self.is_on_sale and self.creator_id != DELETED_USER_ID and not self.has_completed(now)
+        )
 
     def has_completed(self, now: datetime) -> bool:
         """Return whether the end date has passed, or the start if the event has no end date."""
@@ -59,96 +64,97 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     def is_too_early_to_admit(self, now: datetime) -> bool:
         """Return whether the start is more than `ADMISSION_LEAD` away."""
-        start = begins(self)
+        start = start_time(self)
         return start is not None and start - now.replace(tzinfo=None) > ADMISSION_LEAD
 
     def is_hidden_from(self, user_id: str | None) -> bool:
         """Return whether the event is a draft that must look like an unknown event to a user."""
-        return self.status == "DRAFT" and not self.is_made_by(user_id)
+        return self.status == "DRAFT" and not self.is_organizer(user_id)
 
     def without(self, user_ids: Collection[str]) -> "Event":
-        """Return it without these users among those who make it."""
-        helpers = self.collaborator_ids
+        """Return a copy of the event with these users removed as creator or collaborators."""
+        collaborator_ids = self.collaborator_ids
         return msgspec.structs.replace(
             self,
-            creator_id=NOBODY if self.creator_id in user_ids else self.creator_id,
-            collaborator_ids=helpers and tuple(one for one in helpers if one not in user_ids),
+            creator_id=DELETED_USER_ID if self.creator_id in user_ids else self.creator_id,
+            collaborator_ids=collaborator_ids
+            and tuple(user_id for user_id in collaborator_ids if user_id not in user_ids),
         )
 
     def has_begun(self, now: datetime) -> bool:
-        """Tell whether it took place, or does now."""
+        """Return whether the event has started. A cancelled event never counts as started."""
         if self.status == "CANCELLED":
             return False
-        start = begins(self)
+        start = start_time(self)
         return self.status == "COMPLETED" or (
             start is not None and start <= now.replace(tzinfo=None)
         )
 
     def has_ended(self, now: datetime) -> bool:
-        """Tell whether its end has passed; without one, whether it began a day ago."""
-        start = begins(self)
+        """Return whether the event has ended, assuming one day if it has no end date."""
+        start = start_time(self)
         if start is None:
             return False
         end = datetime.fromisoformat(self.end_date) if self.end_date else start + MAX_DURATION
         return end <= now.replace(tzinfo=None)
 
-    def honours(self, ordered_at: datetime, now: datetime) -> bool:
-        """Tell whether money that comes now still buys the tickets of an order."""
-        is_called_off = self.refunded_at is not None and ordered_at <= self.refunded_at
-        start = begins(self)
+    def accepts_payment(self, ordered_at: datetime, now: datetime) -> bool:
+        """Return whether a payment that arrives now can still confirm an order for this event."""
+        is_refunded = self.refunded_at is not None and ordered_at <= self.refunded_at
+        start = start_time(self)
         end = datetime.fromisoformat(self.end_date) if self.end_date else None
         is_past = start and nights.end_of(start, end, self.time_zone) <= now.replace(tzinfo=None)
-        return self.status != "CANCELLED" and not is_called_off and not is_past
+        return self.status != "CANCELLED" and not is_refunded and not is_past
 
     def check_visible(self, visitor_id: str | None) -> None:
-        """Check that somebody may see what is sold: anybody, while it is.
+        """Check that a visitor may see the event's ticket types.
 
         Raises:
-            ForbiddenError: only those who make the event may.
+            ForbiddenError: the event is not on sale, and the visitor is not one of its organizers.
         """
-        if not self.is_on_sale and not self.is_made_by(visitor_id):
+        if not self.is_on_sale and not self.is_organizer(visitor_id):
             raise ForbiddenError("eventId: is not public")
 
     def check_seller(self, user_id: str | None) -> None:
-        """Check that somebody may change what is sold.
+        """Check that a user may manage the event's ticket sales.
 
         Raises:
-            ForbiddenError: only who created the event may.
+            ForbiddenError: the user did not create the event.
         """
         if not user_id or user_id != self.creator_id:
             raise ForbiddenError("eventId: is not yours")
 
-    def check_door(self, user_id: str | None) -> None:
-        """Check that somebody may let people in.
+    def check_organizer(self, user_id: str | None) -> None:
+        """Check that a user may check attendees in and see the attendee list.
 
         Raises:
-            ForbiddenError: only who created the event and those who collaborate may.
+            ForbiddenError: the user is neither the creator nor a collaborator.
         """
-        if not self.is_made_by(user_id):
+        if not self.is_organizer(user_id):
             raise ForbiddenError("eventId: is not yours")
 
-    def is_made_by(self, user_id: str | None) -> bool:
-        """Tell whether somebody created the event or collaborates on it."""
+    def is_organizer(self, user_id: str | None) -> bool:
+        """Return whether a user is the event's creator or a collaborator."""
         return bool(user_id) and user_id in {self.creator_id, *(self.collaborator_ids or ())}
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True):
-    """What the sale knows of a user."""
+    """The local copy of a user's profile."""
 
     language: str = "en"
     name: str = ""
     username: str = ""
 
 
-def of(details: EventDetails) -> Event:
-    """Return what is kept of an event that others tell of."""
+def from_message(details: EventDetails) -> Event:
+    """Build the local copy of an event from an `event.created` or `event.updated` message."""
     return Event(
         creator_id=details.creator_id if isinstance(details, EventCreated) else "",
         collaborator_ids=tuple(details.collaborator_ids or ()),
         status=details.status,
         title=details.name,
         date=details.date,
-        # Not the default, which would leave what was taken back in the copy.
+        # An empty string clears a removed field. None would leave the old value in the replica.
         end_date=details.end_date or "",
         time_zone=details.time_zone or "",
         location_name=details.location_name or "",
@@ -157,6 +163,6 @@ def of(details: EventDetails) -> Event:
     )
 
 
-def begins(event: Event) -> datetime | None:
-    """Return when an event begins, in UTC without saying so."""
+def start_time(event: Event) -> datetime | None:
+    """Return the start of an event as a naive UTC datetime."""
     return None if event.date is None else datetime.fromisoformat(event.date)

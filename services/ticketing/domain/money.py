@@ -1,12 +1,14 @@
-"""Money: whole numbers of a currency's minor unit; the wire has numbers of its major one."""
+"""Converts amounts between major units (used by the API) and minor units (used internally)."""
 
 from decimal import Decimal
 from typing import Final
 
+import msgspec
+
 from services.contracts.errors import InvalidError
 
 DEFAULT_CURRENCY: Final = "USD"
-# How many digits ISO 4217 gives each currency that cards are charged in here.
+# The number of decimal digits of each supported currency, from ISO 4217.
 DIGITS: Final = {
     **dict.fromkeys(("JPY", "KRW", "VND", "CLP"), 0),
     **dict.fromkeys(
@@ -19,56 +21,64 @@ DIGITS: Final = {
     ),
     **dict.fromkeys(("BHD", "JOD", "KWD", "OMR", "TND"), 3),
 }
-# Cards are not charged thousandths.
+# Card payments allow at most two decimals, even in three-decimal currencies.
 MAX_DIGITS: Final = 2
 MAX_AMOUNT: Final = 99_999_999
 
 
+class PriceRange(msgspec.Struct, frozen=True):
+    """An inclusive price range in the minor unit of one currency."""
+
+    currency: str
+    minimum: int
+    maximum: int
+
+
 def currency(code: str) -> str:
-    """Return a currency's code.
+    """Validate and return a currency code.
 
     Raises:
-        InvalidError: no currency that can be sold in.
+        InvalidError: the currency is not supported.
     """
     if code not in DIGITS:
-        known = ", ".join(sorted(DIGITS))
-        raise InvalidError(f"currency: expected one of {known}", field="currency")
+        supported = ", ".join(sorted(DIGITS))
+        raise InvalidError(f"currency: expected one of {supported}", field="currency")
     return code
 
 
 def minor(
-    field: str, amount: float, code: str, *, least: int = 0, maximum: int = MAX_AMOUNT
+    field: str, amount: float, code: str, *, minimum: int = 0, maximum: int = MAX_AMOUNT
 ) -> int:
-    """Return an amount in the minor unit of its currency.
+    """Validate an amount and convert it from major to minor units.
 
     Args:
-        field: whose value it is.
-        amount: in the major unit.
-        code: the currency.
-        least: in the minor unit, of what is not free.
-        maximum: in the minor unit.
+        field: the field name to report in errors.
+        amount: the amount in major units.
+        code: the currency code.
+        minimum: the lowest non-zero amount, in minor units.
+        maximum: the highest amount, in minor units.
 
     Raises:
-        InvalidError: it is negative, too low or too high, or has more digits than are charged.
+        InvalidError: the amount is out of range or has too many decimals.
     """
     exact = Decimal(str(amount))
     if not exact.is_finite() or not 0 <= exact.scaleb(DIGITS[code]) <= maximum:
-        expected = f"expected a number from 0 to {_text(maximum, code)}"
+        expected = f"expected a number from 0 to {_format_amount(maximum, code)}"
         raise InvalidError(f"{field}: {expected}", field=field)
     digits = min(DIGITS[code], MAX_DIGITS)
     if exact != round(exact, digits):
         raise InvalidError(f"{field}: expected at most {digits} decimals in {code}", field=field)
-    found = int(exact.scaleb(DIGITS[code]))
-    if 0 < found < least:
-        expected = f"expected 0, or at least {_text(least, code)} {code}"
+    minor_amount = int(exact.scaleb(DIGITS[code]))
+    if 0 < minor_amount < minimum:
+        expected = f"expected 0, or at least {_format_amount(minimum, code)} {code}"
         raise InvalidError(f"{field}: {expected}", field=field)
-    return found
+    return minor_amount
 
 
 def major(amount: int, code: str) -> float:
-    """Return an amount in the major unit of its currency, as the wire has it."""
+    """Convert an amount from minor to major units, such as cents to dollars."""
     return float(Decimal(amount).scaleb(-DIGITS[code]))
 
 
-def _text(amount: int, code: str) -> str:
+def _format_amount(amount: int, code: str) -> str:
     return f"{major(amount, code):,.2f}".removesuffix(".00")

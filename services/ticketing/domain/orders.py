@@ -1,9 +1,8 @@
-"""Orders: what was bought, what was paid for it, and what follows from both.
+"""The order state machine.
 
-News of a payment may come late, twice and in any order. So an order keeps what it was told as
-amounts and states that add up to the same in any order, and `next_step` says what is to be done
-about them. Stock and ledger follow from the difference that a step makes: whatever changes an
-order, its tickets are counted, and its money is booked, once.
+Payment updates can arrive late, twice and out of order. An order therefore merges them into one
+`Payment`, with the same result in any order, and `next_step` derives the next transition from that
+state. Stock and ledger changes are computed by comparing an order before and after a change.
 """
 
 from collections import Counter
@@ -27,24 +26,26 @@ TicketStatus = Literal[
     "PAYMENT_FAILED",
 ]
 OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
-# What can be due of an order: the end of its hold, or money that it owes.
+# The kinds of background work on an order: releasing an expired hold, or sending a refund.
 Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
-# The payment provider ends no session earlier than half an hour after it was made.
-SESSION = timedelta(minutes=31)
-# After the session: clocks differ, and the provider tells of a payment in the last second, too.
-HOLD = SESSION + timedelta(minutes=4)
-# When to ask again about money that takes days.
-SLOW_PAYMENT = timedelta(days=1)
-# What takes up a place: by an unfinished payment, or for good.
+# Stripe requires a Checkout Session to stay open for at least 30 minutes.
+SESSION_DURATION = timedelta(minutes=31)
+# A hold outlasts its Checkout Session to allow for clock skew and last-second payments.
+HOLD_DURATION = SESSION_DURATION + timedelta(minutes=4)
+# How long a hold is extended while a delayed payment, such as a bank debit, is processing.
+DELAYED_PAYMENT_HOLD = timedelta(days=1)
+# The ticket statuses that count as held stock and as sold stock.
 HELD: Final[frozenset[TicketStatus]] = frozenset({"PENDING_PAYMENT"})
 SOLD: Final[frozenset[TicketStatus]] = frozenset({"ACTIVE", "USED", "DISPUTED"})
 
 
 class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A place for one person; the price is the one that it was bought at, in the minor unit.
+    """A ticket for one attendee.
 
-    ``admission_key`` is the idempotency key of the check that let somebody in, if it had one.
+    Args:
+        price: the price at the time of purchase, in minor units.
+        admission_key: the digest of the check-in request's idempotency key, if it had one.
     """
 
     id: str
@@ -57,13 +58,13 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     admission_key: str | None = None
 
     @property
-    def keeps_place(self) -> bool:
-        """Whether its place counts as sold; who was let in is inside, paid back or not."""
+    def counts_as_sold(self) -> bool:
+        """Whether the ticket counts as sold stock. A used ticket does, even after a refund."""
         return self.status in SOLD or self.used_at is not None
 
 
 class Dispute(msgspec.Struct, frozen=True, kw_only=True):
-    """A buyer who asks the bank for the money back; it stays away unless the dispute is won."""
+    """A chargeback that a buyer requested from their bank. The amount is in minor units."""
 
     id: str
     amount: int
@@ -71,7 +72,7 @@ class Dispute(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def outcome(self) -> str | None:
-        """What the bank has decided, ``None`` until it has."""
+        """The result of the dispute ("won" or "lost"), or None while it is open."""
         return None if self.state == "open" else self.state
 
 
@@ -83,19 +84,19 @@ class FailedRefund(msgspec.Struct, frozen=True, order=True):
 
 
 class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is known of an order's money, in the minor unit.
+    """The payment state of an order, or a partial update to it. Amounts are in minor units.
 
     Args:
-        id: the provider's, once there is one.
-        page: the id of the page on which it was made.
+        id: the ID of the Stripe PaymentIntent, once it exists.
+        session_id: the ID of the Checkout Session.
         refunded: the sum of the refunds that have not failed. Together with the failed refunds it
             only grows, which lets webhook events be merged in any order.
-        is_processing: the buyer did what there was to do, and the money comes within days.
-        has_ended: no money comes any more.
+        is_processing: the buyer completed checkout with a payment method that takes days.
+        has_ended: the session expired or the payment failed.
     """
 
     id: str = ""
-    page: str = ""
+    session_id: str = ""
     received: int = 0
     refunded: int = 0
     is_processing: bool = False
@@ -109,53 +110,67 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
         return self.refunded + sum(refund.amount for refund in self.failed_refunds)
 
     @property
-    def left(self) -> int:
-        """What came and is still there; what is disputed counts until it is lost."""
+    def balance(self) -> int:
+        """The amount received, minus refunds and lost disputes."""
         lost = sum(dispute.amount for dispute in self.disputes if dispute.state == "lost")
         return max(self.received - self.refunded - lost, 0)
 
     @property
     def lost(self) -> int:
-        """What a bank took back; a refund may be told of before its payment."""
-        return max(self.received - self.refunded, 0) - self.left
+        """The amount lost in disputes, at most the amount received and not refunded."""
+        return max(self.received - self.refunded, 0) - self.balance
 
     @property
     def disputed(self) -> int:
-        """What a bank holds back until a dispute is decided."""
+        """The amount that is withheld in open disputes."""
         return sum(dispute.amount for dispute in self.disputes if dispute.state == "open")
 
-    def with_news(self, news: "Payment") -> "Payment":
-        """Return the payment with what else was told of it, in whatever order that comes."""
+    def merged(self, update: "Payment") -> "Payment":
+        """Return a copy with an update merged in. The order of updates does not matter."""
         disputes = {dispute.id: dispute for dispute in self.disputes}
-        for dispute in news.disputes:
-            known = disputes.get(dispute.id)
-            if known is None or known.state == "open":
+        for dispute in update.disputes:
+            existing = disputes.get(dispute.id)
+            if existing is None or existing.state == "open":
                 disputes[dispute.id] = dispute
-        failed_refunds = tuple(sorted({*self.failed_refunds, *news.failed_refunds}))
-        attempted = max(self.attempted_refunds, news.attempted_refunds)
+        failed_refunds = tuple(sorted({*self.failed_refunds, *update.failed_refunds}))
+        attempted = max(self.attempted_refunds, update.attempted_refunds)
         return Payment(
-            id=self.id or news.id,
-            page=self.page or news.page,
-            received=max(self.received, news.received),
+            id=self.id or update.id,
+            session_id=self.session_id or update.session_id,
+            received=max(self.received, update.received),
             refunded=max(attempted - sum(refund.amount for refund in failed_refunds), 0),
             failed_refunds=failed_refunds,
-            is_processing=self.is_processing or news.is_processing,
-            has_ended=self.has_ended or news.has_ended,
+            is_processing=self.is_processing or update.is_processing,
+            has_ended=self.has_ended or update.has_ended,
             disputes=tuple(disputes[key] for key in sorted(disputes)),
         )
 
 
-class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """The page on which an order is paid, and where it leads to.
+class WebhookEvent(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """A payment update that the provider sent by webhook.
 
     Args:
-        success_url: where the buyer goes who has paid.
-        cancel_url: where the buyer goes who has not.
-        title: of the event, for the page.
-        language: of the page.
-        ends_at: from when on nothing can be paid on it.
-        id: the provider's, where the page was just made.
-        url: the URL of the provider's page. Only the buyer may see it.
+        id: the provider's event ID, which is the same for each redelivery.
+        order_id: the order ID. It is empty if the event identifies only the payment.
+        payment: the reported payment state.
+    """
+
+    id: str
+    order_id: str = ""
+    payment: Payment
+
+
+class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """The Checkout Session of an order: the payment page that the provider hosts.
+
+    Args:
+        success_url: the URL the buyer is redirected to after paying.
+        cancel_url: the URL the buyer is redirected to after cancelling.
+        title: the event title shown on the payment page.
+        language: the language of the payment page.
+        ends_at: when the session expires.
+        id: the session ID. It is set only in the result of creating the session.
+        url: the URL of the payment page. Only the buyer may see it.
     """
 
     success_url: str
@@ -168,12 +183,12 @@ class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
 
 
 class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """Tickets that were bought together; each change raises ``version``.
+    """Tickets that were bought together; each change increments ``version``.
 
     Args:
-        held_until: from when on its tickets may go to others, unless they are paid.
-        refund_due: how much has to be back with the buyer in the end, in the minor unit.
-        request: tells what was ordered, so that a key used for something else is noticed.
+        held_until: when the tickets are released if the order is still unpaid.
+        refund_due: the total to refund in minor units, including refunds already sent.
+        purchase_digest: the hash of the purchase, to detect repeats and reused idempotency keys.
         abandoned_at: when the hold was released without the buyer having paid.
         retried_refunds: how many of the payment's failed refunds have been retried.
     """
@@ -189,7 +204,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     checkout: Checkout
     payment: Payment = Payment()
     refund_due: int = 0
-    request: str = ""
+    purchase_digest: str = ""
     version: int = 1
     abandoned_at: datetime | None = None
     retried_refunds: int = 0
@@ -201,7 +216,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     def with_payment(self, update: Payment) -> "Order":
         """Return a copy with an update from the payment provider merged in."""
-        payment = self.payment.with_news(update)
+        payment = self.payment.merged(update)
         if payment.refunded < self.payment.refunded:
             # The failed refund may have been made in the provider's dashboard. It is still owed.
             refund_due = max(self.refund_due, self.payment.refunded)
@@ -210,47 +225,50 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def total(self) -> int:
-        """What all its tickets cost together."""
+        """The total price of the order's tickets, in minor units."""
         return sum(ticket.price for ticket in self.tickets)
 
     @property
     def owed(self) -> int:
-        """What has yet to be paid back."""
-        return min(max(self.refund_due - self.payment.refunded, 0), self.payment.left)
+        """The amount that still has to be refunded, in minor units."""
+        return min(max(self.refund_due - self.payment.refunded, 0), self.payment.balance)
 
     @property
-    def payable(self) -> int:
-        """What can be paid back now: disputed money might go back twice."""
+    def refundable_now(self) -> int:
+        """The amount to refund now. Disputed money is excluded, to avoid returning it twice."""
         if self.has_failed_refund:
             return 0
-        return min(self.owed, max(self.payment.left - self.payment.disputed, 0))
+        return min(self.owed, max(self.payment.balance - self.payment.disputed, 0))
 
     @property
     def refund_key(self) -> str:
-        """The idempotency key of the next refund: it changes only when one has been booked.
+        """The idempotency key of the next refund. It changes only when a refund is recorded.
 
-        With the amount in it, a second ticket that is taken back while the refund of the first is
-        on its way would have the first paid back twice.
+        The key must not include the amount. Otherwise, revoking a second ticket while the first
+        refund is in flight would refund the first ticket twice.
         """
         return f"{self.id}:{self.payment.attempted_refunds}"
 
     @property
-    def going_back(self) -> int:
-        """What the buyer has back, by a refund or by the bank, or is being paid back."""
-        return self.payment.refunded + self.payment.lost + self.payable
+    def returned_amount(self) -> int:
+        """The amount that was refunded, charged back, or is about to be refunded."""
+        return self.payment.refunded + self.payment.lost + self.refundable_now
 
     def ticket(self, ticket_id: str) -> Ticket:
         """Return one of the order's tickets."""
         return next(ticket for ticket in self.tickets if ticket.id == ticket_id)
 
     def has_tickets(self, *statuses: TicketStatus) -> bool:
-        """Tell whether any ticket has one of these statuses."""
+        """Return whether any ticket has one of these statuses."""
         return any(ticket.status in statuses for ticket in self.tickets)
 
-    def moved(
+    def with_ticket_status(
         self, old: Collection[TicketStatus], new: TicketStatus, ids: Collection[str] | None = None
     ) -> "Order":
-        """Return the order with tickets of some statuses in a new one, all or those of some ids."""
+        """Return a copy in which tickets with an `old` status have the `new` status.
+
+        If `ids` is given, only those tickets change.
+        """
         tickets = [
             replace(ticket, status=new)
             if ticket.status in old and (ids is None or ticket.id in ids)
@@ -261,13 +279,16 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
 
 class Step(StrEnum):
-    """What can be done about an order because of its money.
+    """A transition of an order that is caused by its payment state.
 
-    ``CONFIRM``: money came, its tickets are good. ``RELEASE``: none comes, they go to others.
-    ``RESTORE``: money came after that, they are good if there are any left. ``SUSPEND``: the money
-    is disputed, nobody is let in. ``REINSTATE``: the dispute is won. ``REVOKE``: the money went
-    back, and its tickets go to others. ``TAKE_BACK``: so did the price of one ticket, by the
-    provider; less than that is a discount.
+    Attributes:
+        CONFIRM: the payment arrived, so the tickets become valid.
+        RELEASE: no payment will arrive, so the held tickets go back on sale.
+        RESTORE: the payment arrived after the release, so the tickets are taken from stock again.
+        SUSPEND: the payment is disputed, so the tickets cannot be checked in.
+        REINSTATE: the dispute was won, so the tickets are valid again.
+        REVOKE: the whole payment was returned, so the unused tickets go back on sale.
+        REVOKE_ONE: a refund in the provider's dashboard covers the price of one ticket.
     """
 
     CONFIRM = "confirm"
@@ -276,118 +297,124 @@ class Step(StrEnum):
     SUSPEND = "suspend"
     REINSTATE = "reinstate"
     REVOKE = "revoke"
-    TAKE_BACK = "take back"
+    REVOKE_ONE = "revoke one"
 
 
 def next_step(order: Order) -> Step | None:
-    """Return what is to be done about an order, ``None`` for nothing."""
+    """Return the next transition that an order's payment state requires, or None."""
     payment = order.payment
     if order.status == "PENDING":
         if payment.received:
-            return Step.CONFIRM if payment.left else Step.RELEASE
+            return Step.CONFIRM if payment.balance else Step.RELEASE
         return Step.RELEASE if payment.has_ended else None
     if order.status == "CANCELLED":
-        return Step.RESTORE if payment.left > order.owed else None
+        return Step.RESTORE if payment.balance > order.owed else None
     return _next_of_completed(order)
 
 
 def _next_of_completed(order: Order) -> Step | None:
     payment = order.payment
-    # What we owed went back for tickets that were taken back already: the others stay good.
-    if payment.received and not payment.left and payment.received > order.refund_due:
+    # If all refunds were for tickets that are already revoked, the free tickets stay valid.
+    if payment.received and not payment.balance and payment.received > order.refund_due:
         return Step.REVOKE
-    if _paid_back(order):
-        return Step.TAKE_BACK
+    if _externally_refunded_ids(order):
+        return Step.REVOKE_ONE
     if payment.disputed:
         return Step.SUSPEND if order.has_tickets("ACTIVE") else None
     return Step.REINSTATE if order.has_tickets("DISPUTED") else None
 
 
-def _paid_back(order: Order) -> list[str]:
-    """Return the id of the dearest unused ticket that refunds cover which we did not ask for."""
-    unasked = order.payment.refunded - order.refund_due
-    unused = [one for one in order.tickets if one.status in SOLD - {"USED"}]
-    covered = [one for one in unused if 0 < one.price <= unasked]
-    return [one.id for one in sorted(covered, key=lambda one: one.price)[-1:]]
+def _externally_refunded_ids(order: Order) -> list[str]:
+    """Return the ID of the most expensive unused ticket covered by a Stripe dashboard refund."""
+    external_refund = order.payment.refunded - order.refund_due
+    unused = [ticket for ticket in order.tickets if ticket.status in SOLD - {"USED"}]
+    covered = [ticket for ticket in unused if 0 < ticket.price <= external_refund]
+    return [ticket.id for ticket in sorted(covered, key=lambda ticket: ticket.price)[-1:]]
 
 
-def after(order: Order, step: Step) -> Order:  # noqa: PLR0911 - one for each step
-    """Return an order after a step."""
+def apply_step(order: Order, step: Step) -> Order:  # noqa: PLR0911 - one return per step
+    """Return a copy of an order with one transition applied."""
     match step:
         case Step.CONFIRM:
-            return replace(order.moved(HELD, "ACTIVE"), status="COMPLETED")
+            return replace(order.with_ticket_status(HELD, "ACTIVE"), status="COMPLETED")
         case Step.RELEASE:
-            return replace(order.moved(HELD, "PAYMENT_FAILED"), status="CANCELLED")
+            return replace(order.with_ticket_status(HELD, "PAYMENT_FAILED"), status="CANCELLED")
         case Step.RESTORE:
-            return replace(order.moved({"PAYMENT_FAILED"}, "ACTIVE"), status="COMPLETED")
+            return replace(
+                order.with_ticket_status({"PAYMENT_FAILED"}, "ACTIVE"), status="COMPLETED"
+            )
         case Step.SUSPEND:
-            return order.moved({"ACTIVE"}, "DISPUTED")
+            return order.with_ticket_status({"ACTIVE"}, "DISPUTED")
         case Step.REINSTATE:
-            return order.moved({"DISPUTED"}, "ACTIVE")
+            return order.with_ticket_status({"DISPUTED"}, "ACTIVE")
         case Step.REVOKE:
-            return replace(order.moved({"ACTIVE", "DISPUTED"}, "REFUNDED"), status="CANCELLED")
-        case Step.TAKE_BACK:
-            return refunded(order, _paid_back(order), "REFUNDED")
+            return replace(
+                order.with_ticket_status({"ACTIVE", "DISPUTED"}, "REFUNDED"), status="CANCELLED"
+            )
+        case Step.REVOKE_ONE:
+            return refunded(order, _externally_refunded_ids(order), "REFUNDED")
 
 
 def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
-    """Return an order after everything that is to be done because of its money.
+    """Return a copy of an order after all transitions that its payment state requires.
+
+    A payment of less than the order's total is refunded.
 
     Args:
         order: the order.
-        now: the present instant.
-        deliverable: whether the event takes place and the buyer is still here; otherwise money that
-            comes goes back. So does less than the order costs.
+        now: the current time.
+        deliverable: whether the event takes place and the buyer's account exists. If False, an
+            incoming payment is refunded.
     """
     payment = order.payment
     if payment.received:
         order = replace(order, abandoned_at=None)
-    elif order.status == "PENDING" and payment.has_ended and payment.page:
+    elif order.status == "PENDING" and payment.has_ended and payment.session_id:
         # Without a payment page, the provider failed and the buyer had no chance to pay.
         order = replace(order, abandoned_at=now)
-    is_good = deliverable and order.payment.received >= order.total
+    can_fulfil = deliverable and order.payment.received >= order.total
     while step := next_step(order):
-        if is_good or step not in {Step.CONFIRM, Step.RESTORE}:
-            order = after(order, step)
+        if can_fulfil or step not in {Step.CONFIRM, Step.RESTORE}:
+            order = apply_step(order, step)
         else:
-            order = returned(after(order, Step.RELEASE))
+            order = with_full_refund_due(apply_step(order, Step.RELEASE))
     if order.status == "PENDING" and order.payment.is_processing:
-        return replace(order, held_until=max(order.held_until, now + SLOW_PAYMENT))
+        return replace(order, held_until=max(order.held_until, now + DELAYED_PAYMENT_HOLD))
     return order
 
 
-def returned(order: Order) -> Order:
-    """Return an order without tickets whose whole payment has to go back."""
+def with_full_refund_due(order: Order) -> Order:
+    """Return a copy of an unfulfilled order with its whole payment marked for refund."""
     return replace(order, refund_due=order.payment.received)
 
 
 def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) -> Order:
-    """Return an order of which tickets are taken back, and their price has to be paid back.
+    """Return a copy of an order with tickets revoked and their price marked for refund.
 
     Args:
         order: the order.
-        ids: of the tickets, used ones among them; ``None`` for all that are good.
-        status: theirs from now on.
+        ids: the IDs of the tickets, which can be used ones. None selects all unused sold tickets.
+        status: the new status of the tickets.
 
     Raises:
-        ConflictError: one of them is not good.
-        InvalidError: not a ticket of this order.
+        ConflictError: a ticket is not refundable.
+        InvalidError: a ticket does not belong to the order.
     """
     chosen = [ticket for ticket in order.tickets if ids is None or ticket.id in ids]
     if ids is not None and len(chosen) != len(set(ids)):
         raise InvalidError("ticketIds: expected tickets of this order", field="ticketIds")
-    returnable = SOLD - {"USED"} if ids is None else SOLD
-    good = [ticket for ticket in chosen if ticket.status in returnable]
-    if not good or (ids is not None and len(good) != len(chosen)):
+    refundable_statuses = SOLD - {"USED"} if ids is None else SOLD
+    refundable = [ticket for ticket in chosen if ticket.status in refundable_statuses]
+    if not refundable or (ids is not None and len(refundable) != len(chosen)):
         raise ConflictError("only tickets that are good can be refunded; used ones by their ids")
-    due = order.refund_due + sum(ticket.price for ticket in good)
-    changed = order.moved(SOLD, status, [ticket.id for ticket in good])
-    ended = not changed.has_tickets(*SOLD)
+    due = order.refund_due + sum(ticket.price for ticket in refundable)
+    changed = order.with_ticket_status(SOLD, status, [ticket.id for ticket in refundable])
+    is_empty = not changed.has_tickets(*SOLD)
     return replace(
         changed,
         refund_due=min(due, order.payment.received),
         retried_refunds=len(order.payment.failed_refunds),
-        status="CANCELLED" if ended else order.status,
+        status="CANCELLED" if is_empty else order.status,
     )
 
 
@@ -406,9 +433,9 @@ def without_check_in(order: Order, ticket_id: str) -> Order:
 
 
 class StockChange(msgspec.Struct, frozen=True):
-    """How many more tickets of a type are held and sold than before.
+    """A change to the held and sold counts of a ticket type.
 
-    ``version`` is that of the type by whose terms a new order was made.
+    If `version` is set, tickets are taken only if the ticket type still has that version.
     """
 
     type_id: str
@@ -418,44 +445,49 @@ class StockChange(msgspec.Struct, frozen=True):
 
     @property
     def taken(self) -> int:
-        """How many more places are taken."""
+        """The number of tickets taken from the free stock. It is negative for a release."""
         return self.held + self.sold
 
 
 def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]:
-    """Return what a change of an order does to the stock, in the order of the types' ids."""
-    held, sold = places(changed.tickets)
+    """Return the stock changes between two states of an order, sorted by ticket type ID."""
+    held, sold = count_held_and_sold(changed.tickets)
     if before is not None:
-        were_held, were_sold = places(before.tickets)
+        were_held, were_sold = count_held_and_sold(before.tickets)
         held.subtract(were_held)
         sold.subtract(were_sold)
     changes = [StockChange(key, held[key], sold[key]) for key in sorted({*held, *sold})]
     return [change for change in changes if change.held or change.sold]
 
 
-def places(tickets: Collection[Ticket]) -> tuple[Counter[str], Counter[str]]:
-    """Return how many places are held by tickets and how many sold, by the ids of their types."""
+def type_ids_of(*orders: Order) -> set[str]:
+    """Return the IDs of all ticket types in the given orders."""
+    return {ticket.type_id for order in orders for ticket in order.tickets}
+
+
+def count_held_and_sold(tickets: Collection[Ticket]) -> tuple[Counter[str], Counter[str]]:
+    """Return the numbers of held tickets and of sold tickets, each by ticket type ID."""
     held = Counter(ticket.type_id for ticket in tickets if ticket.status in HELD)
-    return held, Counter(ticket.type_id for ticket in tickets if ticket.keeps_place)
+    return held, Counter(ticket.type_id for ticket in tickets if ticket.counts_as_sold)
 
 
 def balances(order: Order | None) -> Mapping[str, int]:
-    """Return an order's money by account, debits above zero; they always sum to zero.
+    """Return an order's balance in each ledger account. Debits are positive and the sum is zero.
 
-    ``provider`` is what the payment provider has for us, ``tickets`` what good tickets were sold
-    for, less what was given back all the same, and ``buyers`` what has yet to be paid back. Any
-    other amount there is money without a ticket.
+    - ``provider``: the money held at the payment provider.
+    - ``tickets``: the revenue from sold tickets, less partial refunds.
+    - ``buyers``: the refunds owed. Any other amount here is a payment without a ticket.
     """
     if order is None or not order.payment.received:
         return {"provider": 0, "tickets": 0, "buyers": 0}
-    good = sum(ticket.price for ticket in order.tickets if ticket.status in SOLD)
-    provider = order.payment.left
-    tickets = min(good, provider - order.owed)
+    sold_total = sum(ticket.price for ticket in order.tickets if ticket.status in SOLD)
+    provider = order.payment.balance
+    tickets = min(sold_total, provider - order.owed)
     return {"provider": provider, "tickets": -tickets, "buyers": tickets - provider}
 
 
-def bookings(before: Order | None, changed: Order) -> Mapping[str, int]:
-    """Return what a change of an order moves between accounts; nothing where it moves nothing."""
+def ledger_changes(before: Order | None, changed: Order) -> Mapping[str, int]:
+    """Return the non-zero changes of the ledger accounts between two states of an order."""
     old = balances(before)
     new = balances(changed)
     return {account: new[account] - old[account] for account in new if new[account] != old[account]}

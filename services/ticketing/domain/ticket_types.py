@@ -1,4 +1,4 @@
-"""Ticket types: what is sold for an event, at which price, and how many there are."""
+"""Ticket types, with their prices, sale periods and stock."""
 
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
@@ -11,7 +11,7 @@ from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
 from services.ticketing.domain.money import DEFAULT_CURRENCY
 
-# The names that existing clients offer; any other may be given, too.
+# The ticket type names that existing clients suggest. Other names are allowed too.
 KNOWN_NAMES: Final = ("STANDARD", "VIP")
 MAX_NAME = 60
 MAX_DESCRIPTION = 1_000
@@ -23,7 +23,7 @@ MAX_PRICE: Final = 100_000
 
 
 class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """A price that counts until a moment, in the minor unit of the type's currency."""
+    """A price in minor units that applies until a given time, such as an early-bird price."""
 
     until: datetime
     price: int
@@ -32,14 +32,14 @@ class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """One kind of ticket of an event.
 
-    ``capacity`` is always ``free + held + sold``. Held are those whose payment is under way. Each
-    change by the organization raises ``version``; sales do not.
+    ``capacity`` always equals ``free + held + sold``. Held tickets are awaiting payment. Each
+    published change increments ``version``. Holding or selling tickets does not.
 
     Args:
-        price: in the minor unit of the currency, once all phases are over.
-        phases: other prices before that, the first to end first.
-        buyer_limit: how many one buyer may have, over all orders.
-        is_open: whether the event is public, and the type was not withdrawn.
+        price: the price after the last phase, in minor units.
+        phases: the earlier prices, in chronological order.
+        buyer_limit: the maximum number of tickets per buyer, across all orders.
+        is_open: whether the event is published and the ticket type is not withdrawn.
         overbooked: by how many tickets the capacity was set below the held and sold ones. ``free``
             can be negative by this much, so that released tickets are not sold again.
         event_start: the event start (UTC) that the sale end and the phases are relative to.
@@ -108,26 +108,28 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         )
 
     def price_at(self, now: datetime) -> int:
-        """Return what a ticket costs now."""
+        """Return the ticket price at the given time, in minor units."""
         return next((phase.price for phase in self.phases if now < phase.until), self.price)
 
-    def costing(self, price: int, now: datetime) -> "TicketType":
-        """Return the type with another price for now; prices that come later stay."""
+    def with_current_price(self, price: int, now: datetime) -> "TicketType":
+        """Return a copy with the current price replaced. Later prices are unchanged."""
         until = self.reprices_at(now)
         if until is None:
             return replace(self, price=price)
-        changed = (replace(one, price=price) if one.until == until else one for one in self.phases)
+        changed = (
+            replace(phase, price=price) if phase.until == until else phase for phase in self.phases
+        )
         return replace(self, phases=tuple(changed))
 
     def reprices_at(self, now: datetime) -> datetime | None:
-        """Return when a ticket costs something else than now, ``None`` for never."""
+        """Return when the current price phase ends, or None if no phase is active."""
         return next((phase.until for phase in self.phases if now < phase.until), None)
 
     def check_sale(self, now: datetime) -> None:
-        """Check that tickets are sold now.
+        """Check that the given time is within the sale period.
 
         Raises:
-            ConflictError: not yet, or no longer.
+            ConflictError: the sale has not started or has ended.
         """
         if self.sale_start is not None and now < self.sale_start:
             raise ConflictError(f"{self.name}: the sale has not begun", code="sale-not-begun")
@@ -142,23 +144,26 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 def currency_of(types: Sequence[TicketType]) -> str:
     """Return the currency in which an event's tickets are sold; withdrawn types do not count."""
-    return next((one.currency for one in types if not one.is_withdrawn), DEFAULT_CURRENCY)
+    return next(
+        (ticket_type.currency for ticket_type in types if not ticket_type.is_withdrawn),
+        DEFAULT_CURRENCY,
+    )
 
 
 def name(value: str) -> str:
-    """Return the name of a type.
+    """Validate and return the name of a ticket type.
 
     Raises:
-        InvalidError: nothing to see, or too long.
+        InvalidError: the name is blank or too long.
     """
     return texts.line("type", value, MAX_NAME)
 
 
 def description(value: str | None) -> str | None:
-    """Return what a type offers, ``None`` for nothing.
+    """Validate and return the optional description of a ticket type.
 
     Raises:
-        InvalidError: nothing to see, or too long.
+        InvalidError: the description is blank or too long.
     """
     return None if value is None else texts.paragraphs("description", value, MAX_DESCRIPTION)
 
@@ -167,21 +172,21 @@ def check_period(start: datetime | None, end: datetime | None) -> None:
     """Check that a sale begins before it ends.
 
     Raises:
-        InvalidError: it does not.
+        InvalidError: the start is not before the end.
     """
     if start is not None and end is not None and start >= end:
         raise InvalidError("saleEnd: expected a moment after saleStart", field="saleEnd")
 
 
-def phases(given: Sequence[Phase]) -> tuple[Phase, ...]:
-    """Return the phases of a price.
+def phases(price_phases: Sequence[Phase]) -> tuple[Phase, ...]:
+    """Validate and return the price phases of a ticket type.
 
     Raises:
-        InvalidError: too many, or one ends before the one in front of it.
+        InvalidError: there are too many phases, or they are not in chronological order.
     """
-    ends = [phase.until for phase in given]
+    ends = [phase.until for phase in price_phases]
     if len(ends) > MAX_PHASES:
         raise InvalidError(f"phases: expected at most {MAX_PHASES}", field="phases")
     if ends != sorted(set(ends)):
         raise InvalidError("phases: expected each to end after the one before", field="phases")
-    return tuple(given)
+    return tuple(price_phases)

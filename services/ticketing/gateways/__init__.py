@@ -1,1 +1,1 @@
-"""The systems outside that ticketing works with."""
+"""Gateways to Stripe, the events service, exchange rates, and PDF and wallet rendering."""

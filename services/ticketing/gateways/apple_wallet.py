@@ -23,80 +23,82 @@ from prometheus_client import Gauge
 
 from services.contracts.errors import UnavailableError
 from services.kit.runtime.settings import SettingsError
-from services.ticketing.application.tickets import Printed
-from services.ticketing.domain.events import begins
-from services.ticketing.gateways.wording import (
-    WORDS,
-    known,
+from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.domain.events import start_time
+from services.ticketing.gateways.ticket_text import (
+    LABELS,
+    format_location,
+    format_start,
     price,
+    supported_language,
     title,
     was_simulated,
-    when,
-    where,
 )
 
-# What Apple's certificates of pass types say in their subject.
-NAMES: Final = {
+# Maps pass.json fields to the subject attributes of Apple's Pass Type ID certificate.
+SUBJECT_FIELDS: Final = {
     "passTypeIdentifier": NameOID.USER_ID,
     "teamIdentifier": NameOID.ORGANIZATIONAL_UNIT_NAME,
 }
-NIGHT = (23, 19, 41)
+BACKGROUND = (23, 19, 41)
 AMBER = (255, 180, 84)
-# In points; the larger ones are for screens with more pixels.
+# Icon sizes in pixels, for standard and high-density screens.
 ICONS: Final = {"icon.png": 29, "icon@2x.png": 58, "icon@3x.png": 87}
 DETACHED: Final = (pkcs7.PKCS7Options.DetachedSignature, pkcs7.PKCS7Options.Binary)
 
-CERTIFICATE_ENDS = Gauge(
+CERTIFICATE_EXPIRY = Gauge(
     "eventonight_certificate_ends_timestamp_seconds",
-    "When a certificate that the product signs with ends.",
+    "Expiry time of a signing certificate, such as the Apple Wallet certificate.",
     ["certificate"],
 )
 
 
 class AppleWallet:
-    """Makes passes.
+    """Creates signed Apple Wallet passes.
 
     Args:
-        certificate: PEM of the pass type's certificate, then of Apple's that issued it.
-        key: PEM of the certificate's private key, without a password.
-        simulated: whether no real money is paid; each pass says so then.
+        certificate: the Pass Type ID certificate followed by Apple's issuing certificate, as PEM.
+        key: the certificate's unencrypted private key, as PEM.
+        simulated: whether payments are simulated. If so, each pass carries a notice.
 
     Raises:
-        SettingsError: they are not such a certificate and its key.
+        SettingsError: the certificate chain or the key is invalid.
     """
 
     def __init__(self, certificate: str, key: str, *, simulated: bool) -> None:
         signer = _signer(certificate, key)
         if signer is None:
             raise SettingsError(
-                "WALLET_CERTIFICATE, WALLET_KEY: expected PEM of a pass type's certificate, "
-                "of its issuer's, and of its RSA key without a password"
+                "WALLET_CERTIFICATE, WALLET_KEY: expected a Pass Type ID certificate followed by "
+                "its issuer's certificate, and the unencrypted RSA key, all in PEM format"
             )
         (self._certificate, *self._issuers), self._key = signer
-        CERTIFICATE_ENDS.labels("wallet").set(self._certificate.not_valid_after_utc.timestamp())
-        self._names = {field: _name(self._certificate, oid) for field, oid in NAMES.items()}
+        CERTIFICATE_EXPIRY.labels("wallet").set(self._certificate.not_valid_after_utc.timestamp())
+        self._names = {
+            field: _name(self._certificate, oid) for field, oid in SUBJECT_FIELDS.items()
+        }
         self._simulated = simulated
         self._icons = _icons()
 
-    async def package(self, ticket: Printed, language: str) -> bytes:
-        """Return a pass: a ZIP archive with its texts, its pictures and its signature.
+    async def package(self, ticket: PrintableTicket, language: str) -> bytes:
+        """Return a .pkpass file: a ZIP archive with the pass data, icons and signature.
 
         Raises:
-            UnavailableError: the certificate has ended.
+            UnavailableError: the certificate has expired.
         """
         if datetime.now(UTC) > self._certificate.not_valid_after_utc:
             raise UnavailableError("passes cannot be signed: the certificate has ended")
-        return await asyncio.to_thread(self._package, ticket, known(language))
+        return await asyncio.to_thread(self._package, ticket, supported_language(language))
 
-    def _package(self, ticket: Printed, language: str) -> bytes:
-        texts = self._names | _texts(ticket, language, simulated=self._simulated)
-        files = {"pass.json": json.dumps(texts, ensure_ascii=False).encode(), **self._icons}
-        # Apple's format: the list of files has their SHA-1, and the list is signed.
-        listed = {
+    def _package(self, ticket: PrintableTicket, language: str) -> bytes:
+        pass_data = self._names | _pass_data(ticket, language, simulated=self._simulated)
+        files = {"pass.json": json.dumps(pass_data, ensure_ascii=False).encode(), **self._icons}
+        # Apple requires a signed manifest that lists the SHA-1 hash of each file.
+        hashes = {
             name: hashlib.sha1(data, usedforsecurity=False).hexdigest()
             for name, data in files.items()
         }
-        manifest = json.dumps(listed).encode()
+        manifest = json.dumps(hashes).encode()
         files |= {"manifest.json": manifest, "signature": self._signature(manifest)}
         package = io.BytesIO()
         with zipfile.ZipFile(package, "w", zipfile.ZIP_DEFLATED) as archive:
@@ -113,56 +115,61 @@ class AppleWallet:
 
 
 def _signer(certificate: str, key: str) -> tuple[list[x509.Certificate], RSAPrivateKey] | None:
-    """Return a pass type's certificate with its issuer's, and its key, if they are that."""
+    """Parse the certificate chain and its private key. Return None if they cannot sign passes."""
     try:
         certificates = x509.load_pem_x509_certificates(certificate.encode())
-        known = load_pem_private_key(key.encode(), password=None)
+        private_key = load_pem_private_key(key.encode(), password=None)
     except (ValueError, TypeError, UnsupportedAlgorithm):
         return None
     first = certificates[0]
-    is_pair = known.public_key() == first.public_key()
-    is_complete = len(certificates) > 1 and all(_name(first, oid) for oid in NAMES.values())
-    if isinstance(known, RSAPrivateKey) and is_pair and is_complete:
-        return certificates, known
+    is_pair = private_key.public_key() == first.public_key()
+    is_complete = len(certificates) > 1 and all(
+        _name(first, oid) for oid in SUBJECT_FIELDS.values()
+    )
+    if isinstance(private_key, RSAPrivateKey) and is_pair and is_complete:
+        return certificates, private_key
     return None
 
 
 def _name(certificate: x509.Certificate, oid: x509.ObjectIdentifier) -> str:
-    found = certificate.subject.get_attributes_for_oid(oid)
-    return str(found[0].value) if found else ""
+    attributes = certificate.subject.get_attributes_for_oid(oid)
+    return str(attributes[0].value) if attributes else ""
 
 
-def _texts(one: Printed, language: str, *, simulated: bool) -> dict[str, Any]:
-    words = WORDS[language]
-    ticket = one.ticket
-    begin = begins(one.event)
-    back = [("price", words["price"], price(one, language)), ("ticket", words["ticket"], ticket.id)]
-    if simulated or was_simulated(one):
-        back.append(("simulated", "", words["simulated"]))
+def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) -> dict[str, Any]:
+    labels = LABELS[language]
+    ticket = printable.ticket
+    start = start_time(printable.event)
+    back_fields = [
+        ("price", labels["price"], price(printable, language)),
+        ("ticket", labels["ticket"], ticket.id),
+    ]
+    if simulated or was_simulated(printable):
+        back_fields.append(("simulated", "", labels["simulated"]))
     return {
         "formatVersion": 1,
         "serialNumber": ticket.id,
         "organizationName": "EvenToNight",
-        "description": f"{title(one)} - {words['ticket']}",
-        "backgroundColor": f"rgb{NIGHT}",
+        "description": f"{title(printable)} - {labels['ticket']}",
+        "backgroundColor": f"rgb{BACKGROUND}",
         "labelColor": f"rgb{AMBER}",
         "foregroundColor": "rgb(255, 255, 255)",
-        **({"relevantDate": f"{begin:%Y-%m-%dT%H:%M:%SZ}"} if begin else {}),
+        **({"relevantDate": f"{start:%Y-%m-%dT%H:%M:%SZ}"} if start else {}),
         "barcodes": [
             {
                 "format": "PKBarcodeFormatQR",
-                "message": one.address,
+                "message": printable.qr_url,
                 "messageEncoding": "iso-8859-1",
             }
         ],
         "eventTicket": {
-            "primaryFields": _fields(("event", words["event"], title(one))),
-            "secondaryFields": _fields(("when", "", when(one.event, language))),
+            "primaryFields": _fields(("event", labels["event"], title(printable))),
+            "secondaryFields": _fields(("when", "", format_start(printable.event, language))),
             "auxiliaryFields": _fields(
-                ("where", "", where(one.event)),
+                ("where", "", format_location(printable.event)),
                 ("attendee", ticket.type_name, ticket.attendee_name),
             ),
-            "backFields": _fields(*back),
+            "backFields": _fields(*back_fields),
         },
     }
 
@@ -177,13 +184,13 @@ def _fields(*fields: tuple[str, str, str]) -> list[dict[str, str]]:
 
 
 def _icons() -> dict[str, bytes]:
-    """Return the product's icon, a sun above the night, in the sizes that a pass needs."""
+    """Return the app icon as PNG files in the sizes that a wallet pass requires."""
     return {name: _icon(size) for name, size in ICONS.items()}
 
 
 def _icon(size: int) -> bytes:
-    picture = Image.new("RGB", (size, size), NIGHT)
-    ImageDraw.Draw(picture).ellipse([size // 4, size // 4, 3 * size // 4, 3 * size // 4], AMBER)
-    drawn = io.BytesIO()
-    picture.save(drawn, "PNG")
-    return drawn.getvalue()
+    image = Image.new("RGB", (size, size), BACKGROUND)
+    ImageDraw.Draw(image).ellipse([size // 4, size // 4, 3 * size // 4, 3 * size // 4], AMBER)
+    buffer = io.BytesIO()
+    image.save(buffer, "PNG")
+    return buffer.getvalue()

@@ -1,4 +1,4 @@
-"""Tickets as PDF, in the buyer's language: a page each, readable by screen readers (PDF/UA-1)."""
+"""Renders tickets as an accessible PDF (PDF/UA-1) with one page per ticket."""
 
 import json
 import unicodedata
@@ -8,129 +8,139 @@ from pathlib import Path
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-import manimgx_fonts
 import typst
-import weblate_fonts
 import zxingcpp
 from babel.dates import format_date
 
-from services.ticketing.application.tickets import Printed
-from services.ticketing.gateways.wording import (
-    WORDS,
-    known,
+from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.gateways.ticket_text import (
+    LABELS,
+    format_location,
+    format_start,
     price,
+    supported_language,
     title,
+    void_notice,
     was_simulated,
-    when,
-    where,
-    why_void,
 )
 
 TEMPLATE = Path(__file__).with_name("ticket.typ")
-# Kurinto Sans has every living script but three. Noto Sans has Khmer and Burmese, and emoji; what
-# `make web` brings has Tibetan.
-FONTS = (
-    Path(weblate_fonts.__file__).parent / "static" / "weblate_fonts" / "kurinto" / "ttf",
-    Path(manimgx_fonts.__file__).parent,
-    Path(__file__).parents[1] / "files",
-)
-# The arrows; symbols in front of them are those of money, marks and degrees, which fonts have.
+# `make web` builds the fonts with web/build/ticket-fonts.js.
+FONTS_DIRECTORY = Path(__file__).parents[1] / "files" / "fonts"
+# Symbols before the Unicode Arrows block, such as © and °, are always covered by the fonts.
 FIRST_SYMBOL: Final = "\u2190"
-# Of the plane that has all living scripts.
-LAST_COMMON: Final = "\uffff"
-# typst keeps what it laid out for ten more compilations, up to a megabyte for each page.
-KEPT_COMPILATIONS = 10
-MAX_KEPT_PAGES = 10
+# The last code point of Unicode's Basic Multilingual Plane.
+LAST_BMP_CHARACTER: Final = "\uffff"
+# Typst caches layouts for ten compilations, using up to 1 MB per page.
+CACHED_COMPILATIONS = 10
+MAX_CACHED_PAGES = 10
 
 
 class Typesetter:
-    """Sets tickets with typst; making one reads the fonts.
+    """Renders tickets with Typst. Creating an instance loads the fonts.
 
     Args:
-        simulated: whether no real money is paid now; each page says so then, or if none was paid.
+        simulated: whether payments are simulated. If so, each page carries a notice. Tickets that
+            were paid in test mode always carry the notice.
     """
 
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
-        self._compiler = _compiler()
+        self._compiler = typst.Compiler(str(TEMPLATE), font_paths=load_fonts())
 
-    def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
-        """Return a PDF with a page for each ticket; for one thread at a time."""
-        data = json.dumps(self._data(tickets, known(language)), ensure_ascii=False)
-        printed = _compile(self._compiler, data)
-        if len(tickets) > MAX_KEPT_PAGES:
+    def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
+        """Return a PDF with a page for each ticket. This method is not thread-safe."""
+        data = json.dumps(self._data(tickets, supported_language(language)), ensure_ascii=False)
+        document = _compile(self._compiler, data)
+        if len(tickets) > MAX_CACHED_PAGES:
             _evict()
-        return printed
+        return document
 
-    def _data(self, tickets: Sequence[Printed], language: str) -> dict[str, Any]:
-        words = WORDS[language]
+    def _data(self, tickets: Sequence[PrintableTicket], language: str) -> dict[str, Any]:
+        labels = LABELS[language]
         is_simulated = self._simulated or any(map(was_simulated, tickets))
         return {
-            "title": f"{title(tickets[0])} - {words['ticket']}",
+            "title": f"{title(tickets[0])} - {labels['ticket']}",
             "language": language,
-            "note": words["simulated"] if is_simulated else "",
-            "codeMeaning": words["code"],
-            "once": words["once"],
-            "tickets": [_page(one, language) for one in tickets],
+            "note": labels["simulated"] if is_simulated else "",
+            "codeMeaning": labels["code"],
+            "once": labels["once"],
+            "tickets": [_page(printable, language) for printable in tickets],
         }
 
 
-def _compiler() -> typst.Compiler:
-    """Return a compiler with fonts for most scripts; the machine's own add what they have."""
-    fonts = typst.Fonts(font_paths=[str(folder) for folder in FONTS])
-    return typst.Compiler(str(TEMPLATE), font_paths=fonts)
+def load_fonts() -> typst.Fonts:
+    """Load only the bundled fonts, so that tickets look the same on every machine.
+
+    Raises:
+        FileNotFoundError: the fonts have not been built.
+    """
+    directories = sorted(str(path) for path in FONTS_DIRECTORY.glob("*/"))
+    if not directories:
+        raise FileNotFoundError(f"no fonts in {FONTS_DIRECTORY}: run `make web`")
+    return typst.Fonts(
+        font_paths=[*directories], include_system_fonts=False, include_embedded_fonts=False
+    )
 
 
 def _compile(compiler: typst.Compiler, data: str) -> bytes:
-    # The standard forbids signs that no font here has: emoji first, then ancient scripts.
-    for text in (data, _without_symbols(data), _without_rare_signs(data)):
+    # PDF/UA forbids missing glyphs, so retry without emoji and then without rare characters.
+    for text in (data, _without_symbols(data), _without_rare_characters(data)):
         with suppress(typst.TypstError):
             return _bytes(compiler.compile(sys_inputs={"data": text}, pdf_standards="ua-1"))
     return _bytes(compiler.compile(sys_inputs={"data": data}))
 
 
 def _evict() -> None:
-    """Have typst forget its layouts; it has no call for that, but counts empty documents, too."""
-    for _ in range(KEPT_COMPILATIONS + 1):
+    """Evict Typst's layout cache by compiling empty documents. Typst has no API for eviction."""
+    for _ in range(CACHED_COMPILATIONS + 1):
         typst.compile(b"", ignore_system_fonts=True)
 
 
 def _without_symbols(text: str) -> str:
     return "".join(
-        one for one in text if one < FIRST_SYMBOL or unicodedata.category(one) not in {"So", "Sk"}
+        character
+        for character in text
+        if character < FIRST_SYMBOL or unicodedata.category(character) not in {"So", "Sk"}
     )
 
 
-def _without_rare_signs(text: str) -> str:
-    return "".join(one for one in _without_symbols(text) if one <= LAST_COMMON)
+def _without_rare_characters(text: str) -> str:
+    return "".join(
+        character for character in _without_symbols(text) if character <= LAST_BMP_CHARACTER
+    )
 
 
 def _bytes(compiled: Any) -> bytes:
     return compiled if isinstance(compiled, bytes) else b""
 
 
-def _page(one: Printed, language: str) -> dict[str, Any]:
-    words = WORDS[language]
-    order = one.order
-    ticket = one.ticket
-    bought = order.created_at.astimezone(ZoneInfo(one.event.time_zone or "UTC"))
+def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
+    labels = LABELS[language]
+    order = printable.order
+    ticket = printable.ticket
+    purchased_at = order.created_at.astimezone(ZoneInfo(printable.event.time_zone or "UTC"))
     return {
-        "title": title(one),
-        "when": when(one.event, language),
-        "where": where(one.event),
+        "title": title(printable),
+        "when": format_start(printable.event, language),
+        "where": format_location(printable.event),
         "attendee": ticket.attendee_name,
         "type": ticket.type_name,
         "facts": [
-            [words["price"], price(one, language)],
-            [words["bought"], format_date(bought.date(), "long", locale=language)],
-            [words["ticket"], ticket.id],
-            [words["event"], order.event_id],
+            [labels["price"], price(printable, language)],
+            [labels["bought"], format_date(purchased_at.date(), "long", locale=language)],
+            [labels["ticket"], ticket.id],
+            [labels["event"], order.event_id],
         ],
-        **({"void": void} if (void := why_void(one, words)) else {"code": _code(one.address)}),
+        **(
+            {"void": void}
+            if (void := void_notice(printable, labels))
+            else {"code": _qr_code(printable.qr_url)}
+        ),
     }
 
 
-def _code(address: str) -> str:
-    """Return an address as a QR code, drawn as SVG."""
-    code = zxingcpp.create_barcode(address, zxingcpp.BarcodeFormat.QRCode, ec_level="M")
+def _qr_code(url: str) -> str:
+    """Return a QR code for a URL, as SVG."""
+    code = zxingcpp.create_barcode(url, zxingcpp.BarcodeFormat.QRCode, ec_level="M")
     return code.to_svg()

@@ -1,4 +1,4 @@
-"""Tickets as PDF, one document at a time and off the event loop."""
+"""Renders ticket PDFs in a worker thread, one document at a time."""
 
 import asyncio
 from collections.abc import Sequence
@@ -6,37 +6,37 @@ from threading import Lock
 from typing import TYPE_CHECKING
 
 from services.kit.runtime.bulkhead import Bulkhead
-from services.ticketing.application.tickets import Printed
+from services.ticketing.application.tickets import PrintableTicket
 
 if TYPE_CHECKING:
     from services.ticketing.gateways.pdf import Typesetter
 
 
 class PdfPrinter:
-    """Prints tickets in a thread, which loads the typesetter for the first of them.
+    """Renders ticket PDFs in a thread, and loads Typst on first use.
 
     Args:
-        simulated: whether no real money is paid now.
+        simulated: whether payments are simulated.
     """
 
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
         self._bulkhead = Bulkhead("documents", 1)
-        # A thread goes on when its caller has left.
+        # A lock is needed as well, because a thread keeps running after its request is cancelled.
         self._lock = Lock()
         self._typesetter: Typesetter | None = None
 
-    async def pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
+    async def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
         """Return a PDF with a page for each ticket.
 
         Raises:
-            TooManyRequestsError: others are printed for longer than anybody waits.
+            TooManyRequestsError: the request waited too long for other PDFs to finish.
         """
-        async with self._bulkhead.turn():
+        async with self._bulkhead.slot():
             return await asyncio.to_thread(self._pdf, tickets, language)
 
-    def _pdf(self, tickets: Sequence[Printed], language: str) -> bytes:
-        from services.ticketing.gateways.pdf import Typesetter  # noqa: PLC0415 - 10 MiB
+    def _pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
+        from services.ticketing.gateways.pdf import Typesetter  # noqa: PLC0415 - saves 10 MiB
 
         with self._lock:
             self._typesetter = self._typesetter or Typesetter(simulated=self._simulated)

@@ -1,4 +1,4 @@
-"""Which payment provider is used: the resource says it, by address and keys."""
+"""The ticketing settings, and the payment provider client that they select."""
 
 from typing import Annotated, Literal
 
@@ -12,12 +12,12 @@ LIVE_KEYS = ("sk_live_", "rk_live_")
 
 
 class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
-    """What ticketing needs besides."""
+    """The environment settings of the ticketing service."""
 
     payments_provider: Literal["stripe", "simulated", "none"] = "none"
     payments_url: Annotated[
         str,
-        msgspec.Meta(pattern="^(https?://.*)?$", description="Of the simulation."),
+        msgspec.Meta(pattern="^(https?://.*)?$", description="URL of the payment simulator."),
     ] = ""
     payments_secret_key: str = ""
     payments_webhook_secret: str = ""
@@ -27,11 +27,11 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     wallet_key: str = ""
 
 
-def provider(settings: TicketingSettings) -> StripePayments | None:
-    """Return what takes the money, ``None`` where tickets are good at once and unpaid.
+def build_provider(settings: TicketingSettings) -> StripePayments | None:
+    """Return the payment provider client, or None if payments are disabled.
 
     Raises:
-        SettingsError: a key is missing, or the simulation would get one that moves real money.
+        SettingsError: a key is missing, or the simulator has no URL or is given a live Stripe key.
     """
     if settings.payments_provider == "none":
         return None
@@ -40,7 +40,7 @@ def provider(settings: TicketingSettings) -> StripePayments | None:
     if not key or not settings.payments_webhook_secret:
         raise SettingsError("PAYMENTS_SECRET_KEY, PAYMENTS_WEBHOOK_SECRET: expected both")
     if is_simulated and (key.startswith(LIVE_KEYS) or not settings.payments_url):
-        words = "the simulation needs an address, and takes no live key"
-        raise SettingsError(f"PAYMENTS_URL, PAYMENTS_SECRET_KEY: {words}")
+        message = "the payment simulator requires a URL and a test key"
+        raise SettingsError(f"PAYMENTS_URL, PAYMENTS_SECRET_KEY: {message}")
     url = settings.payments_url if is_simulated else ""
     return StripePayments(key, settings.payments_webhook_secret, url)

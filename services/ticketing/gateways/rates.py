@@ -3,20 +3,19 @@
 from collections.abc import Sequence
 
 from services.kit.runtime.exchange_rates import to_dollars, units_per_dollar
-from services.ticketing.application.ports import PriceRange
-from services.ticketing.domain.money import DIGITS, MAX_AMOUNT
+from services.ticketing.domain.money import DIGITS, MAX_AMOUNT, PriceRange
 
 
 class CentralBankRates:
     """Converts prices at the ECB reference rates."""
 
-    def ranges(self, least: float, most: float | None, currency: str) -> Sequence[PriceRange]:
+    def ranges(self, minimum: float, maximum: float | None, currency: str) -> Sequence[PriceRange]:
         """Return a range, given in major units, in the minor unit of each currency."""
         return [
             PriceRange(
                 target,
-                _convert(least, currency, target),
-                MAX_AMOUNT if most is None else _convert(most, currency, target),
+                _convert(minimum, currency, target),
+                MAX_AMOUNT if maximum is None else _convert(maximum, currency, target),
             )
             for target in sorted(DIGITS)
         ]

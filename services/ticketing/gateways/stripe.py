@@ -1,7 +1,4 @@
-"""The payment provider: Stripe, or the simulation that speaks its language.
-
-Which one it is, the address and the keys say; nothing else differs.
-"""
+"""The Stripe client. It also works with the payment simulator, given its URL and keys."""
 
 import contextlib
 from collections import Counter
@@ -20,30 +17,38 @@ from prometheus_client import Counter as Metric
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
-from services.ticketing.application.ports import News
-from services.ticketing.domain.orders import Checkout, Dispute, FailedRefund, Order, Payment
+from services.ticketing.domain.orders import (
+    Checkout,
+    Dispute,
+    FailedRefund,
+    Order,
+    Payment,
+    WebhookEvent,
+)
 
 TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
 MAX_LISTED: Final = 100
 KEY_LIFETIME: Final = timedelta(hours=23)
-# A page can only be made within a minute of its order; clocks differ besides.
-PAGE_SECONDS: Final = 120
+# A Checkout Session is created within a minute of its order. The rest allows for clock skew.
+SESSION_SEARCH_SECONDS: Final = 120
 FAILED_PAYMENTS: Final = frozenset({"requires_payment_method", "canceled"})
-SESSIONS: Final = frozenset(
+SESSION_EVENTS: Final = frozenset(
     f"checkout.session.{event}"
     for event in ("completed", "expired", "async_payment_succeeded", "async_payment_failed")
 )
-DISPUTES: Final = frozenset(f"charge.dispute.{event}" for event in ("created", "updated", "closed"))
-SUBMIT: Final = {
+DISPUTE_EVENTS: Final = frozenset(
+    f"charge.dispute.{event}" for event in ("created", "updated", "closed")
+)
+SUBMIT_MESSAGES: Final = {
     "en": "Your tickets for",
     "it": "I tuoi biglietti per",
     "de": "Deine Tickets für",
     "es": "Tus entradas para",
     "fr": "Tes billets pour",
 }
-# What it charges at least, in the minor unit, as its documentation has it for these currencies. Of
-# others it says so itself, when a page is asked for.
+# Stripe's documented minimum charges, in minor units. For other currencies, Stripe reports an
+# amount that is too low when the Checkout Session is created.
 MIN_CHARGES: Final = {
     **dict.fromkeys(("AUD", "BRL", "CAD", "CHF", "EUR", "ILS", "INR", "JPY", "KRW", "NZD"), 50),
     **dict.fromkeys(("PHP", "SGD", "USD", "ZAR"), 50),
@@ -56,11 +61,11 @@ MIN_CHARGES: Final = {
     "CZK": 1_500,
     "HUF": 17_500,
 }
-# What it answers to calls that come too often or while it has trouble of its own.
+# Stripe errors that indicate a temporary outage or rate limiting.
 OUTAGES = (stripe.APIConnectionError, stripe.RateLimitError, stripe.APIError)
 FAILED_REFUNDS = Metric(
     "eventonight_failed_refunds_total",
-    "Times that the payment provider refused a refund, or told that one did not reach the buyer.",
+    "Refunds that the payment provider rejected or later reported as failed.",
 )
 
 log = logs.get(__name__)
@@ -74,19 +79,19 @@ def proxy_to_stripe() -> str | None:
 
 
 class StripePayments:
-    """Sessions, refunds and news of one account.
+    """Manages the Checkout Sessions, refunds and webhooks of one Stripe account.
 
     Args:
-        secret_key: the account's.
-        webhook_secret: signs what the provider tells.
-        url: of the simulation; without it Stripe itself.
+        secret_key: the account's API key.
+        webhook_secret: the secret that webhook requests are signed with.
+        url: the URL of the payment simulator. If empty, Stripe's API is used.
     """
 
     def __init__(self, secret_key: str, webhook_secret: str, url: str = "") -> None:
         self._secret_key = secret_key
         self._webhook_secret = webhook_secret
         self._url = url
-        self._opened = contextlib.AsyncExitStack()
+        self._exit_stack = contextlib.AsyncExitStack()
         self._has_failed = False
 
     @cached_property
@@ -94,7 +99,7 @@ class StripePayments:
         from services.ticketing.gateways.stripe_http import HttpClient  # noqa: PLC0415 - 9 MiB
 
         http = HttpClient(TIMEOUT_SECONDS, None if self._url else proxy_to_stripe())
-        self._opened.push_async_callback(http.close_async)
+        self._exit_stack.push_async_callback(http.close_async)
         return stripe.StripeClient(
             self._secret_key,
             base_addresses={"api": self._url} if self._url else None,
@@ -104,127 +109,138 @@ class StripePayments:
 
     async def close(self) -> None:
         """Close the connections to the provider."""
-        await self._opened.aclose()
+        await self._exit_stack.aclose()
 
     async def ping(self) -> None:
-        """Raise while the provider fails; as it rations reads, only a failed call has it asked."""
+        """Raise an error while Stripe is unavailable.
+
+        Stripe limits read requests, so it is probed only after another call has failed.
+        """
         if self._has_failed:
-            with contextlib.suppress(stripe.InvalidRequestError):  # it says that there is none
+            with contextlib.suppress(stripe.InvalidRequestError):  # A 404 shows that Stripe is up.
                 await self._client.v1.checkout.sessions.retrieve_async("cs_ping")
             self._has_failed = False
 
     def min_charge(self, currency: str) -> int:
-        """Return the least that it charges, in the currency's minor unit."""
+        """Return the provider's minimum charge for a currency, in minor units."""
         return MIN_CHARGES.get(currency, 0)
 
-    async def open(self, order: Order, cancel_url: str) -> Checkout:
-        """Return the page on which an order is paid; for the same order it is the same.
+    async def create_session(self, order: Order, cancel_url: str) -> Checkout:
+        """Create the Checkout Session for an order. Repeated calls return the same session.
 
         Raises:
-            ConflictError: it takes no such payment: an amount may be too small for its currency.
-                Or it failed at this order, and will give that answer for a day.
-            UnavailableError: it does not answer.
+            ConflictError: Stripe rejects the payment, for example because the amount is too low, or
+                replays a server error that it stored under the order's idempotency key.
+            UnavailableError: Stripe is unavailable.
         """
         options: Any = {"idempotency_key": order.id}
         sessions = self._client.v1.checkout.sessions
         try:
-            session = await sessions.create_async(_session(order, cancel_url), options)
+            session = await sessions.create_async(_session_params(order, cancel_url), options)
         except stripe.InvalidRequestError as error:
-            words = f"the payment provider refuses: {error.user_message or 'no such payment'}"
-            raise ConflictError(words, code="payment-refused") from error
+            message = f"the payment provider refuses: {error.user_message or 'no such payment'}"
+            raise ConflictError(message, code="payment-refused") from error
         except stripe.StripeError as error:
             unavailable = self._unavailable(error)
             if _is_stored_failure(error):
-                words = "the payment provider made no page: begin another purchase, with a new key"
-                raise ConflictError(words) from error
+                message = (
+                    "the payment provider made no page: begin another purchase, with a new key"
+                )
+                raise ConflictError(message) from error
             raise unavailable from error
         return replace(order.checkout, id=session.id, url=session.url or "")
 
-    async def end(self, order: Order, cancel_url: str) -> Payment:
-        """Have an order's page end, unless somebody has paid on it, and return what is known.
+    async def expire_session(self, order: Order, cancel_url: str) -> Payment:
+        """Expire an order's Checkout Session unless it is paid, and return the payment state.
 
         Raises:
-            UnavailableError: the provider does not answer.
+            UnavailableError: Stripe is unavailable.
         """
         sessions = self._client.v1.checkout.sessions
         try:
-            checkout_id = order.payment.page or await self._find_page(order, cancel_url)
-            if checkout_id is None:
+            session_id = order.payment.session_id or await self._find_session_id(order, cancel_url)
+            if session_id is None:
                 return Payment(has_ended=True)
             try:
-                session = await sessions.expire_async(checkout_id)
-            except stripe.InvalidRequestError:  # it is paid, or has ended
-                session = await sessions.retrieve_async(checkout_id)
+                session = await sessions.expire_async(session_id)
+            except stripe.InvalidRequestError:  # The session is already complete or expired.
+                session = await sessions.retrieve_async(session_id)
             return await self._with_outcome(_payment(session.to_dict()))
-        except stripe.InvalidRequestError:  # a page of another account, from before a change
+        except stripe.InvalidRequestError:  # The session belongs to a previous Stripe account.
             return Payment(has_ended=True)
         except stripe.StripeError as error:
             raise self._unavailable(error) from error
 
-    async def _find_page(self, order: Order, cancel_url: str) -> str | None:
-        """Return the id of an order's page, by the key that it was made with.
+    async def _find_session_id(self, order: Order, cancel_url: str) -> str | None:
+        """Find the ID of an order's Checkout Session by repeating the idempotent create request.
 
-        Stripe forgets a key after a day. Then a page that was completed is among those of its time.
+        Stripe discards idempotency keys after a day. For older orders, this searches the completed
+        sessions that were created around the same time as the order.
         """
-        with contextlib.suppress(ConflictError):  # it is too late for a new one
-            return (await self.open(order, cancel_url)).id
+        with contextlib.suppress(ConflictError):  # Stripe rejects an expiry time in the past.
+            return (await self.create_session(order, cancel_url)).id
         if utc_now() - order.created_at < KEY_LIFETIME:
             return None
-        at = int(order.created_at.timestamp())
-        created = {"gte": at - PAGE_SECONDS, "lte": at + PAGE_SECONDS}
-        wanted: Any = {"created": created, "status": "complete", "limit": MAX_LISTED}
-        found = await self._client.v1.checkout.sessions.list_async(wanted)
-        async for session in found.auto_paging_iter():
+        ordered_at = int(order.created_at.timestamp())
+        created = {
+            "gte": ordered_at - SESSION_SEARCH_SECONDS,
+            "lte": ordered_at + SESSION_SEARCH_SECONDS,
+        }
+        params: Any = {"created": created, "status": "complete", "limit": MAX_LISTED}
+        sessions = await self._client.v1.checkout.sessions.list_async(params)
+        async for session in sessions.auto_paging_iter():
             if session.client_reference_id == order.id:
                 return str(session.id)
         return None
 
     async def _with_outcome(self, payment: Payment) -> Payment:
-        """Return a slow payment as ended if it failed: its page looks the same either way."""
+        """Check the PaymentIntent of a delayed payment, because a session does not show failure."""
         if payment.is_processing and payment.id:
-            # With a restricted key that may not read them, the webhook alone tells.
+            # If the API key cannot read PaymentIntents, only the webhook reports the failure.
             with contextlib.suppress(stripe.PermissionError):
                 intent = await self._client.v1.payment_intents.retrieve_async(payment.id)
                 return replace(payment, has_ended=intent.status in FAILED_PAYMENTS)
         return payment
 
     async def refund(self, order: Order) -> Payment:
-        """Pay back what an order owes, once however often it is called, and return what is known.
+        """Refund the amount owed on an order, idempotently, and return the payment state.
 
         Raises:
-            UnavailableError: the provider does not answer, or cannot now.
+            UnavailableError: the provider is unavailable or rejects the refund.
         """
-        paid = order.payment
-        update = Payment(id=paid.id, failed_refunds=paid.failed_refunds)
-        wanted: Any = {
-            "payment_intent": paid.id,
-            "amount": order.payable,
+        payment = order.payment
+        update = Payment(id=payment.id, failed_refunds=payment.failed_refunds)
+        params: Any = {
+            "payment_intent": payment.id,
+            "amount": order.refundable_now,
             "metadata": {"orderId": order.id},
         }
         options: Any = {"idempotency_key": order.refund_key}
         try:
-            # The answer to an earlier call may be lost, and its key is forgotten after a day.
-            charges = await self._client.v1.charges.list_async({"payment_intent": paid.id})
-            if (known := sum(one.amount_refunded for one in charges.data)) > paid.refunded:
-                return replace(update, refunded=known)
-            await self._client.v1.refunds.create_async(wanted, options)
+            # Check for a refund whose response was lost. Its idempotency key lasts only a day.
+            charges = await self._client.v1.charges.list_async({"payment_intent": payment.id})
+            if (
+                already_refunded := sum(charge.amount_refunded for charge in charges.data)
+            ) > payment.refunded:
+                return replace(update, refunded=already_refunded)
+            await self._client.v1.refunds.create_async(params, options)
         except stripe.IdempotencyError as error:
-            # The key was used for another amount, and the charge shows nothing of that.
+            # The idempotency key was used with another amount, but the charge shows no such refund.
             _report_failed_refund(order.id, "an earlier refund had no effect")
             raise UnavailableError("an earlier refund of this order is not booked yet") from error
         except stripe.StripeError as error:
             if error.code == "charge_already_refunded":
-                return replace(update, refunded=paid.received)
+                return replace(update, refunded=payment.received)
             if not isinstance(error, OUTAGES) or _is_stored_failure(error):
                 _report_failed_refund(order.id, error.code)
             raise self._unavailable(error) from error
-        return replace(update, refunded=paid.refunded + order.payable)
+        return replace(update, refunded=payment.refunded + order.refundable_now)
 
-    def read(self, body: bytes, signature: str) -> News | None:
-        """Return what a message of the provider says, ``None`` if it is of no use here.
+    def parse_webhook(self, body: bytes, signature: str) -> WebhookEvent | None:
+        """Verify and parse a webhook request. Return None if its event type is ignored.
 
         Raises:
-            InvalidError: it is not the provider's, or too old.
+            InvalidError: the body is malformed, or the signature is invalid or too old.
         """
         try:
             stripe.WebhookSignature.verify_header(
@@ -232,37 +248,40 @@ class StripePayments:
             )
             event = msgspec.json.decode(body)
         except (ValueError, TypeError, stripe.SignatureVerificationError) as error:
-            words = "stripe-signature: expected the provider's, not older than five minutes"
-            raise InvalidError(words, field="stripe-signature") from error
+            message = "stripe-signature: expected the provider's, not older than five minutes"
+            raise InvalidError(message, field="stripe-signature") from error
         try:
-            return _news(event)
+            return _webhook_event(event)
         except (KeyError, TypeError, AttributeError) as error:
             raise InvalidError("body: expected an event of the payment provider") from error
 
     def _unavailable(self, error: stripe.StripeError) -> UnavailableError:
         self._has_failed = True
         if not isinstance(error, OUTAGES) or isinstance(error, stripe.InvalidRequestError):
-            log.error("the payment provider refuses", error=str(error))
+            log.error("payment provider rejected the request", error=str(error))
         else:
-            log.warning("the payment provider does not answer", error=str(error))
-        words = "the payment provider does not take this now: try again in a moment"
-        return UnavailableError(words)
+            log.warning("payment provider unavailable", error=str(error))
+        message = "the payment provider does not take this now: try again in a moment"
+        return UnavailableError(message)
 
 
 def _is_stored_failure(error: stripe.StripeError) -> bool:
-    """Tell whether Stripe repeats a 500 that it stored under the idempotency key."""
+    """Return whether Stripe replayed a 500 response that it stored under the idempotency key."""
     is_replayed = (error.headers or {}).get("Idempotent-Replayed") == "true"
     return is_replayed and isinstance(error, stripe.APIError)
 
 
 def _report_failed_refund(order_id: str, reason: str | None) -> None:
-    """Raise an alert: only a person can find another way for the money."""
+    """Log and count a failed refund. The metric triggers an alert for manual follow-up."""
     FAILED_REFUNDS.inc()
-    log.error("a refund failed", order=order_id, reason=reason)
+    log.error("refund failed", order=order_id, reason=reason)
 
 
-def _session(order: Order, cancel_url: str) -> Any:
-    """Return what a page is made from; the same order has the same, or its key would be refused."""
+def _session_params(order: Order, cancel_url: str) -> Any:
+    """Return the parameters for creating an order's Checkout Session.
+
+    The result must be deterministic. Stripe rejects an idempotency key whose parameters changed.
+    """
     lines = Counter((ticket.type_name, ticket.price) for ticket in order.tickets)
     checkout = order.checkout
     metadata = {"orderId": order.id}
@@ -286,45 +305,45 @@ def _session(order: Order, cancel_url: str) -> Any:
         "success_url": checkout.success_url,
         "cancel_url": cancel_url,
         "expires_at": int(checkout.ends_at.timestamp()),
-        "locale": checkout.language if checkout.language in SUBMIT else "auto",
+        "locale": checkout.language if checkout.language in SUBMIT_MESSAGES else "auto",
     }
     if checkout.title:
-        words = SUBMIT.get(checkout.language, SUBMIT["en"])
-        session["custom_text"] = {"submit": {"message": f"{words} {checkout.title}"[:MAX_TEXT]}}
+        message = SUBMIT_MESSAGES.get(checkout.language, SUBMIT_MESSAGES["en"])
+        session["custom_text"] = {"submit": {"message": f"{message} {checkout.title}"[:MAX_TEXT]}}
     return session
 
 
-def _news(event: Any) -> News | None:
+def _webhook_event(event: Any) -> WebhookEvent | None:
     kind = event["type"]
     resource = event["data"]["object"]
-    if kind in SESSIONS:
+    if kind in SESSION_EVENTS:
         payment = _payment(resource)
         if kind == "checkout.session.async_payment_failed":
             payment = replace(payment, has_ended=True)
-        return News(id=event["id"], order_id=_order_id(resource), payment=payment)
+        return WebhookEvent(id=event["id"], order_id=_order_id(resource), payment=payment)
     if kind == "charge.refunded":
         refunded = Payment(
             id=resource["payment_intent"] or "", refunded=resource["amount_refunded"]
         )
-        return News(id=event["id"], order_id=_order_id(resource), payment=refunded)
-    if kind in DISPUTES:
+        return WebhookEvent(id=event["id"], order_id=_order_id(resource), payment=refunded)
+    if kind in DISPUTE_EVENTS:
         disputed = Payment(id=resource["payment_intent"] or "", disputes=(_dispute(resource),))
-        return News(id=event["id"], payment=disputed)
+        return WebhookEvent(id=event["id"], payment=disputed)
     if kind == "refund.failed":
         if order_id := _order_id(resource):
             _report_failed_refund(order_id, resource.get("failure_reason"))
         failure = FailedRefund(resource["id"], resource["amount"])
         payment = Payment(id=resource.get("payment_intent") or "", failed_refunds=(failure,))
-        return News(id=event["id"], order_id=order_id, payment=payment)
+        return WebhookEvent(id=event["id"], order_id=order_id, payment=payment)
     return None
 
 
 def _payment(session: Mapping[str, Any]) -> Payment:
-    """Return what a session says of an order's money: that it is over does not mean it is paid."""
+    """Return the payment state of a Checkout Session. A complete session can still be unpaid."""
     is_paid = session["payment_status"] != "unpaid"
     return Payment(
         id=session.get("payment_intent") or "",
-        page=session["id"],
+        session_id=session["id"],
         received=(session.get("amount_total") or 0) if is_paid else 0,
         is_processing=session["status"] == "complete" and not is_paid,
         has_ended=session["status"] == "expired",
@@ -335,7 +354,7 @@ def _dispute(dispute: Mapping[str, Any]) -> Dispute:
     state: Any = {"won": "won", "warning_closed": "won", "lost": "lost"}.get(
         dispute["status"], "open"
     )
-    if dispute["status"] == "prevented":  # resolved by giving the money back, or else blocked
+    if dispute["status"] == "prevented":  # The dispute was blocked, or resolved by a refund.
         card = (dispute.get("payment_method_details") or {}).get("card") or {}
         state = "lost" if card.get("case_type") == "resolution" else "won"
     return Dispute(id=dispute["id"], amount=dispute["amount"], state=state)

@@ -1,4 +1,4 @@
-"""The HTTP client of the payment provider's library."""
+"""The HTTP transport for the Stripe SDK."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -8,11 +8,11 @@ import stripe
 
 
 class HttpClient(stripe.AIOHTTPClient):
-    """The library's client on aiohttp: with its client on httpx a hold took twice the time.
+    """The Stripe SDK's aiohttp transport, which takes about half the CPU time of its httpx one.
 
     Args:
-        seconds: what a call may take in all.
-        proxy: the address of one, if calls go through it.
+        seconds: the total timeout of a request.
+        proxy: the proxy URL, or None for a direct connection.
     """
 
     def __init__(self, seconds: float, proxy: str | None) -> None:
@@ -21,7 +21,7 @@ class HttpClient(stripe.AIOHTTPClient):
     async def request_async(
         self, method: str, url: str, headers: Mapping[str, str], post_data: Any = None
     ) -> tuple[bytes, int, Mapping[str, str]]:
-        """Return an answer; one that breaks off is a failed connection, too, and is asked again."""
+        """Send a request, and report a truncated response as a retryable connection error."""
         try:
             return await super().request_async(method, url, headers, post_data)
         except (aiohttp.ClientError, TimeoutError) as error:

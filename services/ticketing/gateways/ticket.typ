@@ -1,29 +1,27 @@
-// One page for each ticket; the data come as JSON, all words in the buyer's language.
+// Renders one page per ticket. The input is JSON with texts already in the buyer's language.
 #let data = json(bytes(sys.inputs.data))
 #set document(title: data.title, author: "EvenToNight")
-#set text(font: (
-  "Kurinto Sans", "Kurinto Sans SC", "Kurinto Sans KR", "Kurinto Sans JP", "Kurinto Sans TC",
-), size: 11pt, lang: data.language)
+#set text(font: "Noto Sans", size: 11pt, lang: data.language)
 #set page(
   paper: "a4",
   margin: (x: 22mm, y: 20mm),
   footer: if data.note != "" { align(center, text(size: 9pt, fill: rgb("#a3122a"), weight: "bold", data.note)) },
 )
-// A word that is wider than its place breaks anywhere.
-#let fitted(words) = layout(place => {
-  let fit(word) = if measure(word).width > place.width { word.clusters().join("\u{200b}") } else { word }
-  words.split(" ").map(fit).join(" ")
+// Allows a line break anywhere in a word that is wider than its container.
+#let fitted(value) = layout(container => {
+  let fit(word) = if measure(word).width > container.width { word.clusters().join("\u{200b}") } else { word }
+  value.split(" ").map(fit).join(" ")
 })
-// A text of many letters is set smaller, so that each ticket keeps to its page.
-#let sized(words, size) = text(size: if words.clusters().len() > 60 { 0.6 * size } else { size }, fitted(words))
-#let label(words) = text(size: 9pt, fill: rgb("#5b5670"), words)
-#for (place, ticket) in data.tickets.enumerate() {
-  if place > 0 { pagebreak() }
+// Uses a smaller font for long texts, so that each ticket fits on one page.
+#let sized(value, size) = text(size: if value.clusters().len() > 60 { 0.6 * size } else { size }, fitted(value))
+#let label(value) = text(size: 9pt, fill: rgb("#5b5670"), value)
+#for (index, ticket) in data.tickets.enumerate() {
+  if index > 0 { pagebreak() }
   block(width: 100%, fill: rgb("#171329"), radius: 4mm, inset: 9mm, {
     set text(fill: white)
     text(size: 10pt, tracking: 2pt, fill: rgb("#ffb454"), "EVENTONIGHT")
     v(3mm)
-    // The heading itself stays plain text: screen readers list it, the standard asks for it.
+    // PDF/UA requires a plain-text heading for screen readers, so a show rule does the styling.
     show heading: sized(ticket.title, 22pt)
     heading(ticket.title)
     v(2mm)

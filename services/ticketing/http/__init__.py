@@ -1,1 +1,1 @@
-"""The HTTP side of ticketing."""
+"""The HTTP API of the ticketing service."""

@@ -9,8 +9,14 @@ from litestar.params import FromPath, QueryParameter
 
 from services.contracts.orders import HAS_ORDERS_PATH, TICKETS_PDF_PATH
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, REVEALS_CREDENTIAL, AnyRequest, Caller, check_names
-from services.kit.http.paging import Window, counted
+from services.kit.http.app import (
+    BEARER,
+    REVEALS_CREDENTIAL,
+    AnyRequest,
+    Caller,
+    reject_unknown_parameters,
+)
+from services.kit.http.paging import Window, page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import Identity
 from services.ticketing.application.orders import OrderFilter, OrderUseCases
@@ -30,7 +36,7 @@ class OrderListController(Controller):
     """Lists of orders, newest first."""
 
     tags = ("orders",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
     opt = REVEALS_CREDENTIAL
 
@@ -52,8 +58,8 @@ class OrderListController(Controller):
     ) -> OrderPage:
         """Return orders to the event's creator. `orderStatus=PENDING` lists the current holds."""
         status = choice("orderStatus", status, ORDER_STATUSES)
-        wanted = OrderFilter(event_id=event_id, status=status, query=text)
-        return await _page(orders, caller, wanted, window(limit, offset))
+        order_filter = OrderFilter(event_id=event_id, status=status, query=text)
+        return await _page(orders, caller, order_filter, window(limit, offset))
 
     @get(
         "/users/{user_id:str}/orders",
@@ -73,16 +79,16 @@ class OrderListController(Controller):
     ) -> OrderPage:
         """Return the caller's own orders."""
         status = choice("orderStatus", status, ORDER_STATUSES)
-        wanted = OrderFilter(user_id=user_id, event_id=event_id or None, status=status)
-        return await _page(orders, caller, wanted, window(limit, offset))
+        order_filter = OrderFilter(user_id=user_id, event_id=event_id or None, status=status)
+        return await _page(orders, caller, order_filter, window(limit, offset))
 
 
 async def _page(
-    orders: OrderUseCases, caller: Identity, wanted: OrderFilter, part: Window
+    orders: OrderUseCases, caller: Identity, order_filter: OrderFilter, page_window: Window
 ) -> OrderPage:
-    items, total = await orders.search(caller, wanted, part)
-    view = partial(schemas.order, viewer_id=caller.user_id)
-    return OrderPage.of(counted(items, part, total), view, total_items=total)
+    items, total = await orders.search(caller, order_filter, page_window)
+    view = partial(schemas.order_view, viewer_id=caller.user_id)
+    return OrderPage.of(page_from_total(items, page_window, total), view, total_items=total)
 
 
 @get(HAS_ORDERS_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)

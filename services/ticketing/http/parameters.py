@@ -1,4 +1,4 @@
-"""What ticketing reads from a query, checked."""
+"""Parses and validates the query parameters of the ticketing API."""
 
 from typing import Annotated, get_args
 
@@ -22,15 +22,15 @@ Token = Annotated[str, QueryParameter(max_length=2_000)]
 
 
 def window(limit: str | None, offset: str | None) -> paging.Window:
-    """Return the part of a list that is asked for; at most 100, which is also the default."""
+    """Parse the pagination parameters. The default and maximum page size is 100."""
     return paging.window(limit, offset, default=MAX_LIMIT, maximum=MAX_LIMIT)
 
 
 def price(name: str, text: str | None) -> float | None:
-    """Return a price in the major unit, ``None`` for none.
+    """Parse a price parameter in major units. Return None if it is absent.
 
     Raises:
-        InvalidError: no number from 0 on.
+        InvalidError: the value is not a number, is negative, or is too large.
     """
     if not text:
         return None
@@ -43,12 +43,12 @@ def price(name: str, text: str | None) -> float | None:
     return value
 
 
-def choice(name: str, text: str | None, known: tuple[str, ...]) -> str | None:
-    """Return a parameter's value, ``None`` where it has none.
+def choice(name: str, text: str | None, allowed: tuple[str, ...]) -> str | None:
+    """Validate an enumerated query parameter. Return None if it is absent.
 
     Raises:
-        InvalidError: it is not among the known ones.
+        InvalidError: the value is not allowed.
     """
-    if text and text not in known:
-        raise InvalidError(f"{name}: expected one of {', '.join(known)}", field=name)
+    if text and text not in allowed:
+        raise InvalidError(f"{name}: expected one of {', '.join(allowed)}", field=name)
     return text or None

@@ -1,4 +1,4 @@
-"""How the sale of an event goes, and who comes: for those who make it."""
+"""Routes for an event's sales report and attendee list."""
 
 import csv
 import io
@@ -11,8 +11,8 @@ from litestar.params import FromPath
 from litestar.response import Stream
 
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, check_names
-from services.kit.http.paging import counted
+from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.paging import page_from_total
 from services.ticketing.application.sales import Attendee, SalesUseCases
 from services.ticketing.http import sales_schemas
 from services.ticketing.http.parameters import Name, Number, window
@@ -20,28 +20,38 @@ from services.ticketing.http.sales_schemas import AttendeePage, SalesView
 
 CSV = "text/csv"
 COLUMNS = ("ticket", "attendee", "type", "price", "currency", "status", "bought", "admitted")
-# What a spreadsheet would run as a formula: at the beginning of a cell, and after a semicolon, too,
-# which separates cells where a comma is the decimal point.
+# Matches the start of a spreadsheet formula (CSV injection). A formula can also start after a
+# semicolon, which is the cell separator in locales with a decimal comma.
 FORMULA = re.compile(r"(^|;)(?=[\s\"]*[=+\-@\t\r\uff1d\uff0b\uff0d\uff20])")
-# By which spreadsheets know the encoding.
-MARK = "\ufeff"
+# The byte order mark makes spreadsheet programs read the file as UTF-8.
+BYTE_ORDER_MARK = "\ufeff"
 Reports = NamedDependency[SalesUseCases]
 
 
 class SalesController(Controller):
-    """Of one event."""
+    """The sales report and attendee list of one event."""
 
     path = "/events/{event_id:str}"
     tags = ("sales",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
 
-    @get("/sales", responses=documented(401, 403, 404, 503), summary="How the sale goes")
+    @get(
+        "/sales",
+        responses=documented(401, 403, 404, 503),
+        summary="Get the sales report",
+        operation_id="getSalesReport",
+    )
     async def sales(self, event_id: FromPath[str], caller: Caller, sales: Reports) -> SalesView:
-        """Return what was sold by ticket type and by day, to who created the event."""
+        """Return sales by ticket type and by day. Only the event's creator can read them."""
         return sales_schemas.sales(event_id, await sales.of_event(caller, event_id))
 
-    @get("/attendees", responses=documented(400, 401, 403, 404, 503), summary="Who comes")
+    @get(
+        "/attendees",
+        responses=documented(400, 401, 403, 404, 503),
+        summary="List attendees",
+        operation_id="listAttendees",
+    )
     async def attendees(
         self,
         event_id: FromPath[str],
@@ -51,51 +61,54 @@ class SalesController(Controller):
         offset: Number = None,
         name: Name = "",
     ) -> AttendeePage:
-        """Return good tickets, the first bought first, to those who let people in with them."""
-        asked = window(limit, offset)
-        found, total = await sales.attendees(caller, event_id, name, asked)
+        """Return valid and used tickets in purchase order, to the creator or a collaborator."""
+        page_window = window(limit, offset)
+        attendees, total = await sales.attendees(caller, event_id, name, page_window)
         return AttendeePage.of(
-            counted(found, asked, total), sales_schemas.attendee, total_items=total
+            page_from_total(attendees, page_window, total),
+            sales_schemas.attendee,
+            total_items=total,
         )
 
     @get(
         "/attendees/csv",
         media_type=CSV,
         responses=documented(401, 403, 404, 503),
-        summary="Who comes, as CSV",
+        summary="Export attendees as CSV",
+        operation_id="exportAttendees",
     )
     async def attendees_csv(
         self, event_id: FromPath[str], caller: Caller, sales: Reports
     ) -> Stream:
-        """Return all of them for a spreadsheet, or for a door without a network."""
-        found = await sales.every_attendee(caller, event_id)
+        """Return the full attendee list as a CSV file, for spreadsheets or offline check-in."""
+        attendees = await sales.every_attendee(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
-        return Stream(_lines(found), headers=headers, media_type=f"{CSV}; charset=utf-8")
+        return Stream(_lines(attendees), headers=headers, media_type=f"{CSV}; charset=utf-8")
 
 
-async def _lines(found: AsyncIterator[Attendee]) -> AsyncIterator[str]:
-    yield MARK + _line(COLUMNS)
-    async for one in found:
-        shown = sales_schemas.attendee(one)
+async def _lines(attendees: AsyncIterator[Attendee]) -> AsyncIterator[str]:
+    yield BYTE_ORDER_MARK + _line(COLUMNS)
+    async for attendee in attendees:
+        view = sales_schemas.attendee(attendee)
         values = (
-            shown.ticket_id,
-            harmless(shown.attendee_name),
-            harmless(shown.type),
-            shown.price.amount,
-            shown.price.currency,
-            shown.status.value,
-            shown.purchase_date,
-            shown.used_at or "",
+            view.ticket_id,
+            escape_formulas(view.attendee_name),
+            escape_formulas(view.type),
+            view.price.amount,
+            view.price.currency,
+            view.status.value,
+            view.purchase_date,
+            view.used_at or "",
         )
         yield _line(values)
 
 
 def _line(values: tuple[object, ...]) -> str:
-    written = io.StringIO()
-    csv.writer(written).writerow(values)
-    return written.getvalue()
+    buffer = io.StringIO()
+    csv.writer(buffer).writerow(values)
+    return buffer.getvalue()
 
 
-def harmless(text: str) -> str:
-    """Return a text that no spreadsheet runs as a formula."""
+def escape_formulas(text: str) -> str:
+    """Prefix formulas with an apostrophe, so that spreadsheets treat them as text."""
     return FORMULA.sub(r"\1'", text)

@@ -1,4 +1,4 @@
-"""How the sale of an event goes, and who comes, on the wire."""
+"""Response schemas for sales reports and attendee lists."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -10,12 +10,12 @@ from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.http import schemas
 from services.ticketing.http.schemas import MoneyView, StatusView, money
 
-# By who sold them, and with their type or event.
-TAKEN_BACK: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})
+# Sales reports count tickets with these statuses as refunded.
+REFUNDED_STATUSES: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})
 
 
 class TypeSalesView(View, frozen=True, kw_only=True):
-    """Places of a ticket type, and what its good tickets cost together."""
+    """The ticket counts and revenue of one ticket type."""
 
     id: str
     type: str
@@ -29,7 +29,7 @@ class TypeSalesView(View, frozen=True, kw_only=True):
 
 
 class DayView(View, frozen=True, kw_only=True):
-    """Places that were sold on a day of the event's place."""
+    """The tickets sold on one day in the event's time zone, and their revenue."""
 
     date: str
     sold: int
@@ -37,7 +37,7 @@ class DayView(View, frozen=True, kw_only=True):
 
 
 class SalesView(View, frozen=True, kw_only=True):
-    """How the sale of an event goes; the days are the last 366 with a sale."""
+    """The sales report of an event. `days` lists the last 366 days that had sales."""
 
     event_id: str
     sold: int
@@ -48,7 +48,7 @@ class SalesView(View, frozen=True, kw_only=True):
 
 
 class AttendeeView(View, frozen=True, kw_only=True):
-    """Somebody who comes."""
+    """An attendee and their ticket."""
 
     ticket_id: str
     order_id: str
@@ -61,53 +61,53 @@ class AttendeeView(View, frozen=True, kw_only=True):
 
 
 class AttendeePage(PageView[AttendeeView], frozen=True, kw_only=True):
-    """Who comes."""
+    """A page of attendees."""
 
     items: list[AttendeeView]
     total_items: int
 
 
-def sales(event_id: str, found: Sales) -> SalesView:
-    """Return how the sale of an event goes."""
-    currency = found.currency
+def sales(event_id: str, report: Sales) -> SalesView:
+    """Convert a sales report to its response schema."""
+    currency = report.currency
     return SalesView(
         event_id=event_id,
-        buyer_limit=found.buyer_limit,
-        sold=sum(one.sold for one in found.types),
-        revenue=money(sum(total.amount for total in found.totals), currency),
-        types=[_type_sales(one, found.totals) for one in found.types],
+        buyer_limit=report.buyer_limit,
+        sold=sum(ticket_type.sold for ticket_type in report.types),
+        revenue=money(sum(total.amount for total in report.totals), currency),
+        types=[_type_sales(ticket_type, report.totals) for ticket_type in report.types],
         days=[
             DayView(date=day.date, sold=day.count, revenue=money(day.amount, currency))
-            for day in found.days
+            for day in report.days
         ],
     )
 
 
-def _type_sales(one: TicketType, totals: Sequence[Total]) -> TypeSalesView:
-    own = {total.status: total for total in totals if total.type_id == one.id}
+def _type_sales(ticket_type: TicketType, totals: Sequence[Total]) -> TypeSalesView:
+    by_status = {total.status: total for total in totals if total.type_id == ticket_type.id}
     return TypeSalesView(
-        id=one.id,
-        type=one.name,
-        capacity=one.capacity,
-        free=0 if one.is_withdrawn else one.available,
-        held=one.held,
-        sold=one.sold,
-        admitted=sum(total.admitted for total in own.values()),
-        refunded=sum(own[key].count for key in TAKEN_BACK & own.keys()),
-        revenue=money(sum(total.amount for total in own.values()), one.currency),
+        id=ticket_type.id,
+        type=ticket_type.name,
+        capacity=ticket_type.capacity,
+        free=0 if ticket_type.is_withdrawn else ticket_type.available,
+        held=ticket_type.held,
+        sold=ticket_type.sold,
+        admitted=sum(total.admitted for total in by_status.values()),
+        refunded=sum(by_status[key].count for key in REFUNDED_STATUSES & by_status.keys()),
+        revenue=money(sum(total.amount for total in by_status.values()), ticket_type.currency),
     )
 
 
-def attendee(found: Attendee) -> AttendeeView:
-    """Return somebody who comes."""
-    shown = schemas.ticket(found)
+def attendee(order_and_ticket: Attendee) -> AttendeeView:
+    """Convert an order and one of its tickets to an entry of the attendee list."""
+    view = schemas.ticket_view(order_and_ticket)
     return AttendeeView(
-        ticket_id=shown.id,
-        order_id=shown.order_id,
-        attendee_name=shown.attendee_name,
-        type=shown.type,
-        price=shown.price,
-        status=shown.status,
-        purchase_date=shown.purchase_date,
-        used_at=shown.used_at,
+        ticket_id=view.id,
+        order_id=view.order_id,
+        attendee_name=view.attendee_name,
+        type=view.type,
+        price=view.price,
+        status=view.status,
+        purchase_date=view.purchase_date,
+        used_at=view.used_at,
     )

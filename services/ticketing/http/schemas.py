@@ -1,4 +1,4 @@
-"""Ticketing on the wire: prices are numbers of the currency's major unit."""
+"""Request and response schemas of the ticketing API. Prices are in major units."""
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
@@ -10,14 +10,14 @@ from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
 from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text, utc
-from services.ticketing.application.checkout import Item, Purchase
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
-from services.ticketing.application.tickets import Admission, Refusal
+from services.ticketing.application.tickets import Admission, RejectionReason
 from services.ticketing.domain.buyer_limits import DEFAULT_BUYER_LIMIT
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import Order, Ticket
+from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.ticket_types import MAX_NAME, MAX_QUANTITY, TicketType
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
@@ -25,64 +25,68 @@ EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
 EXAMPLE_TICKET = f"ticket_{EXAMPLE_ID}"
 EXAMPLE_TIME = "2099-12-31T23:00:00Z"
 
-Price = Annotated[float, about("In the currency's major unit.", 15.0)]
+Price = Annotated[float, about("Ticket price in major units, such as dollars.", 15.0)]
 Quantity = Annotated[
-    int, Meta(description=f"How many there are in all, 1 to {MAX_QUANTITY}.", examples=[100])
+    int, Meta(description=f"Total number of tickets, from 1 to {MAX_QUANTITY}.", examples=[100])
 ]
 
 
 class PhaseInput(Input, frozen=True, forbid_unknown_fields=True):
-    """A price that counts until a moment."""
+    """A price that applies until a given time, such as an early-bird price."""
 
-    until: Annotated[datetime, about("From then on the next price counts.", EXAMPLE_TIME)]
+    until: Annotated[datetime, about("Time at which the next price takes effect.", EXAMPLE_TIME)]
     price: Price
 
 
 class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What is sold, and at which price; what is left out stays as it is."""
+    """Changes to a ticket type. Omitted fields keep their value."""
 
     price: Price
     quantity: Quantity
-    description: Annotated[str | UnsetType | None, about("What it offers.", "Incl. a drink")] = (
-        UNSET
-    )
+    description: Annotated[
+        str | UnsetType | None, about("Description of what the ticket includes.", "Incl. a drink")
+    ] = UNSET
     currency: Annotated[
-        str | UnsetType, about("ISO 4217; one for the whole event, by default USD.", "EUR")
+        str | UnsetType,
+        about(
+            "ISO 4217 currency code, shared by all tickets of the event. Defaults to USD.", "EUR"
+        ),
     ] = UNSET
     sale_start: Annotated[
-        datetime | UnsetType | None, about("From when on it is sold.", "2026-01-01T09:00:00Z")
+        datetime | UnsetType | None, about("Start of the sale period.", "2026-01-01T09:00:00Z")
     ] = UNSET
     sale_end: Annotated[
-        datetime | UnsetType | None, about("Until when it is sold.", EXAMPLE_TIME)
+        datetime | UnsetType | None, about("End of the sale period.", EXAMPLE_TIME)
     ] = UNSET
     phases: Annotated[
-        list[PhaseInput] | UnsetType, about("Other prices before the last one, in order.", [])
+        list[PhaseInput] | UnsetType,
+        about("Price phases that apply before `price`, in chronological order.", []),
     ] = UNSET
     buyer_limit: Annotated[
         Annotated[int, Meta(ge=1, le=MAX_QUANTITY)] | UnsetType | None,
-        about("How many one buyer may have, over all orders.", 4),
+        about("Maximum number of tickets of this type per buyer, across all orders.", 4),
     ] = UNSET
 
 
 class TicketTypeInput(TicketTypeChange, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """A new kind of ticket."""
+    """A new ticket type."""
 
     type: Annotated[
-        str, about(f"STANDARD, VIP or any other name, at most {MAX_NAME} characters.", "STANDARD")
+        str, about(f"Ticket type name, such as VIP. At most {MAX_NAME} characters.", "STANDARD")
     ]
 
 
 class PhaseView(View, frozen=True):
-    """A price that counts until a moment."""
+    """A price that applies until a given time, such as an early-bird price."""
 
     until: str
     price: float
 
 
 class TicketTypeView(View, frozen=True, kw_only=True):
-    """What is sold; `price` is that of now, `lastPrice` that after all phases.
+    """A ticket type. `price` is the current price, and `lastPrice` applies after all phases.
 
-    `soldQuantity` counts unfinished payments, too. `requestedQuantity` is the quantity that the
+    `soldQuantity` includes held, unpaid tickets. `requestedQuantity` is the quantity that the
     organizer set. It is present only while more tickets than that are held or sold.
     """
 
@@ -106,22 +110,33 @@ class TicketTypeView(View, frozen=True, kw_only=True):
 
 
 class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
-    """One ticket."""
+    """One ticket to buy."""
 
-    ticket_type_id: Annotated[str, about("What is bought.", EXAMPLE_TYPE)]
-    attendee_name: Annotated[str, about("Whose ticket it is.", "Ada Lovelace")]
+    ticket_type_id: Annotated[str, about("ID of the ticket type to buy.", EXAMPLE_TYPE)]
+    attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
 
 
 class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
-    """What somebody buys: an item for each ticket, all of one event."""
+    """A checkout request with one item per ticket. All tickets must be for the same event."""
 
-    user_id: Annotated[str, about("The buyer's id.", EXAMPLE_ID)]
+    user_id: Annotated[str, about("User ID of the buyer.", EXAMPLE_ID)]
     items: Annotated[
         list[ItemInput],
-        about("1 to 100.", [{"ticketTypeId": EXAMPLE_TYPE, "attendeeName": "Ada Lovelace"}]),
+        about(
+            "The tickets to buy, from 1 to 100.",
+            [{"ticketTypeId": EXAMPLE_TYPE, "attendeeName": "Ada Lovelace"}],
+        ),
     ]
-    success_url: Annotated[str, about("Where the buyer goes who has paid.", "http://localhost/x")]
-    cancel_url: Annotated[str, about("Where who has not.", "http://localhost/x/purchase")]
+    success_url: Annotated[
+        str, about("URL the buyer is redirected to after paying.", "http://localhost/x")
+    ]
+    cancel_url: Annotated[
+        str,
+        about(
+            "URL the buyer is redirected to after cancelling the payment.",
+            "http://localhost/x/purchase",
+        ),
+    ]
     expected_total: Annotated[
         float | None,
         about("The total shown to the buyer, in major units. Another total causes a 409.", 15.0),
@@ -131,7 +146,7 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
     ] = None
 
     def purchase(self) -> Purchase:
-        """Return what is wanted."""
+        """Convert the request body to a `Purchase`."""
         return Purchase(
             user_id=self.user_id,
             items=[Item(item.ticket_type_id, item.attendee_name) for item in self.items],
@@ -143,7 +158,7 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
 
 
 class CheckoutView(View, frozen=True):
-    """Where an order is paid, until when (epoch seconds), and which one it is."""
+    """A Checkout Session. Send the buyer to `redirectUrl` before `expiresAt` (Unix seconds)."""
 
     session_id: str
     redirect_url: str
@@ -159,13 +174,13 @@ class MoneyView(View, frozen=True):
 
 
 class StatusView(View, frozen=True):
-    """A status."""
+    """The status of an order or a ticket."""
 
     value: str
 
 
 class TicketView(View, frozen=True, kw_only=True):
-    """A ticket; one that is disputed is CANCELLED only until the buyer's bank decides."""
+    """A ticket. During a payment dispute, its status is CANCELLED and `isDisputed` is true."""
 
     id: str
     order_id: str
@@ -182,7 +197,7 @@ class TicketView(View, frozen=True, kw_only=True):
     code: Annotated[
         str | None,
         about(
-            "What the code for the door says, while it opens one.",
+            "URL to encode in the ticket's QR code. Present only while the ticket is active.",
             f"http://localhost/verify/{EXAMPLE_TICKET}?s=1.x",
         ),
     ] = None
@@ -233,21 +248,21 @@ class BuyerLimitInput(Input, frozen=True, forbid_unknown_fields=True):
 
 
 class TicketPage(PageView[TicketView], frozen=True, kw_only=True):
-    """Tickets."""
+    """A page of tickets."""
 
     items: list[TicketView]
     total_items: int
 
 
 class IdPage(PageView[str], frozen=True, kw_only=True):
-    """Ids of events."""
+    """A page of event IDs."""
 
     items: list[str]
     total_items: int
 
 
 class EventInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """A new event, as the service tells that made it."""
+    """A new event, as sent by the service that created it."""
 
     creator_id: str
     status: EventStatus
@@ -257,7 +272,7 @@ class EventInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class EventView(View, frozen=True, kw_only=True):
-    """What ticketing knows of an event. `buyerLimit` is absent unless the organizer set one."""
+    """Ticketing's copy of an event. `buyerLimit` is absent unless the organizer set one."""
 
     id: str
     creator_id: str
@@ -268,19 +283,21 @@ class EventView(View, frozen=True, kw_only=True):
 
 
 class AdmissionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What the door knows of a ticket."""
+    """A check-in request."""
 
-    signature: Annotated[str | None, about("What follows `s=` in the ticket's code.", "1.x")] = None
-    event_id: Annotated[str | None, about("The event at whose door it is shown.", EXAMPLE_ID)] = (
-        None
-    )
+    signature: Annotated[
+        str | None, about("The `s` parameter of the URL in the ticket's QR code.", "1.x")
+    ] = None
+    event_id: Annotated[
+        str | None, about("ID of the event that attendees are being checked in for.", EXAMPLE_ID)
+    ] = None
 
 
 class AdmissionView(View, frozen=True, kw_only=True):
-    """Whether somebody is let in, and if not, why and since when."""
+    """The result of a check-in. If the ticket is rejected, `refusal` gives the reason."""
 
     admitted: bool
-    refusal: Refusal | None = None
+    refusal: RejectionReason | None = None
     used_at: str | None = None
     attendee_name: str
     type: str
@@ -288,13 +305,15 @@ class AdmissionView(View, frozen=True, kw_only=True):
 
 
 class RefundInput(Input, frozen=True, forbid_unknown_fields=True):
-    """Which tickets of an order are paid back; without any, all that are good."""
+    """The tickets to refund. Without `ticketIds`, all unused tickets of the order are refunded."""
 
-    ticket_ids: Annotated[list[str] | None, about("Their ids.", [EXAMPLE_TICKET])] = None
+    ticket_ids: Annotated[
+        list[str] | None, about("IDs of the tickets to refund.", [EXAMPLE_TICKET])
+    ] = None
 
 
 class KeyView(View, frozen=True):
-    """A public key of tickets as JWK (RFC 8037)."""
+    """A public key for verifying ticket signatures, as a JWK (RFC 8037)."""
 
     kid: str
     x: str
@@ -303,30 +322,30 @@ class KeyView(View, frozen=True):
 
 
 class KeyList(View, frozen=True):
-    """The public keys that tickets are checked with where there is no network."""
+    """The JWK Set for verifying ticket signatures offline."""
 
     keys: list[KeyView]
 
 
 class Received(View, frozen=True):
-    """Whether what the payment provider told is of use here."""
+    """A webhook acknowledgement. `received` is false if the event type is ignored."""
 
     received: bool
 
 
-def terms(given: TicketTypeChange) -> Terms:
-    """Return what an organization says of a type."""
+def terms(body: TicketTypeChange) -> Terms:
+    """Convert a ticket type request body to `Terms`, with all times in UTC."""
     return Terms(
-        price=given.price,
-        quantity=given.quantity,
-        description=given.description,
-        currency=given.currency,
-        sale_start=_utc("saleStart", given.sale_start),
-        sale_end=_utc("saleEnd", given.sale_end),
-        phases=given.phases
-        if given.phases is UNSET
-        else [PhaseTerms(_utc("phases", phase.until), phase.price) for phase in given.phases],
-        buyer_limit=given.buyer_limit,
+        price=body.price,
+        quantity=body.quantity,
+        description=body.description,
+        currency=body.currency,
+        sale_start=_utc("saleStart", body.sale_start),
+        sale_end=_utc("saleEnd", body.sale_end),
+        phases=body.phases
+        if body.phases is UNSET
+        else [PhaseTerms(_utc("phases", phase.until), phase.price) for phase in body.phases],
+        buyer_limit=body.buyer_limit,
     )
 
 
@@ -339,122 +358,130 @@ def _utc(field: str, moment: Any) -> Any:
         raise InvalidError(f"{field}: {error}", field=field) from error
 
 
-def ticket_type(one: TicketType, now: datetime) -> TicketTypeView:
-    """Return a type as it is sold now."""
+def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
+    """Convert a ticket type to its response schema, with the current price."""
     return TicketTypeView(
-        id=one.id,
-        event_id=one.event_id,
-        type=one.name,
-        description=one.description,
-        price=major(one.price_at(now), one.currency),
-        last_price=major(one.price, one.currency),
-        currency=one.currency,
-        available_quantity=one.available,
-        sold_quantity=one.held + one.sold,
-        total_quantity=one.total,
-        requested_quantity=one.capacity if one.capacity < one.total else None,
-        is_sold_out=one.available == 0,
-        held_quantity=one.held,
-        sale_start=_text(one.sale_start),
-        sale_end=_text(one.sale_end),
+        id=ticket_type.id,
+        event_id=ticket_type.event_id,
+        type=ticket_type.name,
+        description=ticket_type.description,
+        price=major(ticket_type.price_at(now), ticket_type.currency),
+        last_price=major(ticket_type.price, ticket_type.currency),
+        currency=ticket_type.currency,
+        available_quantity=ticket_type.available,
+        sold_quantity=ticket_type.held + ticket_type.sold,
+        total_quantity=ticket_type.total,
+        requested_quantity=ticket_type.capacity
+        if ticket_type.capacity < ticket_type.total
+        else None,
+        is_sold_out=ticket_type.available == 0,
+        held_quantity=ticket_type.held,
+        sale_start=_format_time(ticket_type.sale_start),
+        sale_end=_format_time(ticket_type.sale_end),
         phases=[
-            PhaseView(instant_text(phase.until), major(phase.price, one.currency))
-            for phase in one.phases
+            PhaseView(instant_text(phase.until), major(phase.price, ticket_type.currency))
+            for phase in ticket_type.phases
         ],
-        buyer_limit=one.buyer_limit,
+        buyer_limit=ticket_type.buyer_limit,
     )
 
 
-def checkout(order: Order) -> CheckoutView:
-    """Return where an order is paid; one that is good already leads on at once."""
-    page = order.checkout
+def checkout_view(order: Order) -> CheckoutView:
+    """Build the checkout response. A completed order redirects straight to its success URL."""
+    checkout = order.checkout
     is_open = order.status == "PENDING"
     return CheckoutView(
-        session_id=page.id or order.payment.page or f"cs_{order.id}",
-        redirect_url=page.url if is_open else page.success_url,
-        expires_at=int(page.ends_at.timestamp()),
+        session_id=checkout.id or order.payment.session_id or f"cs_{order.id}",
+        redirect_url=checkout.url if is_open else checkout.success_url,
+        expires_at=int(checkout.ends_at.timestamp()),
         order_id=order.id,
     )
 
 
-def order(details: OrderDetails, viewer_id: str | None) -> OrderView:
+def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
     """Return an order as its buyer or its seller sees it."""
-    one, buyer = details
-    is_payable = one.status == "PENDING" and not one.payment.is_processing
+    order, buyer = details
+    is_payable = order.status == "PENDING" and not order.payment.is_processing
     return OrderView(
-        id=one.id,
-        user_id=one.user_id,
-        event_id=one.event_id,
-        ticket_ids=[ticket.id for ticket in one.tickets],
-        status=StatusView(one.status),
-        created_at=instant_text(one.created_at),
-        payment_intent_id=one.payment.id or None,
-        total=money(one.total, one.currency),
-        refunded=money(one.going_back, one.currency) if one.going_back else None,
-        is_processing=one.status == "PENDING" and one.payment.is_processing,
-        tickets=[ticket((one, item)) for item in one.tickets],
-        event_title=one.checkout.title,
+        id=order.id,
+        user_id=order.user_id,
+        event_id=order.event_id,
+        ticket_ids=[ticket.id for ticket in order.tickets],
+        status=StatusView(order.status),
+        created_at=instant_text(order.created_at),
+        payment_intent_id=order.payment.id or None,
+        total=money(order.total, order.currency),
+        refunded=money(order.returned_amount, order.currency) if order.returned_amount else None,
+        is_processing=order.status == "PENDING" and order.payment.is_processing,
+        tickets=[ticket_view((order, item)) for item in order.tickets],
+        event_title=order.checkout.title,
         buyer_name=buyer.name or None,
         buyer_username=buyer.username or None,
-        owed=money(one.owed, one.currency) if one.has_failed_refund else None,
-        held_until=_text(one.held_until) if one.status == "PENDING" else None,
-        payment_url=(one.checkout.url or None) if is_payable and viewer_id == one.user_id else None,
+        owed=money(order.owed, order.currency) if order.has_failed_refund else None,
+        held_until=_format_time(order.held_until) if order.status == "PENDING" else None,
+        payment_url=(order.checkout.url or None)
+        if is_payable and viewer_id == order.user_id
+        else None,
     )
 
 
-def ticket(found: tuple[Order, Ticket], codes: Mapping[str, str] | None = None) -> TicketView:
-    """Return a ticket; existing clients know no disputed ones, and these are not good.
+def ticket_view(
+    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, str] | None = None
+) -> TicketView:
+    """Convert a ticket to its response schema.
+
+    Existing clients do not know the status DISPUTED, so it is reported as CANCELLED.
 
     Args:
-        found: the ticket and its order.
-        codes: what codes say, by ticket, for nobody but the owner.
+        order_and_ticket: the order and one of its tickets.
+        codes: the QR code URLs by ticket ID. Pass them only in responses to the ticket's owner.
     """
-    one, own = found
+    order, ticket = order_and_ticket
     return TicketView(
-        id=own.id,
-        order_id=one.id,
-        event_id=one.event_id,
-        user_id=one.user_id,
-        attendee_name=own.attendee_name,
-        ticket_type_id=own.type_id,
-        type=own.type_name,
-        price=money(own.price, one.currency),
-        purchase_date=instant_text(one.created_at),
-        status=StatusView("CANCELLED" if own.status == "DISPUTED" else own.status),
-        is_disputed=own.status == "DISPUTED" or None,
-        used_at=_text(own.used_at),
-        code=(codes or {}).get(own.id),
+        id=ticket.id,
+        order_id=order.id,
+        event_id=order.event_id,
+        user_id=order.user_id,
+        attendee_name=ticket.attendee_name,
+        ticket_type_id=ticket.type_id,
+        type=ticket.type_name,
+        price=money(ticket.price, order.currency),
+        purchase_date=instant_text(order.created_at),
+        status=StatusView("CANCELLED" if ticket.status == "DISPUTED" else ticket.status),
+        is_disputed=ticket.status == "DISPUTED" or None,
+        used_at=_format_time(ticket.used_at),
+        code=(codes or {}).get(ticket.id),
     )
 
 
-def event(event_id: str, one: Event) -> EventView:
-    """Return an event."""
+def event_view(event_id: str, event: Event) -> EventView:
+    """Convert an event to its response schema."""
     return EventView(
         id=event_id,
-        creator_id=one.creator_id,
-        status=one.status,
-        date=one.date,
-        title=one.title,
-        buyer_limit=one.buyer_limit,
+        creator_id=event.creator_id,
+        status=event.status,
+        date=event.date,
+        title=event.title,
+        buyer_limit=event.buyer_limit,
     )
 
 
-def admission(one: Admission) -> AdmissionView:
-    """Return whether somebody is let in."""
+def admission_view(admission: Admission) -> AdmissionView:
+    """Convert a check-in result to its response schema."""
     return AdmissionView(
-        admitted=one.refusal is None,
-        refusal=one.refusal,
-        used_at=_text(one.used_at),
-        attendee_name=one.ticket.attendee_name,
-        type=one.ticket.type_name,
-        event=event(one.order.event_id, one.event),
+        admitted=admission.refusal is None,
+        refusal=admission.refusal,
+        used_at=_format_time(admission.used_at),
+        attendee_name=admission.ticket.attendee_name,
+        type=admission.ticket.type_name,
+        event=event_view(admission.order.event_id, admission.event),
     )
 
 
-def _text(moment: datetime | None) -> str | None:
+def _format_time(moment: datetime | None) -> str | None:
     return None if moment is None else instant_text(moment)
 
 
 def money(amount: int, currency: str) -> MoneyView:
-    """Return an amount that is in the minor unit."""
+    """Convert an amount in minor units to its response schema, which uses major units."""
     return MoneyView(major(amount, currency), currency)

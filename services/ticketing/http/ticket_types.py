@@ -1,4 +1,4 @@
-"""What is sold for events."""
+"""Routes for ticket types and for the sale settings of events."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -15,8 +15,8 @@ from services.kit.caching.response_cache import (
     mark_public,
 )
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, Visitor, check_names
-from services.kit.http.paging import counted
+from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
+from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.runtime.clock import utc_now
 from services.ticketing.application.events import EventUseCases
@@ -37,13 +37,13 @@ from services.ticketing.http.schemas import (
 )
 
 
-def _share(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
-    """Let guests share what is sold for an event; whoever signed in may have bought of it."""
-    changes = [one.reprices_at(now) for one in types]
+def _mark_cacheable(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
+    """Mark a ticket type list as cacheable for anonymous users until the next price change."""
+    changes = [ticket_type.reprices_at(now) for ticket_type in types]
     mark_public(
         Public(
-            made_from=(event_id, *(one.id for one in types)),
-            until=min((one for one in changes if one is not None), default=None),
+            source_ids=(event_id, *(ticket_type.id for ticket_type in types)),
+            until=min((change for change in changes if change is not None), default=None),
             is_writer=lambda _: True,
         )
     )
@@ -53,30 +53,41 @@ Types = NamedDependency[TicketTypeUseCases]
 
 
 class TicketTypeController(Controller):
-    """Single ticket types."""
+    """Routes for a single ticket type."""
 
     path = "/ticket-types"
     tags = ("ticket types",)
     middleware = (invalidating,)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
 
-    @get("/values", summary="Usual names", sync_to_thread=False)
+    @get(
+        "/values",
+        summary="List suggested ticket type names",
+        operation_id="listTicketTypeNames",
+        sync_to_thread=False,
+    )
     def names(self) -> list[str]:
-        """Return the names that are usually given; any other may be, too."""
+        """Return the suggested ticket type names. Other names are allowed too."""
         return list(KNOWN_NAMES)
 
-    @get("/{type_id:str}", responses=documented(403, 404, 503), summary="A ticket type")
+    @get(
+        "/{type_id:str}",
+        responses=documented(403, 404, 503),
+        summary="Get a ticket type",
+        operation_id="getTicketType",
+    )
     async def ticket_type(
         self, type_id: FromPath[str], visitor: Visitor, types: Types
     ) -> TicketTypeView:
-        """Return a type: to anybody while the event is public, else to those who make it."""
-        return schemas.ticket_type(await types.get(visitor, type_id), utc_now())
+        """Return a ticket type. Unless the event is published, only its organizers can read it."""
+        return schemas.ticket_type_view(await types.get(visitor, type_id), utc_now())
 
     @put(
         "/{type_id:str}",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Change a ticket type",
+        summary="Update a ticket type",
+        operation_id="updateTicketType",
     )
     async def change(
         self,
@@ -87,28 +98,34 @@ class TicketTypeController(Controller):
     ) -> TicketTypeView:
         """Change a ticket type. A quantity below the held and sold tickets stops further sales."""
         changed = await types.change(caller, type_id, schemas.terms(data))
-        return schemas.ticket_type(changed, utc_now())
+        return schemas.ticket_type_view(changed, utc_now())
 
     @delete(
         "/{type_id:str}",
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
         summary="Withdraw a ticket type",
+        operation_id="withdrawTicketType",
     )
     async def withdraw(self, type_id: FromPath[str], caller: Caller, types: Types) -> None:
-        """Sell no more of it; tickets that were sold are taken back and paid back."""
+        """Take a ticket type off sale and refund its sold tickets."""
         await types.withdraw(caller, type_id)
 
 
 class EventController(Controller):
-    """What is sold for an event."""
+    """Routes for the ticket sale of an event."""
 
     path = "/events"
     tags = ("events",)
     middleware = (invalidating,)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
 
-    @get("/", responses=documented(400, 503), summary="Events with tickets")
+    @get(
+        "/",
+        responses=documented(400, 503),
+        summary="List events with tickets on sale",
+        operation_id="listEventsOnSale",
+    )
     async def page(
         self,
         types: Types,
@@ -118,37 +135,46 @@ class EventController(Controller):
         max_price: MaxPrice = None,
         currency: Choice = None,
     ) -> IdPage:
-        """Return ids of events for which tickets of some price are sold."""
-        asked = window(limit, offset)
+        """Return the IDs of events with tickets on sale, optionally within a price range."""
+        page_window = window(limit, offset)
         prices = price("minPrice", min_price), price("maxPrice", max_price)
-        found, total = await types.events_priced(*prices, currency or DEFAULT_CURRENCY, asked)
-        return IdPage.of(counted(found, asked, total), str, total_items=total)
+        event_ids, total = await types.event_ids_by_price(
+            *prices, currency or DEFAULT_CURRENCY, page_window
+        )
+        return IdPage.of(page_from_total(event_ids, page_window, total), str, total_items=total)
 
-    @get("/{event_id:str}", responses=documented(403, 404, 503), summary="An event")
+    @get(
+        "/{event_id:str}",
+        responses=documented(403, 404, 503),
+        summary="Get an event",
+        operation_id="getEvent",
+    )
     async def event(self, event_id: FromPath[str], visitor: Visitor, types: Types) -> EventView:
-        """Return what ticketing knows of an event."""
-        return schemas.event(event_id, await types.visible_event(visitor, event_id))
+        """Return ticketing's copy of an event, including its ticket limit per buyer."""
+        return schemas.event_view(event_id, await types.visible_event(visitor, event_id))
 
     @get(
         "/{event_id:str}/ticket-types",
         middleware=[cacheable_for_guests],
         responses=documented(403, 404, 503),
-        summary="What is sold for an event",
+        summary="List the ticket types of an event",
+        operation_id="listTicketTypes",
     )
     async def types(
         self, event_id: FromPath[str], visitor: Visitor, types: Types
     ) -> list[TicketTypeView]:
-        """Return its ticket types, the first made first."""
+        """Return the event's ticket types, oldest first."""
         now = utc_now()
-        found = await types.of_event(visitor, event_id)
-        _share(event_id, found, now)
-        return [schemas.ticket_type(one, now) for one in found]
+        ticket_types = await types.of_event(visitor, event_id)
+        _mark_cacheable(event_id, ticket_types, now)
+        return [schemas.ticket_type_view(ticket_type, now) for ticket_type in ticket_types]
 
     @post(
         "/{event_id:str}/ticket-types",
         security=BEARER,
         responses=documented(400, 401, 403, 409, 503),
-        summary="Sell something for an event",
+        summary="Create a ticket type",
+        operation_id="createTicketType",
     )
     async def create(
         self,
@@ -157,18 +183,19 @@ class EventController(Controller):
         caller: Caller,
         types: Types,
     ) -> TicketTypeView:
-        """Make a ticket type, as the one who created the event."""
-        made = await types.create(caller, event_id, data.type, schemas.terms(data))
-        return schemas.ticket_type(made, utc_now())
+        """Create a ticket type. Only the event's creator can do this."""
+        created = await types.create(caller, event_id, data.type, schemas.terms(data))
+        return schemas.ticket_type_view(created, utc_now())
 
     @delete(
         "/{event_id:str}/ticket-types",
         security=BEARER,
         responses=documented(401, 403, 409, 503),
         summary="Withdraw all ticket types",
+        operation_id="withdrawAllTicketTypes",
     )
     async def withdraw(self, event_id: FromPath[str], caller: Caller, types: Types) -> None:
-        """Sell nothing any more; tickets that were sold are taken back and paid back."""
+        """Take all ticket types of the event off sale and refund their sold tickets."""
         await types.withdraw_all(caller, event_id)
 
     @put(
@@ -194,7 +221,8 @@ class EventController(Controller):
         status_code=202,
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
-        summary="Pay back an event",
+        summary="Refund all tickets of an event",
+        operation_id="refundEvent",
     )
     async def refund(
         self, event_id: FromPath[str], caller: Caller, events: NamedDependency[EventUseCases]
@@ -212,14 +240,14 @@ class EventController(Controller):
     security=BEARER,
     status_code=201,
 )
-async def known_event(
+async def register_event(
     request: Request[Any, Any, Any],
     event_id: FromPath[str],
     data: JSONBody[EventInput],
     caller: Caller,
     events: NamedDependency[EventUseCases],
 ) -> None:
-    """Know an event before the message of it comes, as its maker sells tickets at once."""
+    """Store a new event, so that tickets can be set up before `event.created` arrives."""
     check_service(request, caller)
     event = Event(
         creator_id=data.creator_id,
@@ -228,4 +256,4 @@ async def known_event(
         title=data.title,
         date=data.date,
     )
-    await events.made(caller, event_id, event)
+    await events.register(caller, event_id, event)

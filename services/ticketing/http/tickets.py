@@ -1,4 +1,4 @@
-"""Buying tickets, having them, and being let in with them."""
+"""Routes for checkout, the payment webhook, single orders, tickets and check-in."""
 
 from functools import partial
 
@@ -16,18 +16,18 @@ from services.kit.http.app import (
     AnyRequest,
     Caller,
     IdempotencyKey,
-    check_names,
     check_session,
+    reject_unknown_parameters,
 )
-from services.kit.http.paging import counted
+from services.kit.http.paging import page_from_total
 from services.kit.runtime import logs
 from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.http import schemas
-from services.ticketing.http.addresses import ReturnAddress
 from services.ticketing.http.orders import Orders
-from services.ticketing.http.pacing import paced
 from services.ticketing.http.parameters import (
     STATUSES,
     Choice,
@@ -52,11 +52,13 @@ from services.ticketing.http.schemas import (
     TicketPage,
     TicketView,
 )
+from services.ticketing.http.urls import SameSiteReturnUrls
 
 PDF = "application/pdf"
 PKPASS = "application/vnd.apple.pkpass"
 SIGNATURE = "stripe-signature"
 Checkouts = NamedDependency[CheckoutUseCases]
+Payments = NamedDependency[PaymentUseCases]
 Tickets = NamedDependency[TicketUseCases]
 Refunds = NamedDependency[RefundUseCases]
 
@@ -64,19 +66,19 @@ log = logs.get(__name__)
 
 
 class CheckoutController(Controller):
-    """Buying."""
+    """Routes that start and cancel a checkout."""
 
     path = "/checkout-sessions"
     tags = ("checkout",)
 
     @post(
         "/",
-        guards=[check_names],
-        middleware=[paced],
+        guards=[reject_unknown_parameters],
         opt=DEFERS_SESSION_CHECK,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 409, 422, 429, 503),
-        summary="Buy tickets",
+        summary="Create a Checkout Session",
+        operation_id="createCheckoutSession",
     )
     async def place(
         self,
@@ -86,36 +88,41 @@ class CheckoutController(Controller):
         checkouts: Checkouts,
         key: IdempotencyKey = None,
     ) -> CheckoutView:
-        """Hold tickets for half an hour and return where they are paid.
+        """Hold tickets for about 30 minutes and return the URL of the payment page.
 
-        With an `Idempotency-Key` the same purchase is made once, however often it is sent.
+        Requests with the same `Idempotency-Key` create only one order.
         """
-        check = partial(check_session, request)
-        order = await checkouts.place(caller, data.purchase(), key, check_session=check)
-        return schemas.checkout(order)
+        check_login = partial(check_session, request)
+        order = await checkouts.place(caller, data.purchase(), key, check_login=check_login)
+        return schemas.checkout_view(order)
 
-    @get("/{session_id:str}/cancel", status_code=302, summary="Give a purchase up")
+    @get(
+        "/{session_id:str}/cancel",
+        status_code=302,
+        summary="Cancel a Checkout Session",
+        operation_id="cancelCheckoutSession",
+    )
     async def cancel(
         self,
         session_id: FromPath[str],
-        checkouts: Checkouts,
-        back: NamedDependency[ReturnAddress],
+        payments: Payments,
+        return_urls: NamedDependency[SameSiteReturnUrls],
         redirect_to: RedirectTo = "",
         token: Token = "",
     ) -> Redirect:
-        """Release the tickets of who comes from the payment page by its own link, and lead back."""
+        """Release the held tickets and redirect the buyer. The payment page links to this URL."""
         try:
-            await checkouts.cancel(token)
+            await payments.cancel_by_link(token)
         except RefusedError as error:
-            log.warning("a purchase ends by itself later", session=session_id, error=str(error))
-        return Redirect(back.checked(redirect_to), status_code=302)
+            log.warning("checkout cancellation deferred", session=session_id, error=str(error))
+        return Redirect(return_urls.sanitize(redirect_to), status_code=302)
 
     @head("/{session_id:str}/cancel", status_code=302, include_in_schema=False)
-    async def look(
-        self, back: NamedDependency[ReturnAddress], redirect_to: RedirectTo = ""
+    async def preview_cancel(
+        self, return_urls: NamedDependency[SameSiteReturnUrls], redirect_to: RedirectTo = ""
     ) -> Response[None]:
-        """Tell programs that preview a link where it leads; nothing is given up by that."""
-        return Response(None, headers={"Location": back.checked(redirect_to)})
+        """Return the redirect target without cancelling the order, for link preview bots."""
+        return Response(None, headers={"Location": return_urls.sanitize(redirect_to)})
 
 
 @post(
@@ -123,55 +130,71 @@ class CheckoutController(Controller):
     status_code=200,
     tags=["checkout"],
     responses=documented(400, 503),
-    summary="What the payment provider tells",
+    summary="Receive a Stripe webhook event",
+    operation_id="receiveStripeWebhook",
 )
-async def payment_webhook(request: AnyRequest, checkouts: Checkouts) -> Received:
-    """Store signed news of payments; it has its effect soon after."""
+async def payment_webhook(
+    request: AnyRequest, webhooks: NamedDependency[WebhookUseCases]
+) -> Received:
+    """Verify and store a Stripe webhook event. The order is updated asynchronously."""
     signature = request.headers.get(SIGNATURE)
     if not signature:
         raise InvalidError(f"{SIGNATURE}: is required", field=SIGNATURE)
-    return Received(await checkouts.receive_webhook(await request.body(), signature))
+    return Received(await webhooks.receive(await request.body(), signature))
 
 
 class OrderController(Controller):
-    """What was bought together."""
+    """Routes for a single order."""
 
     path = "/orders/{order_id:str}"
     tags = ("orders",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
     opt = REVEALS_CREDENTIAL
 
-    @get("/", responses=documented(401, 403, 404, 503), summary="An order")
+    @get(
+        "/",
+        responses=documented(401, 403, 404, 503),
+        summary="Get an order",
+        operation_id="getOrder",
+    )
     async def order(self, order_id: FromPath[str], caller: Caller, orders: Orders) -> OrderView:
         """Return an order to its buyer or to the event's creator."""
-        return schemas.order(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
-    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 429, 503), summary="As PDF")
+    @get(
+        "/pdf",
+        media_type=PDF,
+        responses=documented(401, 403, 404, 429, 503),
+        summary="Download an order's tickets as PDF",
+        operation_id="getOrderPdf",
+    )
     async def pdf(
         self, order_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
-        """Return all its tickets, a page each."""
+        """Return the order's tickets as a PDF with one page per ticket."""
         return _document(await tickets.order_pdf(caller, order_id), f"order-{order_id}.pdf")
 
     @post(
         "/cancellation",
         status_code=200,
         responses=documented(401, 403, 404, 503),
-        summary="Release the hold of an unpaid order",
+        summary="Cancel an unpaid order",
+        operation_id="cancelOrder",
     )
     async def cancel(
-        self, order_id: FromPath[str], caller: Caller, orders: Orders, checkouts: Checkouts
+        self, order_id: FromPath[str], caller: Caller, orders: Orders, payments: Payments
     ) -> OrderView:
         """Cancel an unpaid order, as its buyer or the event's creator. A paid order stays paid."""
-        await checkouts.give_up((await orders.get(caller, order_id)).order)
-        return schemas.order(await orders.get(caller, order_id), caller.user_id)
+        await payments.cancel_order((await orders.get(caller, order_id)).order)
+        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
     @post(
         "/refund",
         status_code=200,
         responses=documented(400, 401, 403, 404, 409, 503),
-        summary="Pay tickets back",
+        summary="Refund tickets of an order",
+        operation_id="refundOrder",
     )
     async def refund(
         self,
@@ -181,9 +204,9 @@ class OrderController(Controller):
         orders: Orders,
         data: JSONBody[RefundInput | None] = None,
     ) -> OrderView:
-        """Take tickets back, as who created the event; the money follows by itself."""
+        """Revoke tickets and refund them asynchronously. Only the event's creator can do this."""
         await refunds.refund(caller, order_id, (data or RefundInput()).ticket_ids)
-        return schemas.order(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
     @post(
         "/refund/retry",
@@ -197,31 +220,42 @@ class OrderController(Controller):
     ) -> OrderView:
         """Refund the `owed` amount again, as the buyer or the event's creator."""
         await refunds.retry(caller, order_id)
-        return schemas.order(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
 
 class TicketController(Controller):
-    """Single tickets."""
+    """Routes for a single ticket."""
 
     path = "/tickets/{ticket_id:str}"
     tags = ("tickets",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
     opt = REVEALS_CREDENTIAL
 
-    @get("/", responses=documented(401, 403, 404, 503), summary="A ticket")
+    @get(
+        "/",
+        responses=documented(401, 403, 404, 503),
+        summary="Get a ticket",
+        operation_id="getTicket",
+    )
     async def ticket(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> TicketView:
-        """Return it to who bought it."""
-        found = await tickets.get(caller, ticket_id)
-        return schemas.ticket(found, await tickets.codes([found]))
+        """Return a ticket. Only its buyer can read it."""
+        order_and_ticket = await tickets.get(caller, ticket_id)
+        return schemas.ticket_view(order_and_ticket, await tickets.codes([order_and_ticket]))
 
-    @get("/pdf", media_type=PDF, responses=documented(401, 403, 404, 429, 503), summary="As PDF")
+    @get(
+        "/pdf",
+        media_type=PDF,
+        responses=documented(401, 403, 404, 429, 503),
+        summary="Download a ticket as PDF",
+        operation_id="getTicketPdf",
+    )
     async def pdf(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
-        """Return it with its code."""
+        """Return the ticket as a PDF with its QR code."""
         name = f"ticket-{ticket_id}.pdf"
         return _document(await tickets.ticket_pdf(caller, ticket_id), name)
 
@@ -229,28 +263,35 @@ class TicketController(Controller):
         "/pkpass",
         media_type=PKPASS,
         responses=documented(401, 403, 404, 409, 503),
-        summary="As pass for Apple Wallet",
+        summary="Download an Apple Wallet pass",
+        operation_id="getWalletPass",
     )
     async def wallet_pass(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
-        """Return a good ticket, signed; 404 where the product has no certificate for it."""
+        """Return an active ticket as a wallet pass, or 404 if Apple Wallet is not configured."""
         package = await tickets.ticket_pass(caller, ticket_id)
         return _document(package, f"{ticket_id.replace('_', '-')}.pkpass", PKPASS)
 
-    @put("/verify", responses=documented(401, 403, 503), summary="Let somebody in")
+    @put(
+        "/verify",
+        responses=documented(401, 403, 503),
+        summary="Check in a ticket (legacy clients)",
+        operation_id="verifyTicket",
+    )
     async def verify(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets, s: Choice = None
     ) -> bool:
-        """Tell whether somebody is let in with it now: once, by those who make the event."""
-        # Its clients cannot name the night, and would show a refusal as a ticket that is used.
+        """Check in a ticket as the creator or a collaborator, and return whether it was valid."""
+        # Legacy clients send no event ID, and display every rejection as "already used".
         return (await tickets.admit(caller, ticket_id, s, is_legacy=True)).refusal is None
 
     @post(
         "/admission",
         status_code=200,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Let somebody in, or learn why not",
+        summary="Check in a ticket",
+        operation_id="checkInTicket",
     )
     async def admit(
         self,
@@ -260,15 +301,15 @@ class TicketController(Controller):
         data: JSONBody[AdmissionInput | None] = None,
         key: IdempotencyKey = None,
     ) -> AdmissionView:
-        """Do what `verify` does, and tell whose ticket it is, why not, and since when.
+        """Check in a ticket, and return the attendee and the reason for any rejection.
 
-        A check whose answer was lost is repeated with its `Idempotency-Key`, and admits again.
-        A ticket of a night that has ended is refused as `other-event`, unless `eventId` names it.
-        More than 12 hours before the start, a ticket is rejected as `too-early`.
+        Repeating a successful request with the same `Idempotency-Key` succeeds again. A ticket for
+        an event that has ended is rejected as `other-event`, unless `eventId` is that event. More
+        than 12 hours before the start, a ticket is rejected as `too-early`.
         """
-        shown = data or AdmissionInput()
-        found = await tickets.admit(caller, ticket_id, shown.signature, shown.event_id, key=key)
-        return schemas.admission(found)
+        body = data or AdmissionInput()
+        admission = await tickets.admit(caller, ticket_id, body.signature, body.event_id, key=key)
+        return schemas.admission_view(admission)
 
     @delete(
         "/admission",
@@ -296,26 +337,37 @@ class TicketController(Controller):
         await refunds.return_free_ticket(caller, ticket_id)
 
 
-@get("/ticket-keys", tags=["tickets"], summary="Keys that tickets are signed with")
+@get(
+    "/ticket-keys",
+    tags=["tickets"],
+    summary="List ticket verification keys",
+    operation_id="listTicketKeys",
+)
 async def ticket_keys(tickets: Tickets) -> KeyList:
-    """Return the public keys, for doors without a network; every 90 days there is one more.
+    """Return the public keys for verifying tickets offline. A key is added every 90 days.
 
-    The `s` of a ticket's code is a `kid`, a dot, and the signature of the ticket's id as base64url.
+    The `s` parameter in a ticket's QR code has the form `<kid>.<signature>`. The signature is the
+    base64url-encoded Ed25519 signature of the ticket ID.
     """
     keys = tickets.keys.public_keys()
     return KeyList([KeyView(kid, x, "OKP", "Ed25519") for kid, x in keys.items()])
 
 
 class UserController(Controller):
-    """What somebody has."""
+    """Routes for the tickets of one user."""
 
     path = "/users/{user_id:str}"
     tags = ("tickets",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
     opt = REVEALS_CREDENTIAL
 
-    @get("/tickets", responses=documented(400, 401, 403, 503), summary="Tickets of a user")
+    @get(
+        "/tickets",
+        responses=documented(400, 401, 403, 503),
+        summary="List a user's tickets",
+        operation_id="listUserTickets",
+    )
     async def tickets(
         self,
         user_id: FromPath[str],
@@ -325,13 +377,18 @@ class UserController(Controller):
         limit: Number = None,
         offset: Number = None,
     ) -> TicketPage:
-        """Return them, the last bought first."""
-        asked = window(limit, offset)
-        found, total = await tickets.page(caller, user_id, event_id, asked)
-        shown = partial(schemas.ticket, codes=await tickets.codes(found))
-        return TicketPage.of(counted(found, asked, total), shown, total_items=total)
+        """Return the caller's tickets, newest first."""
+        page_window = window(limit, offset)
+        items, total = await tickets.page(caller, user_id, event_id, page_window)
+        to_view = partial(schemas.ticket_view, codes=await tickets.codes(items))
+        return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
-    @get("/events", responses=documented(400, 401, 403, 503), summary="Nights of a user")
+    @get(
+        "/events",
+        responses=documented(400, 401, 403, 503),
+        summary="List a user's booked events",
+        operation_id="listUserEvents",
+    )
     async def events(
         self,
         user_id: FromPath[str],
@@ -342,23 +399,26 @@ class UserController(Controller):
         limit: Number = None,
         offset: Number = None,
     ) -> IdPage:
-        """Return ids of the events that they have tickets of, by date."""
-        asked = window(limit, offset)
-        wanted = choice("status", status, STATUSES)
+        """Return the IDs of the events that the caller has tickets for, sorted by event date."""
+        page_window = window(limit, offset)
+        event_status = choice("status", status, STATUSES)
         newest = choice("order", order, ("asc", "desc")) == "desc"
-        found, total = await tickets.event_ids(caller, user_id, wanted, asked, newest=newest)
-        return IdPage.of(counted(found, asked, total), str, total_items=total)
+        event_ids, total = await tickets.event_ids(
+            caller, user_id, event_status, page_window, newest=newest
+        )
+        return IdPage.of(page_from_total(event_ids, page_window, total), str, total_items=total)
 
     @get(
         "/events/{event_id:str}/pdf",
         media_type=PDF,
         responses=documented(401, 403, 404, 409, 429, 503),
-        summary="Tickets of an event as PDF",
+        summary="Download a user's tickets for an event as PDF",
+        operation_id="getUserEventTicketsPdf",
     )
     async def pdf(
         self, user_id: FromPath[str], event_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
-        """Return all that are good, a page each."""
+        """Return the caller's active tickets for the event as a PDF with one page per ticket."""
         content = await tickets.event_pdf(caller, user_id, event_id)
         return _document(content, f"tickets-{user_id}-{event_id}.pdf")
 

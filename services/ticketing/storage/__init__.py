@@ -1,1 +1,1 @@
-"""The database of ticketing."""
+"""The MongoDB repositories of the ticketing service."""

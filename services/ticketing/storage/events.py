@@ -1,11 +1,11 @@
-"""Copies of events, locked while what is sold for them changes."""
+"""Stores ticketing's local copies of events."""
 
 from collections.abc import Collection
 
 import msgspec
 from pymongo import IndexModel, ReturnDocument
 
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -17,13 +17,13 @@ INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("creatorId"), IndexModel("coll
 
 
 class MongoEvents(MongoReplica[Event]):
-    """The copies of events."""
+    """The local copies of events, replicated from the events service."""
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, COLLECTION, Event)
 
     async def lock(self, event_id: str) -> Event | None:
-        """Return an event that nobody else changes before the running transaction has ended."""
+        """Return an event and lock it against other writers until the transaction ends."""
         row = await self._rows.find_one_and_update(
             {"_id": event_id},
             {"$inc": {"changes": 1}},
@@ -37,14 +37,18 @@ class MongoEvents(MongoReplica[Event]):
         await self._rows.update_one({"_id": event_id}, {"$set": {"buyerLimit": limit}})
 
     async def forget_user(self, user_id: str) -> Collection[str]:
-        """Take somebody's name off their events and return the cancelled ones that they made."""
+        """Remove a user from all events. Return the IDs of the cancelled events they created."""
         session = mongo.session()
-        nobody = {"$set": {"creatorId": NOBODY}}
-        made = {"creatorId": user_id}
-        helped = {"collaboratorIds": user_id}
-        rows = self._rows.find({**made, "status": "CANCELLED"}, {"_id": 1}, session=session)
-        found = write_budget.take([row["_id"] async for row in rows], write_budget.ROUND_TRIPS)
-        await self._rows.update_many({"_id": {"$in": found}}, nobody, session=session)
-        await mongo.update_within_budget(self._rows, made, nobody)
-        await mongo.update_within_budget(self._rows, helped, {"$pull": helped})
-        return found
+        clear_creator = {"$set": {"creatorId": DELETED_USER_ID}}
+        as_creator = {"creatorId": user_id}
+        as_collaborator = {"collaboratorIds": user_id}
+        rows = self._rows.find({**as_creator, "status": "CANCELLED"}, {"_id": 1}, session=session)
+        cancelled_ids = write_budget.take(
+            [row["_id"] async for row in rows], write_budget.ROUND_TRIPS
+        )
+        await self._rows.update_many(
+            {"_id": {"$in": cancelled_ids}}, clear_creator, session=session
+        )
+        await mongo.update_within_budget(self._rows, as_creator, clear_creator)
+        await mongo.update_within_budget(self._rows, as_collaborator, {"$pull": as_collaborator})
+        return cancelled_ids

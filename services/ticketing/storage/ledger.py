@@ -1,4 +1,4 @@
-"""The ledger: what was moved between accounts, a document for each change of an order."""
+"""Stores the ledger, with one document for each order change that moves money."""
 
 from collections.abc import Collection, Mapping
 from datetime import datetime
@@ -14,24 +14,24 @@ INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("eventId"), IndexModel("at")]}
 
 
 class MongoLedger:
-    """The stored movements."""
+    """The MongoDB repository of ledger entries."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
 
-    async def append(self, order: Order, moved: Mapping[str, int], at: datetime) -> None:
-        """Store what a change of an order moved; the amounts sum to zero."""
+    async def append(self, order: Order, amounts: Mapping[str, int], at: datetime) -> None:
+        """Store the ledger entry for a change of an order. The amounts by account sum to zero."""
         row = {
             "_id": f"{order.id}:{order.version}",
             "eventId": order.event_id,
             "currency": order.currency,
-            "moved": dict(moved),
+            "moved": dict(amounts),
             "at": at,
         }
         await mongo.insert(self._rows, [row])
 
     async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
-        """Return events for which money moved lately; of too many, others each time."""
+        """Return a random sample of the IDs of events with ledger entries since the given time."""
         stages: list[Document] = [
             {"$match": {"at": {"$gte": since}}},
             {"$group": {"_id": "$eventId"}},
@@ -40,7 +40,7 @@ class MongoLedger:
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
     async def balances(self, event_id: str) -> Mapping[str, int]:
-        """Return an event's accounts."""
+        """Return the balance of each ledger account for an event, in minor units."""
         stages: list[Document] = [
             {"$match": {"eventId": event_id}},
             {"$project": {"moved": {"$objectToArray": "$moved"}}},

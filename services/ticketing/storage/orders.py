@@ -1,7 +1,7 @@
-"""Orders with their tickets, a document each.
+"""Stores each order with its tickets as one document.
 
-``dueAt`` is when an order has to be looked after: its hold is over, or it owes money. Whoever does
-so puts it off for a while first, so that no other process does the same.
+``dueAt`` is when a background job must release the order's hold or send its refund. A worker claims
+an order by moving ``dueAt`` into the future, so that other workers skip it.
 """
 
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
@@ -13,7 +13,7 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
 from services.kit.storage import mongo
@@ -25,60 +25,60 @@ from services.ticketing.domain.ticket_types import TicketType
 COLLECTION = "orders"
 # One document per event. Transactions that check a buyer's limit write it, so that they conflict.
 LIMIT_LOCKS = "buyer_limit_locks"
-# When to try again what a provider did not answer, or a process did not end.
-PAUSE = timedelta(seconds=30)
-# So that a place is free a minute after its hold, though three tries fail.
-HOLD_PAUSE = timedelta(seconds=15)
-AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
-# More events than anybody has tickets of.
+# A claimed refund is retried after this time if the provider or the worker failed.
+REFUND_CLAIM_TIMEOUT = timedelta(seconds=30)
+# Short enough to release an expired hold within a minute, even if three attempts fail.
+HOLD_CLAIM_TIMEOUT = timedelta(seconds=15)
+IMMEDIATELY = datetime(1970, 1, 1, tzinfo=UTC)
+# A safety limit, well above the number of events that one user has tickets for.
 MAX_EVENTS = 5_000
-MAX_TOGETHER = 100
-# Requests wait while a batch is read; the driver would take 16 MB.
+MAX_BATCHED_CALLS = 100
+# Decoding a cursor batch blocks the event loop, and the default batch can be 16 MB.
 BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 BY_BUYER = [("userId", ASCENDING), *NEWEST]
-OWING: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
+REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
         IndexModel(BY_BUYER),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
-        IndexModel("request", partialFilterExpression={"status": "PENDING"}),
+        IndexModel("purchaseDigest", partialFilterExpression={"status": "PENDING"}),
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
-        IndexModel(["eventId", "dueAt"], partialFilterExpression=OWING, name="owing"),
+        IndexModel(["eventId", "dueAt"], partialFilterExpression=REFUND_DUE),
         IndexModel("payment.id", partialFilterExpression={"payment.id": {"$exists": True}}),
     ]
 }
 
 
 class MongoOrders:
-    """The stored orders."""
+    """The MongoDB repository of orders."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
         self._limit_locks = database[LIMIT_LOCKS]
         self._get = mongo.SharedRead(self._get_each)
-        self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_TOGETHER)
-        self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_TOGETHER)
+        self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_BATCHED_CALLS)
+        self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_BATCHED_CALLS)
         self._last_refunded_event = ""
         self._waiting_buyers: list[tuple[str, str]] = []
 
     async def get(self, order_id: str) -> Order | None:
-        """Return an order, ``None`` where there is none; outside a transaction for many callers."""
+        """Return an order, or None. Concurrent calls outside a transaction share one query."""
         return await self._get(order_id)
 
     async def _get_each(self, order_ids: Sequence[str]) -> Sequence[Order | None]:
         query = {"_id": {"$in": list(order_ids)}}
         rows = self._rows.find(query, session=mongo.session()).limit(len(order_ids))
-        found = {row["_id"]: from_document(row, Order) async for row in rows}
-        return [found.get(order_id) for order_id in order_ids]
+        orders = {row["_id"]: from_document(row, Order) async for row in rows}
+        return [orders.get(order_id) for order_id in order_ids]
 
     async def of_ticket(self, ticket_id: str) -> Order | None:
-        """Return a ticket's order, ``None`` where there is none."""
+        """Return the order that contains a ticket, or None."""
         return await self._find({"tickets.id": ticket_id})
 
     async def of_payment(self, payment_id: str) -> Order | None:
-        """Return the order that a payment was for, ``None`` where it is not known (yet)."""
+        """Return the order with the given PaymentIntent ID, or None."""
         return await self._find({"payment.id": payment_id})
 
     async def _find(self, query: Document) -> Order | None:
@@ -89,11 +89,11 @@ class MongoOrders:
         """Store a new order.
 
         Raises:
-            ConflictError: there is one of this id. A group that finds so at its end is halved
-                until this caller is alone.
-            UnavailableError: there is one, which a failover may still undo.
+            ConflictError: an order with this ID exists. A group commit detects the duplicate when
+                it flushes, and splits the group until this call runs alone.
+            UnavailableError: an order with this ID exists but is not yet replicated to a majority.
         """
-        if (group := mongo.shared()) is not None:
+        if (group := mongo.group_state()) is not None:
             # A group commit buffers inserts, so `of_buyer` would not find this order.
             group.setdefault(_buyer_key(order.user_id, order.event_id), []).append(order)
         try:
@@ -108,38 +108,40 @@ class MongoOrders:
 
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
-        if (group := mongo.shared()) is not None:
+        if (group := mongo.group_state()) is not None:
             # The orders that `of_buyer` has read for this group are now out of date.
             group.pop(_stored_key(order.event_id), None)
         query = {"_id": order.id}
         session = mongo.session()
-        if order.payable:
-            await self._rows.update_one(query, _keeping_claim(order), session=session)
+        if order.refundable_now:
+            await self._rows.update_one(query, _update_preserving_claim(order), session=session)
         else:
             await self._rows.replace_one(query, _document(order), session=session)
 
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False
     ) -> bool:
-        """Have the hold of an unpaid order end earlier; return whether it does."""
+        """Bring the expiry of a pending order's hold forward. Return whether the order matched."""
         query: Document = {"_id": order_id, "status": "PENDING"}
         if unless_extended:
             query["holdExtended"] = None
-        done = await self._rows.update_one(query, {"$min": {"heldUntil": until, "dueAt": until}})
-        return done.matched_count == 1
+        result = await self._rows.update_one(query, {"$min": {"heldUntil": until, "dueAt": until}})
+        return result.matched_count == 1
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
-        """Have the hold of an unpaid order end later; ``False`` if it is being ended."""
-        # `claim_due` and `end_holds` move only one of the two.
-        untouched = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
+        """Postpone the expiry of an order's hold. Return False if the hold is being released."""
+        # `dueAt` differs from `heldUntil` once `claim_due` or `end_holds` has started the release.
+        unclaimed = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
         change = {"$max": {"heldUntil": until, "dueAt": until}, "$set": {"holdExtended": True}}
-        done = await self._rows.update_one({"_id": order_id, **untouched}, change)
-        return done.matched_count == 1
+        result = await self._rows.update_one({"_id": order_id, **unclaimed}, change)
+        return result.matched_count == 1
 
     async def end_holds(self, event_id: str) -> None:
-        """Make an event's unpaid orders due at once, but for those whose money is on its way."""
+        """Expire all holds of an event now, except for orders whose payment is processing."""
         unpaid = {"eventId": event_id, "status": "PENDING", "payment.isProcessing": {"$ne": True}}
-        await self._rows.update_many(unpaid, {"$set": {"dueAt": AT_ONCE}}, session=mongo.session())
+        await self._rows.update_many(
+            unpaid, {"$set": {"dueAt": IMMEDIATELY}}, session=mongo.session()
+        )
 
     async def currency(self, event_id: str) -> str | None:
         """Return the currency of an event's orders, ``None`` if it has none."""
@@ -147,35 +149,35 @@ class MongoOrders:
         return None if row is None else str(row["currency"])
 
     async def has_used(self, ticket_type: TicketType) -> bool:
-        """Tell whether somebody was let in with a ticket of a type."""
+        """Return whether any ticket of a ticket type has been checked in."""
         query = _with_tickets(ticket_type, {"USED"})
         return await self._rows.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 
-    async def sold(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
-        """Return orders with tickets of a type that are good, or were until they were used."""
+    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+        """Return orders that contain active, used or disputed tickets of a ticket type."""
         rows = self._rows.find(_with_tickets(ticket_type, SOLD)).limit(limit)
         return [from_document(row, Order) async for row in rows]
 
-    async def unpaid(self, user_id: str) -> int:
-        """Return how many tickets somebody may still pay, for many callers at once."""
+    async def count_unpaid_tickets(self, user_id: str) -> int:
+        """Count the tickets in a user's pending orders. Concurrent calls share one query."""
         return await self._unpaid_counts(user_id)
 
     async def _count_unpaid(self, user_ids: Sequence[str]) -> Sequence[int]:
-        theirs = {"userId": {"$in": list(set(user_ids))}, "status": "PENDING"}
+        query = {"userId": {"$in": list(set(user_ids))}, "status": "PENDING"}
         count = {"_id": "$userId", "count": {"$sum": {"$size": "$tickets"}}}
-        rows = await self._rows.aggregate([{"$match": theirs}, {"$group": count}])
-        found = {row["_id"]: int(row["count"]) async for row in rows}
-        return [found.get(user_id, 0) for user_id in user_ids]
+        rows = await self._rows.aggregate([{"$match": query}, {"$group": count}])
+        counts = {row["_id"]: int(row["count"]) async for row in rows}
+        return [counts.get(user_id, 0) for user_id in user_ids]
 
-    async def unpaid_of(self, request: str) -> Order | None:
-        """Return the unpaid order that such a request made, for many callers at once."""
-        return await self._unpaid(request)
+    async def find_unpaid(self, purchase_digest: str) -> Order | None:
+        """Return the pending order that was created for the purchase with this digest."""
+        return await self._unpaid(purchase_digest)
 
-    async def _unpaid_of_many(self, requests: Sequence[str]) -> Sequence[Order | None]:
-        query = {"request": {"$in": list(set(requests))}, "status": "PENDING"}
-        rows = self._rows.find(query).limit(len(requests))
-        found = {row["request"]: from_document(row, Order) async for row in rows}
-        return [found.get(request) for request in requests]
+    async def _unpaid_of_many(self, digests: Sequence[str]) -> Sequence[Order | None]:
+        query = {"purchaseDigest": {"$in": list(set(digests))}, "status": "PENDING"}
+        rows = self._rows.find(query).limit(len(digests))
+        orders = {row["purchaseDigest"]: from_document(row, Order) async for row in rows}
+        return [orders.get(digest) for digest in digests]
 
     async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
         """Return a buyer's pending, completed and abandoned orders for an event.
@@ -184,7 +186,7 @@ class MongoOrders:
         """
         if mongo.session() is not None:
             await mongo.increment(self._limit_locks, {event_id: {"count": 1}})
-        group = mongo.shared()
+        group = mongo.group_state()
         if group is None:
             return (await self._of_buyers({user_id}, event_id))[user_id]
         stored = group.setdefault(_stored_key(event_id), {})
@@ -224,37 +226,37 @@ class MongoOrders:
         return [from_document(row, Order) async for row in rows]
 
     async def tickets(
-        self, user_id: str, event_id: str | None, asked: Window
+        self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a part of somebody's tickets, the last bought first, and how many there are."""
-        mine: Document = {"userId": user_id, **({"eventId": event_id} if event_id else {})}
-        every: list[Document] = [{"$match": mine}, {"$sort": dict(NEWEST)}]
-        one = {"$unwind": {"path": "$tickets", "includeArrayIndex": "place"}}
-        part = [{"$skip": asked.offset}, {"$limit": asked.limit}]
-        # The whole order is needed of each ticket, whose place in it is known.
-        whole: Document = {"$set": {"all": "$tickets"}}
-        rows = await self._rows.aggregate([*every, whole, one, *part])
-        found = [_with_ticket(row) async for row in rows]
-        return found, await self._count([{"$match": mine}, one, {"$count": "count"}])
+        """Return a page of a user's tickets, newest first, and their total number."""
+        query: Document = {"userId": user_id, **({"eventId": event_id} if event_id else {})}
+        sorted_orders: list[Document] = [{"$match": query}, {"$sort": dict(NEWEST)}]
+        unwind = {"$unwind": {"path": "$tickets", "includeArrayIndex": "position"}}
+        page = [{"$skip": window.offset}, {"$limit": window.limit}]
+        # Copy the ticket array before `$unwind`, because each result needs its complete order.
+        copy_tickets: Document = {"$set": {"all": "$tickets"}}
+        rows = await self._rows.aggregate([*sorted_orders, copy_tickets, unwind, *page])
+        tickets = [_with_ticket(row) async for row in rows]
+        return tickets, await self._count([{"$match": query}, unwind, {"$count": "count"}])
 
     async def _count(self, stages: Sequence[Document]) -> int:
         rows = await self._rows.aggregate(stages, session=mongo.session())
         return next((int(row["count"]) for row in await rows.to_list()), 0)
 
-    async def has_others(self, order: Order) -> bool:
-        """Tell whether a buyer has good or used tickets for the same event by other orders."""
+    async def has_other_tickets(self, order: Order) -> bool:
+        """Return whether the buyer has valid or used tickets for the event in other orders."""
         others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
         sold = {
             "$or": [{"tickets.status": {"$in": [*SOLD]}}, {"tickets.usedAt": {"$type": "date"}}]
         }
-        # Written, not only read: two refunds at once would each count on the other's tickets.
-        done = await self._rows.update_one(others | sold, mongo.LOCK, session=mongo.session())
-        if not done.matched_count:  # and one that is paid just now would be missed
+        # Lock the other order, or two concurrent refunds would each see the other's tickets.
+        result = await self._rows.update_one(others | sold, mongo.LOCK, session=mongo.session())
+        if not result.matched_count:  # Also conflict with an order that is being paid concurrently.
             await self._rows.update_many(others, mongo.LOCK, session=mongo.session())
-        return done.matched_count == 1
+        return result.matched_count == 1
 
     async def event_ids(self, user_id: str) -> Collection[str]:
-        """Return the events that somebody has good tickets of."""
+        """Return the IDs of the events for which a user has valid or used tickets."""
         stages: list[Document] = [
             {"$match": {"userId": user_id, "tickets.status": {"$in": [*SOLD]}}},
             {"$group": {"_id": "$eventId"}},
@@ -263,44 +265,47 @@ class MongoOrders:
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
     async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
-        """Note that somebody is let in with a ticket; ``False`` unless it was good until now."""
-        good = {"tickets": {"$elemMatch": {"id": ticket_id, "status": "ACTIVE"}}}
+        """Atomically mark a ticket as used. Return False if the ticket was not active."""
+        active = {"tickets": {"$elemMatch": {"id": ticket_id, "status": "ACTIVE"}}}
         used = {"tickets.$.status": "USED", "tickets.$.usedAt": at, "tickets.$.admissionKey": key}
-        done = await self._rows.update_one(
-            {"tickets.id": ticket_id, **good}, {"$set": used, "$inc": {"version": 1}}
+        result = await self._rows.update_one(
+            {"tickets.id": ticket_id, **active}, {"$set": used, "$inc": {"version": 1}}
         )
-        return done.modified_count == 1
+        return result.modified_count == 1
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
-        """Return an order that has to be looked after; nobody else gets it for a while.
+        """Claim an order with an expired hold or a pending refund, for a limited time.
 
-        Holds go by their time. Refunds go round robin by event: those of a large night take hours.
+        Holds are claimed in order of expiry. Refunds are claimed round robin by event, because
+        refunding a large event takes hours.
         """
         if due == "hold":
-            return await self._claim({"status": "PENDING"}, now, HOLD_PAUSE)
+            return await self._claim({"status": "PENDING"}, now, HOLD_CLAIM_TIMEOUT)
         for after in dict.fromkeys((self._last_refunded_event, "")):
-            owing = {**OWING, "eventId": {"$gt": after}}
-            order = await self._claim(owing, now, PAUSE, "eventId")
+            owing = {**REFUND_DUE, "eventId": {"$gt": after}}
+            order = await self._claim(owing, now, REFUND_CLAIM_TIMEOUT, "eventId")
             self._last_refunded_event = order.event_id if order else ""
             if order:
                 return order
         return None
 
     async def _claim(
-        self, query: Document, now: datetime, pause: timedelta, *first_by: str
+        self, query: Document, now: datetime, claim_duration: timedelta, *first_by: str
     ) -> Order | None:
-        row = await mongo.claim_due(self._rows, query, now, until=now + pause, first_by=first_by)
+        row = await mongo.claim_due(
+            self._rows, query, now, until=now + claim_duration, first_by=first_by
+        )
         return None if row is None else from_document(row, Order)
 
-    async def overdue(self, since: datetime) -> int:
-        """Return how many holds were over before a moment and are still there."""
+    async def count_holds_expiring_before(self, since: datetime) -> int:
+        """Count the pending orders whose hold expires before the given time."""
         query = {"dueAt": {"$exists": True}, "status": "PENDING", "heldUntil": {"$lt": since}}
         return await self._rows.count_documents(query)
 
-    async def of_user(self, user_id: str, asked: Window) -> Sequence[Order]:
-        """Return somebody's orders, the first first."""
-        rows = self._rows.find({"userId": user_id}).sort(["createdAt", "_id"]).skip(asked.offset)
-        return [from_document(row, Order) async for row in rows.limit(asked.limit)]
+    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+        """Return a page of a user's orders, oldest first."""
+        rows = self._rows.find({"userId": user_id}).sort(["createdAt", "_id"]).skip(window.offset)
+        return [from_document(row, Order) async for row in rows.limit(window.limit)]
 
     async def of_event(self, event_id: str) -> AsyncIterator[Order]:
         """Return an event's orders."""
@@ -309,12 +314,12 @@ class MongoOrders:
             yield from_document(row, Order)
 
     async def forget_user(self, user_id: str) -> int:
-        """Take somebody's name off their orders, end unpaid ones, and return how many there are."""
+        """Anonymize a user's orders and expire their holds. Return the number of orders."""
         unpaid = {"userId": user_id, "status": "PENDING"}
-        now = {"$set": {"dueAt": AT_ONCE}}
-        await self._rows.update_many(unpaid, now, session=mongo.session())
-        nameless = {"$set": {"userId": NOBODY, "tickets.$[].attendeeName": ""}}
-        return await mongo.update_within_budget(self._rows, {"userId": user_id}, nameless)
+        expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
+        await self._rows.update_many(unpaid, expire_hold, session=mongo.session())
+        anonymize = {"$set": {"userId": DELETED_USER_ID, "tickets.$[].attendeeName": ""}}
+        return await mongo.update_within_budget(self._rows, {"userId": user_id}, anonymize)
 
 
 def _stored_key(event_id: str) -> str:
@@ -332,22 +337,22 @@ def _document(order: Order) -> Document:
     return row
 
 
-def _keeping_claim(order: Order) -> list[Document]:
-    """Return the update that stores an order which owes money, not due anew while some is sent.
+def _update_preserving_claim(order: Order) -> list[Document]:
+    """Return an update that saves an order without resetting the claim on a refund in flight.
 
-    Until that refund is booked, another would have its idempotency key with a different amount.
+    A second worker would otherwise reuse the refund's idempotency key with a different amount.
     """
     has_same_key = {"$eq": [{"$ifNull": ["$payment.refunded", 0]}, order.payment.refunded]}
     was_owing = {"$and": ["$dueAt", "$refundDue", has_same_key]}
-    due = {"dueAt": {"$cond": [was_owing, "$dueAt", AT_ONCE]}}
+    due = {"dueAt": {"$cond": [was_owing, "$dueAt", IMMEDIATELY]}}
     return [{"$replaceWith": {"$mergeObjects": [{"$literal": to_document(order)}, due]}}]
 
 
 def _with_tickets(ticket_type: TicketType, statuses: Collection[str]) -> Document:
-    some = {"$elemMatch": {"typeId": ticket_type.id, "status": {"$in": list(statuses)}}}
-    return {"eventId": ticket_type.event_id, "tickets": some}
+    matching = {"$elemMatch": {"typeId": ticket_type.id, "status": {"$in": list(statuses)}}}
+    return {"eventId": ticket_type.event_id, "tickets": matching}
 
 
 def _with_ticket(row: dict[str, Any]) -> tuple[Order, Ticket]:
     order = from_document({**row, "tickets": row["all"]}, Order)
-    return order, order.tickets[row["place"]]
+    return order, order.tickets[row["position"]]

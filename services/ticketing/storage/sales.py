@@ -1,4 +1,4 @@
-"""Orders, read by event for those who make it."""
+"""MongoDB queries for sales reports, attendee lists and order search."""
 
 from collections.abc import AsyncIterator, Sequence
 from datetime import datetime
@@ -10,29 +10,34 @@ from services.contracts.folding import matches_words
 from services.kit.http.paging import Window
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.storage.replica import PEOPLE
+from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.application.orders import OrderFilter
 from services.ticketing.application.sales import Attendee, Day, Total
 from services.ticketing.domain.orders import SOLD, Order
 from services.ticketing.storage import orders
 
-# Of a year, and the day on which it began.
+# The daily sales report covers at most one year of days with sales.
 MAX_DAYS = 366
 UNKNOWN_TIME_ZONE = 40485
 # A shorter query, such as "ada", would match hexadecimal IDs by chance.
 MIN_ID_PART = 8
-# Who was let in is inside, paid back or not.
+# A checked-in ticket counts as an attendee even after a refund.
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
-GUESTS: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
-WITH_PLACE: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
+ATTENDEES: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
+COUNTS_AS_SOLD: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
 EARLIEST = {"createdAt": 1, "_id": 1}
 WITH_BUYER: Document = {
-    "$lookup": {"from": PEOPLE, "localField": "userId", "foreignField": "_id", "as": "buyer"}
+    "$lookup": {
+        "from": USERS_COLLECTION,
+        "localField": "userId",
+        "foreignField": "_id",
+        "as": "buyer",
+    }
 }
 
 
 class MongoSales:
-    """The stored orders."""
+    """Read-only reporting queries on the orders collection."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[orders.COLLECTION]
@@ -48,13 +53,21 @@ class MongoSales:
         }
         return await self._rows.find_one(query, {"_id": 1}) is not None
 
-    async def search(self, wanted: OrderFilter, window: Window) -> tuple[Sequence[Order], int]:
+    async def search(
+        self, order_filter: OrderFilter, window: Window
+    ) -> tuple[Sequence[Order], int]:
         """Return a page of the matching orders, newest first, and their total number."""
-        fields = {"eventId": wanted.event_id, "userId": wanted.user_id, "status": wanted.status}
+        fields = {
+            "eventId": order_filter.event_id,
+            "userId": order_filter.user_id,
+            "status": order_filter.status,
+        }
         query: Document = {name: value for name, value in fields.items() if value is not None}
-        if wanted.query.strip():
+        if order_filter.query.strip():
             stages = [{"$match": query}, {"$sort": dict(orders.NEWEST)}]
-            ids = await self._matching_ids(stages, "$_id", "$tickets.attendeeName", wanted.query)
+            ids = await self._matching_ids(
+                stages, "$_id", "$tickets.attendeeName", order_filter.query
+            )
             total = len(ids)
             rows = self._rows.find({"_id": {"$in": ids[window.offset :][: window.limit]}})
         else:
@@ -80,9 +93,9 @@ class MongoSales:
         ]
 
     async def totals(self, event_id: str) -> Sequence[Total]:
-        """Return an event's tickets by type and status."""
+        """Return an event's ticket counts and revenue, grouped by ticket type and status."""
         key = {"typeId": "$tickets.typeId", "status": "$tickets.status"}
-        stages = [*_kept(event_id), *_tickets(event_id, {}), _summed(key)]
+        stages = [*_revenue_share(event_id), *_tickets(event_id, {}), _group_totals(key)]
         rows = await self._rows.aggregate(stages)
         return [
             Total(
@@ -96,98 +109,100 @@ class MongoSales:
         ]
 
     async def days(self, event_id: str, time_zone: str) -> Sequence[Day]:
-        """Return the last days with a sale, the first first."""
+        """Return the totals of the most recent days with sales, oldest first."""
         try:
             return await self._days(event_id, time_zone)
         except OperationFailure as error:
             if error.code != UNKNOWN_TIME_ZONE:
                 raise
-        # The zone is newer than the database's list of them.
+        # MongoDB does not know this time zone yet, so use its current UTC offset.
         return await self._days(event_id, f"{datetime.now(ZoneInfo(time_zone)):%z}")
 
     async def _days(self, event_id: str, time_zone: str) -> Sequence[Day]:
         day = {"date": "$createdAt", "format": "%Y-%m-%d", "timezone": time_zone}
         stages = [
-            *_kept(event_id),
-            *_tickets(event_id, WITH_PLACE),
-            _summed({"$dateToString": day}),
+            *_revenue_share(event_id),
+            *_tickets(event_id, COUNTS_AS_SOLD),
+            _group_totals({"$dateToString": day}),
             {"$sort": {"_id": -1}},
             {"$limit": MAX_DAYS},
         ]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return [Day(row["_id"], row["count"], round(row["amount"])) for row in reversed(rows)]
 
-    async def attendees(self, event_id: str, asked: Window) -> tuple[Sequence[Attendee], int]:
-        """Return a part of the guests, the first bought first, and how many there are."""
+    async def attendees(self, event_id: str, window: Window) -> tuple[Sequence[Attendee], int]:
+        """Return a page of an event's attendees in purchase order, and their total number."""
         stages = _attendees(event_id)
-        part: list[Document] = [{"$skip": asked.offset}, {"$limit": asked.limit}]
-        found = [_attendee(row) async for row in await self._rows.aggregate([*stages, *part])]
-        counted = _tickets(event_id, GUESTS)
+        page: list[Document] = [{"$skip": window.offset}, {"$limit": window.limit}]
+        attendees = [_attendee(row) async for row in await self._rows.aggregate([*stages, *page])]
+        counted = _tickets(event_id, ATTENDEES)
         rows = await self._rows.aggregate([*counted, {"$count": "count"}])
-        return found, next((int(row["count"]) for row in await rows.to_list()), 0)
+        return attendees, next((int(row["count"]) for row in await rows.to_list()), 0)
 
     async def attendees_named(
-        self, event_id: str, name: str, asked: Window
+        self, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
         """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
         stages = _attendees(event_id)
         ids = await self._matching_ids(stages, "$tickets.id", ["$tickets.attendeeName"], name)
-        part = {"$match": {"tickets.id": {"$in": ids[asked.offset : asked.offset + asked.limit]}}}
+        page = {
+            "$match": {"tickets.id": {"$in": ids[window.offset : window.offset + window.limit]}}
+        }
         rows = await self._rows.aggregate(
-            [part, {"$sort": EARLIEST}, {"$unwind": "$tickets"}, part]
+            [page, {"$sort": EARLIEST}, {"$unwind": "$tickets"}, page]
         )
         return [_attendee(row) async for row in rows], len(ids)
 
     async def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
-        """Return all guests, the first bought first."""
+        """Iterate over all attendees of an event in purchase order."""
         async for row in await self._rows.aggregate(_attendees(event_id), batchSize=orders.BATCH):
             yield _attendee(row)
 
 
 def _attendees(event_id: str) -> list[Document]:
-    # Sorted while they are orders, by the index: a page then reads no more than up to its end.
-    matching, *each = _tickets(event_id, GUESTS)
-    return [matching, {"$sort": EARLIEST}, *each]
+    # Sort before `$unwind`, so that MongoDB uses the index and stops at the end of the page.
+    matching, *unwind_stages = _tickets(event_id, ATTENDEES)
+    return [matching, {"$sort": EARLIEST}, *unwind_stages]
 
 
-def _tickets(event_id: str, wanted: Document) -> list[Document]:
-    """Return the stages that have a row for each ticket of an event that matches a query."""
+def _tickets(event_id: str, query: Document) -> list[Document]:
+    """Return pipeline stages that output one document per matching ticket of an event."""
     return [
-        {"$match": {"eventId": event_id, **wanted}},
+        {"$match": {"eventId": event_id, **query}},
         {"$unwind": "$tickets"},
-        {"$match": wanted},
+        {"$match": query},
     ]
 
 
-def _kept(event_id: str) -> list[Document]:
-    """Return the stages that tell which part of its good tickets' price each order kept.
+def _revenue_share(event_id: str) -> list[Document]:
+    """Return pipeline stages that compute the share of its ticket prices that each order earned.
 
-    More may go back than was due for tickets: by the provider's console, or by the buyer's bank.
+    The share is below 1 after a partial refund in the Stripe dashboard or a lost dispute.
     """
-    lost = _sum("$payment.disputes", {"$eq": ["$$one.state", "lost"]}, "amount")
-    gone = {"$add": [{"$max": ["$payment.refunded", "$refundDue", 0]}, lost]}
-    left = {"$max": [{"$subtract": ["$payment.received", gone]}, 0]}
-    good = _sum("$tickets", {"$in": ["$$one.status", list(SOLD)]}, "price")
-    paid = {"$and": [{"$gt": ["$payment.received", 0]}, {"$gt": [good, 0]}]}
-    part = {"$cond": [paid, {"$min": [{"$divide": [left, good]}, 1]}, 1]}
-    return [{"$match": {"eventId": event_id}}, {"$set": {"kept": part}}]
+    lost = _sum("$payment.disputes", {"$eq": ["$$item.state", "lost"]}, "amount")
+    returned = {"$add": [{"$max": ["$payment.refunded", "$refundDue", 0]}, lost]}
+    balance = {"$max": [{"$subtract": ["$payment.received", returned]}, 0]}
+    sold_total = _sum("$tickets", {"$in": ["$$item.status", list(SOLD)]}, "price")
+    paid = {"$and": [{"$gt": ["$payment.received", 0]}, {"$gt": [sold_total, 0]}]}
+    share = {"$cond": [paid, {"$min": [{"$divide": [balance, sold_total]}, 1]}, 1]}
+    return [{"$match": {"eventId": event_id}}, {"$set": {"revenueShare": share}}]
 
 
 def _sum(array: str, condition: Document, field: str) -> Document:
     """Return the sum of a field over the elements of an array that fulfil a condition."""
-    chosen = {"input": {"$ifNull": [array, []]}, "as": "one", "cond": condition}
+    chosen = {"input": {"$ifNull": [array, []]}, "as": "item", "cond": condition}
     return {"$sum": {"$map": {"input": {"$filter": chosen}, "in": f"$$this.{field}"}}}
 
 
-def _summed(key: Document) -> Document:
-    """Return the stage that counts tickets, what the good ones brought, and who came in."""
-    is_good = {"$in": ["$tickets.status", list(SOLD)]}
-    brought = {"$cond": [is_good, {"$multiply": ["$tickets.price", "$kept"]}, 0]}
-    terms = {"count": 1, "amount": brought, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
+def _group_totals(key: Document) -> Document:
+    """Return a `$group` stage that sums the ticket count, revenue and check-ins."""
+    is_sold = {"$in": ["$tickets.status", list(SOLD)]}
+    revenue = {"$cond": [is_sold, {"$multiply": ["$tickets.price", "$revenueShare"]}, 0]}
+    terms = {"count": 1, "amount": revenue, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
     return {"$group": {"_id": key, **{name: {"$sum": term} for name, term in terms.items()}}}
 
 
 def _attendee(row: Document) -> Attendee:
-    """Return a ticket with its order, which has no other ticket here."""
+    """Convert an unwound order document to an order and its single ticket."""
     order = from_document({**row, "tickets": [row["tickets"]]}, Order)
     return order, order.tickets[0]

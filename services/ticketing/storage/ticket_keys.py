@@ -1,7 +1,7 @@
-"""The keys that tickets are signed with: Ed25519, a new one every quarter of a year.
+"""Stores the Ed25519 keys that sign tickets, and rotates them every 90 days.
 
-Older ones stay, so that what was printed before a change is still known. A new one signs only once
-every replica has read it.
+Old keys are retained so that printed tickets stay valid. A new key is used for signing only after
+every replica has had time to load it.
 """
 
 import asyncio
@@ -19,15 +19,15 @@ from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "ticket_keys"
 LIFETIME = timedelta(days=90)
-READ_SECONDS = 60.0
-KNOWN_TO_ALL = timedelta(minutes=10)
+RELOAD_SECONDS = 60.0
+PROPAGATION_DELAY = timedelta(minutes=10)
 SEED_BYTES = 32
-# A quarter of a year each, for as long as anybody has tickets.
+# With one key every 90 days, this limit lasts about 100 years.
 MAX_KEYS = 400
 
 
 class TicketKeys:
-    """The keys by their numbers, the newest last."""
+    """Signs and verifies tickets with keys that all replicas share through MongoDB."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
@@ -35,52 +35,57 @@ class TicketKeys:
         self._keys: dict[str, tuple[Ed25519PrivateKey, datetime]] = {}
 
     async def prepare(self) -> None:
-        """Read the keys, and make the next one when it is time; replicas agree on one."""
+        """Load the signing keys, and create one if rotation is due.
+
+        The first replica's key wins.
+        """
         rows = await self._rows.find().sort("createdAt").limit(MAX_KEYS).to_list()
         now = self._clock()
         if not rows or now - rows[-1]["createdAt"] > LIFETIME:
-            made = {"seed": secrets.token_hex(SEED_BYTES), "createdAt": now}
-            number = {"_id": str(len(rows) + 1)}
-            await self._rows.update_one(number, {"$setOnInsert": made}, upsert=True)
+            new_key = {"seed": secrets.token_hex(SEED_BYTES), "createdAt": now}
+            query = {"_id": str(len(rows) + 1)}
+            await self._rows.update_one(query, {"$setOnInsert": new_key}, upsert=True)
             rows = await self._rows.find().sort("createdAt").limit(MAX_KEYS).to_list()
         self._keys = {row["_id"]: (_key(row), row["createdAt"]) for row in rows}
 
     async def renew(self) -> None:
-        """Read the keys again and again, until cancelled."""
+        """Reload and rotate the signing keys periodically, until cancelled."""
         while True:
-            await asyncio.sleep(READ_SECONDS)
+            await asyncio.sleep(RELOAD_SECONDS)
             await self.prepare()
 
     def sign(self, ticket_id: str) -> str:
-        """Return a ticket's signature: the key's number, a dot, and 64 bytes as base64url.
+        """Return a ticket's signature: the key ID, a dot, and 64 bytes as base64url.
 
         Raises:
             UnavailableError: the service is starting.
         """
         if not self._keys:
             raise UnavailableError("the service is starting")
-        known = [
-            key for key, (_, made) in self._keys.items() if self._clock() - made > KNOWN_TO_ALL
+        usable_ids = [
+            key
+            for key, (_, created_at) in self._keys.items()
+            if self._clock() - created_at > PROPAGATION_DELAY
         ]
-        number = known[-1] if known else next(iter(self._keys))
-        signature = self._keys[number][0].sign(ticket_id.encode())
-        return f"{number}.{base64.urlsafe_b64encode(signature).rstrip(b'=').decode()}"
+        key_id = usable_ids[-1] if usable_ids else next(iter(self._keys))
+        signature = self._keys[key_id][0].sign(ticket_id.encode())
+        return f"{key_id}.{base64.urlsafe_b64encode(signature).rstrip(b'=').decode()}"
 
-    def is_genuine(self, ticket_id: str, signature: str) -> bool:
-        """Tell whether a ticket's signature is by one of the keys."""
-        number, _, text = signature.partition(".")
-        if number not in self._keys:
+    def verify(self, ticket_id: str, signature: str) -> bool:
+        """Return whether a ticket's signature was created with one of the signing keys."""
+        key_id, _, text = signature.partition(".")
+        if key_id not in self._keys:
             return False
         try:
             signed = base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
-            self._keys[number][0].public_key().verify(signed, ticket_id.encode())
+            self._keys[key_id][0].public_key().verify(signed, ticket_id.encode())
         except (ValueError, InvalidSignature):
             return False
         return True
 
     def public_keys(self) -> Mapping[str, str]:
-        """Return the public keys by their numbers, 32 bytes as base64url each."""
-        return {number: _public(key.public_key()) for number, (key, _) in self._keys.items()}
+        """Return the base64url-encoded 32-byte public keys by key ID."""
+        return {key_id: _public(key.public_key()) for key_id, (key, _) in self._keys.items()}
 
 
 def _key(row: Document) -> Ed25519PrivateKey:

@@ -1,8 +1,8 @@
-"""Ticket types, and how many tickets there are of each.
+"""Stores ticket types and their stock counters.
 
-A hold is one conditional write: it counts tickets only if so many are free. So nothing is sold
-twice, however many replicas sell. In a group commit the first hold is that write, which keeps
-others from the type until the commit; the rest is counted in memory, and written together.
+Tickets are taken by a conditional update that matches only if enough are free. This prevents
+overselling across replicas. In a group commit, the first update locks the ticket type until the
+commit. Further changes are checked in memory and written together.
 
 ``currentPrice`` and ``hasStock`` are the values at the last save, which published them.
 ``repriceAt`` is when time next changes the offer. A background job saves outdated types again.
@@ -19,13 +19,13 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.ticketing.application.ports import PriceRange
+from services.ticketing.domain.money import PriceRange
 from services.ticketing.domain.orders import StockChange, TicketStatus
 from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType
 
 COLLECTION = "ticket_types"
-MAX_CLOSING = 100
-MAX_TOGETHER = 100
+MAX_SCHEDULED_REFUNDS = 100
+MAX_BATCHED_CALLS = 100
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
@@ -36,59 +36,68 @@ INDEXES: mongo.Indexes = {
         IndexModel("isOpen", partialFilterExpression={"isOpen": True}),
         IndexModel("repriceAt", partialFilterExpression={"repriceAt": {"$type": "date"}}),
         IndexModel(["hasStock", "free"]),
-        IndexModel("closing", partialFilterExpression={"closing": {"$exists": True}}),
+        IndexModel(
+            "scheduledRefund", partialFilterExpression={"scheduledRefund": {"$exists": True}}
+        ),
     ]
 }
 OPEN: Document = {"isOpen": True, "isWithdrawn": False}
 
 
-class GroupedError(Exception):
-    """A type cannot be changed together with what is sold of it."""
+class GroupConflictError(Exception):
+    """Raised to split a group commit that would both edit a ticket type and change its stock."""
 
 
 class MongoTicketTypes:
-    """The stored ticket types."""
+    """The MongoDB repository of ticket types."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
         self._clock = clock
-        self._together = Batcher(self._of_many, max_size=MAX_TOGETHER)
+        self._get_batched = Batcher(self._of_many, max_size=MAX_BATCHED_CALLS)
         self._of_event = mongo.SharedRead(self._of_events)
 
     async def get(self, type_id: str) -> TicketType | None:
-        """Return a type, ``None`` where there is none or it was withdrawn."""
+        """Return a ticket type, or None if it does not exist or was withdrawn."""
         return (await self.get_many([type_id])).get(type_id)
 
     async def get_many(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        """Return the types that there are, by id."""
+        """Return ticket types by ID, omitting unknown and withdrawn ones."""
         query = {"_id": {"$in": list(type_ids)}, "isWithdrawn": False}
         rows = self._rows.find(query, session=mongo.session()).limit(max(len(type_ids), 1))
         return {row["_id"]: from_document(row, TicketType) async for row in rows}
 
-    async def look(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
-        """Do what `get_many` does, for many callers at once: in a rush all want the same."""
-        return await self._together([one for one in type_ids if mongo.may_be_id(one)])
+    async def get_many_batched(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
+        """Return ticket types by ID, combining concurrent calls into one query."""
+        return await self._get_batched(
+            [type_id for type_id in type_ids if mongo.may_be_id(type_id)]
+        )
 
     async def _of_many(
-        self, wanted: Sequence[Collection[str]]
+        self, requests: Sequence[Collection[str]]
     ) -> Sequence[Mapping[str, TicketType]]:
-        found = await self.get_many({type_id for one in wanted for type_id in one})
-        return [{key: found[key] for key in one if key in found} for one in wanted]
+        ticket_types = await self.get_many(
+            {type_id for type_ids in requests for type_id in type_ids}
+        )
+        return [
+            {key: ticket_types[key] for key in type_ids if key in ticket_types}
+            for type_ids in requests
+        ]
 
     async def of_event(self, event_id: str) -> Sequence[TicketType]:
-        """Return an event's types, the first made first; outside a transaction for many callers."""
+        """Return an event's ticket types, oldest first. Concurrent reads share one query."""
         return await self._of_event(event_id)
 
     async def _of_events(self, event_ids: Sequence[str]) -> Sequence[Sequence[TicketType]]:
         query = {"eventId": {"$in": list(set(event_ids))}, "isWithdrawn": False}
         rows = self._rows.find(query, session=mongo.session()).sort(["createdAt", "_id"])
-        found: dict[str, list[TicketType]] = {event_id: [] for event_id in event_ids}
-        async for row in rows.limit(MAX_TYPES * len(found)):
-            found[row["eventId"]].append(from_document(row, TicketType))
-        return [found[event_id] for event_id in event_ids]
+        by_event: dict[str, list[TicketType]] = {event_id: [] for event_id in event_ids}
+        async for row in rows.limit(MAX_TYPES * len(by_event)):
+            by_event[row["eventId"]].append(from_document(row, TicketType))
+        return [by_event[event_id] for event_id in event_ids]
 
-    async def every(self, event_id: str) -> Sequence[TicketType]:
-        """Return an event's types, withdrawn ones among them."""
+    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+        """Return an event's ticket types, including withdrawn ones."""
         rows = self._rows.find({"eventId": event_id}, session=mongo.session())
         return [from_document(row, TicketType) async for row in rows.sort(["createdAt", "_id"])]
 
@@ -97,13 +106,14 @@ class MongoTicketTypes:
         await self._rows.insert_one(self._document(ticket_type), session=mongo.session())
 
     async def save(self, ticket_type: TicketType) -> None:
-        """Store a type that was read in the same transaction, so that no sale is forgotten.
+        """Store a ticket type. Read it in the same transaction, or stock changes can be lost.
 
         Raises:
-            GroupedError: others in the same group commit sell it; it is done again without them.
+            GroupConflictError: this group commit has changed the type's stock. The group is split
+                and retried.
         """
-        if ticket_type.id in (mongo.shared() or ()):
-            raise GroupedError(ticket_type.id)
+        if ticket_type.id in (mongo.group_state() or ()):
+            raise GroupConflictError(ticket_type.id)
         row = self._document(ticket_type)
         query = {"_id": row.pop("_id")}
         await self._rows.update_one(query, {"$set": row}, session=mongo.session())
@@ -117,46 +127,53 @@ class MongoTicketTypes:
             "repriceAt": ticket_type.offer_changes_at(now),
         }
 
-    async def repriced(self, now: datetime) -> TicketType | None:
-        """Return a type whose price or availability has changed since it was last saved."""
+    async def next_outdated(self, now: datetime) -> TicketType | None:
+        """Return a ticket type whose price or availability has changed since it was saved."""
         outdated = [
             {"repriceAt": {"$type": "date", "$lte": now}},
-            {"hasStock": {"$in": [True, None]}, "free": {"$lte": 0}},
-            {"hasStock": {"$in": [False, None]}, "free": {"$gt": 0}},
+            {"hasStock": True, "free": {"$lte": 0}},
+            {"hasStock": False, "free": {"$gt": 0}},
         ]
         query = {"$or": outdated, "isWithdrawn": False}
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, TicketType)
 
-    async def take(self, change: StockChange) -> bool:
-        """Count tickets as held and sold; ``False``: not that many are on sale, in that version."""
-        known = mongo.shared()
-        if known is not None and change.type_id in known:
-            return await self._take_next(change, known[change.type_id])
+    async def change_stock(self, change: StockChange) -> bool:
+        """Atomically update the held, sold and free counts of a ticket type.
+
+        Returns:
+            False if the change needs tickets, and the ticket type has too few, is not on sale, or
+                does not have the expected version.
+        """
+        group_cache = mongo.group_state()
+        if group_cache is not None and change.type_id in group_cache:
+            return await self._change_cached_stock(change, group_cache[change.type_id])
         query: Document = {"_id": change.type_id}
         if change.taken > 0:
             query |= {**_on_sale(change), "free": {"$gte": change.taken}}
         row = await self._rows.find_one_and_update(
             query,
-            {"$inc": _counted(change)},
+            {"$inc": _increments(change)},
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
-        if known is not None:
-            here = {"_id": change.type_id}
-            known[change.type_id] = row or await self._rows.find_one(here, session=mongo.session())
+        if group_cache is not None:
+            by_id = {"_id": change.type_id}
+            group_cache[change.type_id] = row or await self._rows.find_one(
+                by_id, session=mongo.session()
+            )
         return row is not None
 
-    async def _take_next(self, change: StockChange, row: Document | None) -> bool:
-        """Do so in a group commit that has written the type: nobody else does before its end."""
+    async def _change_cached_stock(self, change: StockChange, row: Document | None) -> bool:
+        """Change the stock in memory, for a ticket type that this group commit has already read."""
         if row is None:
             return False
         if change.taken > 0:
-            is_on_sale = all(row[name] == wanted for name, wanted in _on_sale(change).items())
+            is_on_sale = all(row[name] == expected for name, expected in _on_sale(change).items())
             if not is_on_sale or row["free"] < change.taken:
                 return False
         row["free"] -= change.taken
-        await mongo.increment(self._rows, {change.type_id: _counted(change)})
+        await mongo.increment(self._rows, {change.type_id: _increments(change)})
         return True
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
@@ -165,43 +182,47 @@ class MongoTicketTypes:
         change = {"$set": {"isOpen": is_open}}
         await self._rows.update_many(query, change, session=mongo.session())
 
-    async def close(self, type_ids: Collection[str], ticket_status: TicketStatus) -> None:
-        """Have all good tickets of some types taken back and paid back, in the background."""
+    async def schedule_refunds(
+        self, type_ids: Collection[str], ticket_status: TicketStatus
+    ) -> None:
+        """Mark ticket types so that a background job refunds all their sold tickets."""
         query = {"_id": {"$in": list(type_ids)}}
-        change = {"$set": {"closing": ticket_status}}
+        change = {"$set": {"scheduledRefund": ticket_status}}
         await self._rows.update_many(query, change, session=mongo.session())
 
-    async def closing(self) -> Sequence[tuple[TicketType, TicketStatus]]:
-        """Return types whose tickets are being taken back, each with the status these get."""
-        rows = self._rows.find({"closing": {"$exists": True}}).limit(MAX_CLOSING)
-        return [(from_document(row, TicketType), row["closing"]) async for row in rows]
+    async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
+        """Return the ticket types marked for refund, each with the new status for its tickets."""
+        rows = self._rows.find({"scheduledRefund": {"$exists": True}}).limit(MAX_SCHEDULED_REFUNDS)
+        return [(from_document(row, TicketType), row["scheduledRefund"]) async for row in rows]
 
-    async def closing_status(self, type_id: str) -> TicketStatus | None:
-        """Return the status that a type's tickets are about to get, ``None`` if they stay good."""
-        row = await self._rows.find_one({"_id": type_id}, {"closing": 1})
-        return None if row is None else row.get("closing")
+    async def scheduled_refund_status(self, type_id: str) -> TicketStatus | None:
+        """Return the status that a scheduled refund will give a type's tickets, or None."""
+        row = await self._rows.find_one({"_id": type_id}, {"scheduledRefund": 1})
+        return None if row is None else row.get("scheduledRefund")
 
-    async def closed(self, type_id: str) -> None:
-        """Note that all tickets of a type were taken back."""
-        await self._rows.update_one({"_id": type_id}, {"$unset": {"closing": ""}})
+    async def finish_refunds(self, type_id: str) -> None:
+        """Record that all tickets of a type marked for refund have been revoked."""
+        await self._rows.update_one({"_id": type_id}, {"$unset": {"scheduledRefund": ""}})
 
-    async def events_priced(self, ranges: Sequence[PriceRange], asked: Window) -> Sequence[str]:
-        """Return ids of events on sale that have a type in one of the ranges.
+    async def event_ids_by_price(
+        self, ranges: Sequence[PriceRange], window: Window
+    ) -> Sequence[str]:
+        """Return the IDs of events on sale that have a ticket type in one of the price ranges.
 
-        Without ranges, any price is in them.
+        An empty list of ranges matches every price.
         """
-        cut: list[Document] = [{"$skip": asked.offset}, {"$limit": asked.limit}]
-        stages = [*_events(ranges, self._clock()), {"$sort": {"_id": 1}}, *cut]
+        page: list[Document] = [{"$skip": window.offset}, {"$limit": window.limit}]
+        stages = [*_event_id_stages(ranges, self._clock()), {"$sort": {"_id": 1}}, *page]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
     async def count_events(self, ranges: Sequence[PriceRange]) -> int:
-        """Return how many events `events_priced` has in all."""
-        stages = [*_events(ranges, self._clock()), {"$count": "count"}]
+        """Count the events on sale that have a ticket type in one of the price ranges."""
+        stages = [*_event_id_stages(ranges, self._clock()), {"$count": "count"}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return rows[0]["count"] if rows else 0
 
-    async def places(self) -> Mapping[str, int]:
-        """Return how many places of what is on sale are free, held and sold."""
+    async def stock_totals(self) -> Mapping[str, int]:
+        """Return the free, held and sold counts, summed over all ticket types on sale."""
         sums = {state: {"$sum": {"$max": [f"${state}", 0]}} for state in ("free", "held", "sold")}
         stages = [{"$match": OPEN}, {"$group": {"_id": None, **sums}}]
         rows = await (await self._rows.aggregate(stages)).to_list()
@@ -209,18 +230,21 @@ class MongoTicketTypes:
 
 
 def _on_sale(change: StockChange) -> Document:
-    """Return what a type must be like; its terms may have changed since the buyer looked."""
+    """Return the filter for a ticket type that is on sale and has the expected version."""
     return OPEN if change.version is None else {**OPEN, "version": change.version}
 
 
-def _counted(change: StockChange) -> Mapping[str, int]:
+def _increments(change: StockChange) -> Mapping[str, int]:
     return {"held": change.held, "sold": change.sold, "free": -change.taken}
 
 
-def _events(ranges: Sequence[PriceRange], now: datetime) -> list[Document]:
+def _event_id_stages(ranges: Sequence[PriceRange], now: datetime) -> list[Document]:
     prices = [
-        {"currency": one.currency, "currentPrice": {"$gte": one.least, "$lte": one.most}}
-        for one in ranges
+        {
+            "currency": price_range.currency,
+            "currentPrice": {"$gte": price_range.minimum, "$lte": price_range.maximum},
+        }
+        for price_range in ranges
     ]
     query = dict(OPEN)
     if prices:

@@ -1,4 +1,4 @@
-"""What is said on tickets, in the languages of the product."""
+"""Translated labels and formatted values for ticket PDFs and wallet passes."""
 
 from collections.abc import Mapping
 from datetime import UTC, date
@@ -8,14 +8,14 @@ from zoneinfo import ZoneInfo
 from babel.dates import format_date
 from babel.numbers import format_currency
 
-from services.ticketing.application.tickets import Printed
-from services.ticketing.domain.events import Event, begins
+from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.domain.events import Event, start_time
 from services.ticketing.domain.money import major
 
 FALLBACK: Final = "en"
-# Dates as most of the world writes them: the day before the month.
+# English tickets use the British date format, with the day before the month.
 LOCALES: Final = {"en": "en_GB"}
-WORDS: Final[Mapping[str, Mapping[str, str]]] = {
+LABELS: Final[Mapping[str, Mapping[str, str]]] = {
     "en": {
         "ticket": "Ticket",
         "event": "Event",
@@ -79,50 +79,53 @@ WORDS: Final[Mapping[str, Mapping[str, str]]] = {
 }
 
 
-def known(language: str) -> str:
-    """Return a language, or English where there are no words in it."""
-    return language if language in WORDS else FALLBACK
+def supported_language(language: str) -> str:
+    """Return the language if tickets are translated into it, or else English."""
+    return language if language in LABELS else FALLBACK
 
 
-def why_void(one: Printed, words: Mapping[str, str]) -> str:
-    """Return why a ticket has no code, empty for a good one: a page may be passed on."""
-    if one.ticket.status in {"PENDING_PAYMENT", "PAYMENT_FAILED"}:
-        return words["unpaid"]
-    is_good = one.ticket.status in {"ACTIVE", "USED"} and one.event.status != "CANCELLED"
-    return "" if is_good else words["void"]
+def void_notice(printable: PrintableTicket, labels: Mapping[str, str]) -> str:
+    """Return the notice that replaces an invalid ticket's QR code. It is empty for a valid one."""
+    if printable.ticket.status in {"PENDING_PAYMENT", "PAYMENT_FAILED"}:
+        return labels["unpaid"]
+    is_valid = (
+        printable.ticket.status in {"ACTIVE", "USED"} and printable.event.status != "CANCELLED"
+    )
+    return "" if is_valid else labels["void"]
 
 
-def title(one: Printed) -> str:
-    """Return what an event is called now, or was when the ticket was bought."""
-    return one.event.title or one.order.checkout.title or "EvenToNight"
+def title(printable: PrintableTicket) -> str:
+    """Return the event's current title, falling back to its title at the time of purchase."""
+    return printable.event.title or printable.order.checkout.title or "EvenToNight"
 
 
-def price(one: Printed, language: str) -> str:
-    """Return what a ticket cost."""
-    currency = one.order.currency
-    return format_currency(major(one.ticket.price, currency), currency, locale=language)
+def price(printable: PrintableTicket, language: str) -> str:
+    """Format the price paid for a ticket in the given language."""
+    currency = printable.order.currency
+    return format_currency(major(printable.ticket.price, currency), currency, locale=language)
 
 
-def when(event: Event, language: str) -> str:
-    """Return when an event begins, by the clocks of its place; after midnight also whose night."""
-    moment = begins(event)
-    if moment is None:
+def format_start(event: Event, language: str) -> str:
+    """Format an event's start in its time zone, adding "the night of ..." after midnight."""
+    start = start_time(event)
+    if start is None:
         return ""
     zone = ZoneInfo(event.time_zone or "UTC")
-    here = moment.replace(tzinfo=UTC).astimezone(zone)
+    local_start = start.replace(tzinfo=UTC).astimezone(zone)
     locale = LOCALES.get(language, language)
-    text = f"{format_date(here.date(), 'full', locale=locale)}, {here:%H:%M} ({zone.key})"
-    if event.night_of in {None, str(here.date())}:
+    day = format_date(local_start.date(), "full", locale=locale)
+    text = f"{day}, {local_start:%H:%M} ({zone.key})"
+    if event.night_of in {None, str(local_start.date())}:
         return text
     evening = format_date(date.fromisoformat(event.night_of or ""), "EEEE", locale=locale)
-    return f"{text}, {WORDS[language]['night'].format(day=evening)}"
+    return f"{text}, {LABELS[language]['night'].format(day=evening)}"
 
 
-def where(event: Event) -> str:
-    """Return the name and the address of an event's place, as far as they are known."""
-    return ", ".join(one for one in (event.location_name, event.location_address) if one)
+def format_location(event: Event) -> str:
+    """Join the venue's name and street address, omitting missing values."""
+    return ", ".join(value for value in (event.location_name, event.location_address) if value)
 
 
-def was_simulated(one: Printed) -> bool:
-    """Tell whether a ticket was paid on a page of the simulation, or of Stripe's test mode."""
-    return one.order.payment.page.startswith("cs_test_")
+def was_simulated(printable: PrintableTicket) -> bool:
+    """Return whether a ticket was paid through the simulator or in Stripe's test mode."""
+    return printable.order.payment.session_id.startswith("cs_test_")

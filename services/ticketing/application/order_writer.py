@@ -1,0 +1,64 @@
+"""Writes an order together with its stock changes, ledger entry and outgoing messages."""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from msgspec.structs import replace
+
+from services.contracts.messages import Message
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox
+from services.ticketing.application.ports import Ledger, Orders, TicketTypes
+from services.ticketing.domain.orders import Order, StockChange, ledger_changes, stock_changes
+from services.ticketing.domain.ticket_types import TicketType
+
+
+@dataclass(frozen=True, kw_only=True)
+class OrderWriter:
+    """Stores orders, and derives the stock and ledger changes from their old and new state."""
+
+    orders: Orders
+    ticket_types: TicketTypes
+    ledger: Ledger
+    outbox: Outbox
+    clock: Clock = utc_now
+
+    async def write(
+        self,
+        before: Order | None,
+        after: Order,
+        *messages: Message,
+        expected_types: Collection[TicketType] = (),
+    ) -> bool:
+        """Store an order and update the stock, ledger and outbox, in the caller's transaction.
+
+        Args:
+            before: the stored order, or None for a new order.
+            after: the order to store.
+            messages: the messages to publish.
+            expected_types: the ticket types that a new order was priced with. Their `version` is
+                an optimistic lock.
+
+        Returns:
+            False if the stock is insufficient or a ticket type has changed. Nothing is stored then.
+        """
+        versions = {ticket_type.id: ticket_type.version for ticket_type in expected_types}
+        applied_changes: list[StockChange] = []
+        for change in stock_changes(before, after):
+            version = versions.get(change.type_id)
+            if not await self.ticket_types.change_stock(replace(change, version=version)):
+                # Other orders share the transaction, so revert the changes instead of aborting.
+                for applied in applied_changes:
+                    reversal = replace(applied, held=-applied.held, sold=-applied.sold)
+                    await self.ticket_types.change_stock(reversal)
+                return False
+            applied_changes.append(change)
+        if before is None:
+            await self.orders.insert(after)
+        else:
+            await self.orders.save(after)
+        if amounts := ledger_changes(before, after):
+            await self.ledger.append(after, amounts, self.clock())
+        if messages:
+            await self.outbox.append(*messages, key=after.id, version=after.version)
+        return True

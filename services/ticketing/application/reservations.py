@@ -1,0 +1,166 @@
+"""Reserves tickets for a purchase by storing a new order and deducting its tickets from stock."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from prometheus_client import Counter
+
+from services.contracts.errors import ConflictError, InvalidError, NotFoundError, RefusedError
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application import outgoing_messages
+from services.ticketing.application.order_writer import OrderWriter
+from services.ticketing.application.ports import Events, LoginCheck, Orders, TicketTypes
+from services.ticketing.domain import buyer_limits
+from services.ticketing.domain.events import Event, User
+from services.ticketing.domain.orders import (
+    MAX_TICKETS,
+    Order,
+    Step,
+    apply_step,
+    count_held_and_sold,
+    type_ids_of,
+)
+from services.ticketing.domain.purchases import Purchase, too_many_unpaid_error
+from services.ticketing.domain.ticket_types import TicketType
+
+HELD_ORDERS = Counter(
+    "eventonight_holds_total", "Checkouts that reserved tickets, whether or not they were paid."
+)
+LIMITED_CHECKOUTS = Counter(
+    "eventonight_limited_checkouts_total",
+    "Checkouts rejected by the limit per buyer, or by the cool-down after abandoned holds.",
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Reservations:
+    """Creates orders within the available stock and the limits per buyer.
+
+    Args:
+        collects_payment: whether a payment provider is configured. Without a provider, every order
+            is confirmed immediately.
+    """
+
+    events: Events
+    users: Replica[User]
+    ticket_types: TicketTypes
+    orders: Orders
+    order_writer: OrderWriter
+    transaction: Transaction
+    collects_payment: bool
+    clock: Clock = utc_now
+
+    async def check_availability(
+        self, purchase: Purchase, ticket_types: Mapping[str, TicketType]
+    ) -> None:
+        """Reject a purchase of unavailable tickets before a transaction is started.
+
+        Raises:
+            NotFoundError: a ticket type does not exist, or belongs to another user's draft event.
+            ConflictError: the tickets are sold out, held, or outside their sale period.
+        """
+        for ticket_type in ticket_types.values():
+            if not ticket_type.is_open:
+                event = await self.events.get(ticket_type.event_id)
+                if event is None or event.is_hidden_from(purchase.user_id):
+                    raise NotFoundError("ticketTypeId: no such ticket type")
+        purchase.check_availability(ticket_types, self.clock())
+
+    async def reserve(
+        self,
+        order_id: str,
+        purchase: Purchase,
+        ticket_types: Mapping[str, TicketType],
+        check_login: LoginCheck,
+    ) -> Order | None:
+        """Create and store the order for a purchase.
+
+        Returns:
+            The order, or None if a ticket type has changed or sold out since it was read.
+
+        Raises:
+            InvalidError: the tickets belong to several events, or the event is not on sale.
+            NotFoundError: the buyer's account has been deleted.
+            ConflictError: the price has changed, or the purchase exceeds a buyer limit.
+            TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
+        """
+        event = await self._get_event_on_sale(ticket_types)
+        if await self.users.is_deleted(purchase.user_id):
+            raise NotFoundError("userId: no such user")
+        buyer = await self.users.get(purchase.user_id) or User()
+        order = purchase.to_order(
+            order_id,
+            ticket_types,
+            event_title=event.title,
+            language=buyer.language,
+            now=self.clock(),
+        )
+        purchase.check_total(order)
+        if self.collects_payment and order.total:
+            unpaid_count = await self.orders.count_unpaid_tickets(order.user_id)
+            if unpaid_count + len(order.tickets) > MAX_TICKETS:
+                raise too_many_unpaid_error()
+        else:
+            order = apply_step(order, Step.CONFIRM)
+        # The login check comes last, because its varying latency would split up the batched reads.
+        await check_login()
+
+        with self.orders.prefetching(order.user_id, order.event_id):
+            result = await self.transaction(lambda: self._store(order, ticket_types, event))
+        if isinstance(result, RefusedError):
+            LIMITED_CHECKOUTS.inc()
+            raise result
+        if result is not None:
+            HELD_ORDERS.inc()
+        return result
+
+    async def check_own_holds(
+        self, purchase: Purchase, ticket_types: Mapping[str, TicketType]
+    ) -> None:
+        """Raise ``own-hold`` if releasing the buyer's unpaid orders would free enough tickets."""
+        if not await self.orders.count_unpaid_tickets(purchase.user_id):
+            return
+        event_id = next(iter(ticket_types.values())).event_id
+        orders = await self.orders.of_buyer(purchase.user_id, event_id)
+        unpaid = [order for order in orders if order.status == "PENDING"]
+        held, _ = count_held_and_sold([ticket for order in unpaid for ticket in order.tickets])
+        if all(
+            ticket_types[type_id].free + held[type_id] >= quantity
+            for type_id, quantity in purchase.quantities.items()
+        ):
+            order_ids = ", ".join(order.id for order in unpaid)
+            message = f"items: your unpaid order holds these tickets: pay or cancel {order_ids}"
+            raise ConflictError(message, code="own-hold", field="items")
+
+    async def _get_event_on_sale(self, ticket_types: Mapping[str, TicketType]) -> Event:
+        event_ids = {ticket_type.event_id for ticket_type in ticket_types.values()}
+        if len(event_ids) > 1:
+            raise InvalidError("items: expected tickets of one event", field="items")
+        event = await self.events.get(event_ids.pop())
+        if event is None or not event.is_on_sale_at(self.clock()):
+            raise InvalidError("ticketTypeId: the event is not on sale", field="ticketTypeId")
+        return event
+
+    async def _store(
+        self, order: Order, ticket_types: Mapping[str, TicketType], event: Event
+    ) -> Order | RefusedError | None:
+        """Check the buyer's limits and write the order, in the current transaction.
+
+        A limit error is returned. Raising it would roll back the other orders of the group commit.
+        """
+        other_orders = await self.orders.of_buyer(order.user_id, order.event_id)
+        type_ids = type_ids_of(order, *other_orders)
+        buyer_types = ticket_types
+        if not type_ids <= ticket_types.keys():
+            buyer_types = await self.ticket_types.get_many(type_ids)
+        if excess := buyer_limits.find_excess(order, other_orders, event, buyer_types.values()):
+            return excess
+        cool_down = buyer_limits.find_cool_down(other_orders, self.clock())
+        if cool_down and order.status == "PENDING":
+            return cool_down
+        messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
+        is_stored = await self.order_writer.write(
+            None, order, *messages, expected_types=ticket_types.values()
+        )
+        return order if is_stored else None

@@ -1,0 +1,164 @@
+"""Purchases: validating a checkout request and building an order from it."""
+
+import hashlib
+import uuid
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+import msgspec
+from msgspec.structs import replace
+
+from services.contracts import texts
+from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.ticketing.domain import money
+from services.ticketing.domain.orders import (
+    HOLD_DURATION,
+    MAX_TICKETS,
+    SESSION_DURATION,
+    Checkout,
+    Order,
+    Ticket,
+)
+from services.ticketing.domain.ticket_types import TicketType
+
+MAX_ATTENDEE_NAME = 200
+
+
+class Item(msgspec.Struct, frozen=True):
+    """One requested ticket and the attendee name to print on it."""
+
+    type_id: str
+    attendee_name: str
+
+
+class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """A checkout request. `expected_total` is the total that the buyer saw, in major units."""
+
+    user_id: str
+    items: Sequence[Item]
+    success_url: str
+    cancel_url: str
+    expected_total: float | None = None
+    expected_currency: str | None = None
+
+    @property
+    def quantities(self) -> Counter[str]:
+        """The number of requested tickets by ticket type ID."""
+        return Counter(item.type_id for item in self.items)
+
+    @property
+    def digest(self) -> str:
+        """A SHA-256 hash of the purchase, used to recognize a repeated request."""
+        # A retry after a price change still refers to the order that was placed before it.
+        purchase = replace(self, expected_total=None, expected_currency=None)
+        return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
+
+    def validated(self) -> "Purchase":
+        """Return a copy with validated and normalized attendee names and URLs.
+
+        Raises:
+            InvalidError: a field is invalid.
+        """
+        if not 1 <= len(self.items) <= MAX_TICKETS:
+            raise InvalidError(f"items: expected 1 to {MAX_TICKETS}", field="items")
+        items = [
+            Item(item.type_id, texts.line("attendeeName", item.attendee_name, MAX_ATTENDEE_NAME))
+            for item in self.items
+        ]
+        return replace(
+            self,
+            items=items,
+            success_url=texts.web_url("successUrl", self.success_url),
+            cancel_url=texts.web_url("cancelUrl", self.cancel_url),
+        )
+
+    def check_availability(self, ticket_types: Mapping[str, TicketType], now: datetime) -> None:
+        """Check that each requested ticket type is on sale and has enough tickets left.
+
+        This check only saves work. The conditional write in `OrderWriter` prevents overselling.
+
+        Raises:
+            NotFoundError: a ticket type does not exist.
+            ConflictError: the tickets are sold out, held, or outside their sale period.
+        """
+        if any(item.type_id not in ticket_types for item in self.items):
+            raise NotFoundError("ticketTypeId: no such ticket type")
+        for type_id, quantity in self.quantities.items():
+            ticket_type = ticket_types[type_id]
+            ticket_type.check_sale(now)
+            if ticket_type.free + ticket_type.held < quantity:
+                raise sold_out_error()
+            if ticket_type.free < quantity:
+                message = "the remaining tickets are in other people's carts: try again later"
+                raise ConflictError(message, code="in-carts")
+
+    def check_total(self, order: Order) -> None:
+        """Check that an order costs what the buyer expects.
+
+        Raises:
+            ConflictError: with the code ``price-changed``.
+        """
+        total = money.major(order.total, order.currency)
+        # Clients add prices as floating-point numbers, so the sum can be slightly off.
+        expected = total if self.expected_total is None else round(self.expected_total, 6)
+        if expected != total or self.expected_currency not in {None, order.currency}:
+            message = f"expectedTotal: the total is now {total:.2f} {order.currency}"
+            raise ConflictError(message, code="price-changed", field="expectedTotal")
+
+    def to_order(
+        self,
+        order_id: str,
+        ticket_types: Mapping[str, TicketType],
+        *,
+        event_title: str | None,
+        language: str,
+        now: datetime,
+    ) -> Order:
+        """Build a pending order at the current prices. All ticket types belong to one event."""
+        first_type = next(iter(ticket_types.values()))
+        tickets = tuple(
+            Ticket(
+                id=f"ticket_{uuid.uuid4()}",
+                type_id=item.type_id,
+                type_name=ticket_types[item.type_id].name,
+                attendee_name=item.attendee_name,
+                price=ticket_types[item.type_id].price_at(now),
+                status="PENDING_PAYMENT",
+            )
+            for item in self.items
+        )
+        return Order(
+            id=order_id,
+            user_id=self.user_id,
+            event_id=first_type.event_id,
+            currency=first_type.currency,
+            tickets=tickets,
+            status="PENDING",
+            created_at=now,
+            held_until=now + HOLD_DURATION,
+            checkout=Checkout(
+                success_url=self.success_url,
+                cancel_url=self.cancel_url,
+                title=event_title,
+                language=language,
+                ends_at=now + SESSION_DURATION,
+            ),
+            purchase_digest=self.digest,
+        )
+
+
+def sold_out_error() -> ConflictError:
+    """Return the error for a purchase of more tickets than are left."""
+    return ConflictError("sold out, or not that many are left", code="sold-out")
+
+
+def purchase_ended_error() -> ConflictError:
+    """Return the error for a repeated purchase whose order has been cancelled."""
+    return ConflictError("this purchase has ended: begin another one, with a new key")
+
+
+def too_many_unpaid_error() -> ConflictError:
+    """Return the error for a buyer who would hold more than `MAX_TICKETS` unpaid tickets."""
+    message = f"at most {MAX_TICKETS} unpaid tickets at a time: pay or give up others first"
+    return ConflictError(message, code="too-many-unpaid")

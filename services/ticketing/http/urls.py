@@ -1,0 +1,77 @@
+"""Builds signed cancel links and ticket URLs, and validates redirect targets."""
+
+from contextlib import suppress
+from urllib.parse import urlencode, urlsplit
+
+from services.contracts import texts
+from services.contracts.errors import InvalidError
+from services.kit.http.cursors import Cursors
+from services.ticketing.application.tickets import Keys
+from services.ticketing.domain.orders import Order
+
+# Stripe replaces this placeholder with the ID of the Checkout Session.
+SESSION_ID_PLACEHOLDER = "{CHECKOUT_SESSION_ID}"
+CANCEL = b"cancel"
+
+
+class SignedCancelLinks:
+    """Signed links that let a buyer cancel an unpaid order without an access token.
+
+    Args:
+        base_url: the public URL of the ticketing service.
+        tokens: signs and verifies the order ID.
+    """
+
+    def __init__(self, base_url: str, tokens: Cursors) -> None:
+        self._base_url = base_url
+        self._tokens = tokens
+
+    def url(self, order: Order) -> str:
+        """Return an order's cancel URL, with a placeholder for the Checkout Session ID."""
+        token = self._tokens.encode(CANCEL, order.id.encode())
+        query = urlencode({"redirect_to": order.checkout.cancel_url, "token": token})
+        return f"{self._base_url}/checkout-sessions/{SESSION_ID_PLACEHOLDER}/cancel?{query}"
+
+    def order_id(self, token: str) -> str | None:
+        """Return the order ID in a cancel link's token, or None if the token is invalid."""
+        with suppress(InvalidError, UnicodeDecodeError):
+            return self._tokens.decode(CANCEL, token).decode()
+        return None
+
+
+class SignedTicketUrls:
+    """Builds the URLs in ticket QR codes, which open the web app's check-in page.
+
+    Args:
+        app_url: the public URL of the web app.
+        keys: the ticket signing keys.
+    """
+
+    def __init__(self, app_url: str, keys: Keys) -> None:
+        self._app_url = app_url
+        self._keys = keys
+
+    def qr_url(self, ticket_id: str) -> str:
+        """Return the signed verification URL of a ticket."""
+        return f"{self._app_url}/verify/{ticket_id}?s={self._keys.sign(ticket_id)}"
+
+
+class SameSiteReturnUrls:
+    """Allows redirects only to the web app's host and its subdomains, on any port.
+
+    Args:
+        app_url: the public URL of the web app.
+    """
+
+    def __init__(self, app_url: str) -> None:
+        self._home = f"{app_url}/"
+        self._host = urlsplit(app_url).hostname or ""
+
+    def sanitize(self, url: str) -> str:
+        """Return the URL if its host is ours, or else the URL of the app's home page."""
+        with suppress(InvalidError):
+            valid_url = texts.web_url("redirect_to", url)
+            host = urlsplit(valid_url).hostname or ""
+            if host == self._host or host.endswith(f".{self._host}"):
+                return valid_url
+        return self._home

@@ -1,0 +1,46 @@
+"""Turns transaction timeouts caused by write contention into HTTP 429 responses."""
+
+from collections.abc import Awaitable, Callable
+from typing import Final, TypeVar
+
+import pymongo
+from pymongo.errors import PyMongoError
+
+from services.contracts.errors import TooManyRequestsError
+from services.kit.storage.group_commit import GroupCommit
+from services.kit.storage.mongo import Mongo
+
+T = TypeVar("T")
+RETRY_SECONDS: Final = 1
+PING_SECONDS: Final = 2.0
+
+
+class LoadSheddingCommit(GroupCommit):
+    """A group commit that raises `TooManyRequestsError` if it times out on a healthy database."""
+
+    def __init__(self, database: Mongo) -> None:
+        super().__init__(database)
+        self._database = database
+
+    async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:
+        """Run `work` in a group commit, and return its result once a majority has the writes.
+
+        Raises:
+            TooManyRequestsError: the transaction timed out because of write contention.
+            PyMongoError: the database is unavailable, or the result of the commit is unknown.
+        """
+        try:
+            return await super().__call__(work)
+        except (PyMongoError, TimeoutError) as error:
+            if isinstance(error, PyMongoError) and not _is_aborted_by_timeout(error):
+                raise
+            # An outage also causes timeouts. Ping first, because a 429 would not trigger an alert.
+            with pymongo.timeout(PING_SECONDS):
+                await self._database.ping()
+            message = "many buy at this moment: try again"
+            raise TooManyRequestsError(message, retry_after=RETRY_SECONDS) from error
+
+
+def _is_aborted_by_timeout(error: PyMongoError) -> bool:
+    """Return whether an error is a timeout after which the transaction is certainly aborted."""
+    return error.timeout and not error.has_error_label("UnknownTransactionCommitResult")

@@ -1,0 +1,123 @@
+"""Builds the ticketing use cases for tests, on fake or MongoDB repositories."""
+
+from services.kit.runtime.clock import Clock
+from services.kit.storage.ports import Outbox, Replica, Transaction
+from services.ticketing.application import ports
+from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.order_writer import OrderWriter
+from services.ticketing.application.payment_sessions import PaymentSessions
+from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.reservations import Reservations
+from services.ticketing.application.ticket_type_writer import TicketTypeWriter
+from services.ticketing.application.ticket_types import TicketTypeUseCases
+from services.ticketing.application.webhooks import WebhookUseCases
+from services.ticketing.domain.events import User
+from services.ticketing.gateways.rates import CentralBankRates
+from ticketing import fakes
+
+
+class UseCases:
+    """Base class for test setups. Subclasses set the repositories and then call `wire`."""
+
+    event_store: ports.Events
+    users: Replica[User]
+    types: ports.TicketTypes
+    orders: ports.Orders
+    ledger: ports.Ledger
+    webhook_events: ports.WebhookEvents
+    outbox: Outbox
+    transaction: Transaction
+    sales_transaction: Transaction
+    clock: Clock
+
+    def wire(self, provider: ports.PaymentProvider | None) -> None:
+        """Build the use cases. Call this again to switch the provider or a repository."""
+        self.order_writer = OrderWriter(
+            orders=self.orders,
+            ticket_types=self.types,
+            ledger=self.ledger,
+            outbox=self.outbox,
+            clock=self.clock,
+        )
+        self._wire_purchase(provider)
+        self._wire_management(provider)
+
+    def _wire_purchase(self, provider: ports.PaymentProvider | None) -> None:
+        self.payments = PaymentUseCases(
+            events=self.event_store,
+            ticket_types=self.types,
+            orders=self.orders,
+            order_writer=self.order_writer,
+            provider=provider,
+            cancel_links=fakes.CancelLinks(),
+            transaction=self.sales_transaction,
+            clock=self.clock,
+        )
+        self.reservations = Reservations(
+            events=self.event_store,
+            users=self.users,
+            ticket_types=self.types,
+            orders=self.orders,
+            order_writer=self.order_writer,
+            transaction=self.sales_transaction,
+            collects_payment=provider is not None,
+            clock=self.clock,
+        )
+        payment_sessions = PaymentSessions(
+            orders=self.orders,
+            payments=self.payments,
+            provider=provider,
+            cancel_links=fakes.CancelLinks(),
+            clock=self.clock,
+        )
+        self.checkouts = CheckoutUseCases(
+            ticket_types=self.types,
+            orders=self.orders,
+            reservations=self.reservations,
+            payment_sessions=payment_sessions,
+            return_urls=fakes.ReturnUrls(),
+            require_verified_email=False,
+            clock=self.clock,
+        )
+        self.webhooks = WebhookUseCases(
+            webhook_events=self.webhook_events,
+            orders=self.orders,
+            payments=self.payments,
+            provider=provider,
+            transaction=self.sales_transaction,
+        )
+
+    def _wire_management(self, provider: ports.PaymentProvider | None) -> None:
+        writer = TicketTypeWriter(ticket_types=self.types, outbox=self.outbox, clock=self.clock)
+        self.events_client = fakes.EventsClient()
+        self.selling = TicketTypeUseCases(
+            events=self.event_store,
+            events_client=self.events_client,
+            users=self.users,
+            ticket_types=self.types,
+            ticket_type_writer=writer,
+            orders=self.orders,
+            rates=CentralBankRates(),
+            provider=provider,
+            transaction=self.transaction,
+            require_verified_email=False,
+            clock=self.clock,
+        )
+        self.refunds = RefundUseCases(
+            events=self.event_store,
+            ticket_types=self.types,
+            orders=self.orders,
+            order_writer=self.order_writer,
+            transaction=self.transaction,
+        )
+        self.events = EventUseCases(
+            events=self.event_store,
+            users=self.users,
+            ticket_types=self.types,
+            ticket_type_writer=writer,
+            orders=self.orders,
+            transaction=self.transaction,
+            clock=self.clock,
+        )
