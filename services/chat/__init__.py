@@ -1,1 +1,1 @@
-"""Chat: conversations between organizations and whoever writes to them."""
+"""Chat service: one-to-one conversations between an organization and another user."""

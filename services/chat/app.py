@@ -1,24 +1,21 @@
 """Wires the chat service."""
 
+from dataclasses import dataclass
+
 from services.chat import messaging
+from services.chat.application.access import ConversationAccess
 from services.chat.application.conversations import ConversationUseCases
+from services.chat.application.message_changes import MessageChanges
 from services.chat.application.messages import MessageUseCases
 from services.chat.application.pictures import PICTURE, PictureUseCases
-from services.chat.application.ports import Ports
 from services.chat.application.rate_limits import RateLimits
 from services.chat.application.user_data import UserData
-from services.chat.domain import Limits, User
-from services.chat.http.api import API
-from services.chat.storage import contacts, conversations, messages, rate_counters, users
-from services.chat.storage.contacts import MongoContacts
-from services.chat.storage.conversations import MongoConversations
-from services.chat.storage.messages import MongoMessages
-from services.chat.storage.rate_counters import MongoRateCounters
-from services.chat.storage.users import MongoUsers
+from services.chat.domain import Limits
+from services.chat.http.api import API, RouteDependencies
+from services.chat.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
-from services.kit.storage.group_commit import GroupCommit
-from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -29,50 +26,101 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     unanswered_messages_per_day: int = 30
 
 
-def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
-    context = PictureContext("chat", settings, "messages")
-    database = context.database
-    ports = context.ports
-    shared = Ports(
-        users=MongoUsers(database, User, settings.public_url("media")),
-        blocks=MongoBlocks(database),
-        contacts=MongoContacts(database),
-        conversations=MongoConversations(database),
-        messages=MongoMessages(database),
-        outbox=ports["outbox"],
-        transaction=GroupCommit(database),
+@dataclass(frozen=True, kw_only=True)
+class UseCases:
+    """The use cases that do not call an external service."""
+
+    access: ConversationAccess
+    changes: MessageChanges
+    messages: MessageUseCases
+    conversations: ConversationUseCases
+    user_data: UserData
+
+
+def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> UseCases:
+    """Build the use cases that need only the repositories."""
+    access = ConversationAccess(
+        users=stores.users,
+        blocks=stores.blocks,
+        contacts=stores.contacts,
+        conversations=stores.conversations,
     )
+    changes = MessageChanges(
+        conversations=stores.conversations,
+        messages=stores.messages,
+        outbox=stores.outbox,
+        clock=clock,
+    )
+    rate_limits = RateLimits(counters=stores.rate_counters, limits=limits, clock=clock)
+    messages = MessageUseCases(
+        access=access,
+        changes=changes,
+        rate_limits=rate_limits,
+        contacts=stores.contacts,
+        conversations=stores.conversations,
+        messages=stores.messages,
+        outbox=stores.outbox,
+        transaction=stores.group_commit,
+        clock=clock,
+    )
+    conversations = ConversationUseCases(
+        access=access,
+        users=stores.users,
+        blocks=stores.blocks,
+        contacts=stores.contacts,
+        conversations=stores.conversations,
+        messages=stores.messages,
+    )
+    user_data = UserData(
+        changes=changes,
+        users=stores.users,
+        blocks=stores.blocks,
+        contacts=stores.contacts,
+        conversations=stores.conversations,
+        messages=stores.messages,
+    )
+    return UseCases(
+        access=access,
+        changes=changes,
+        messages=messages,
+        conversations=conversations,
+        user_data=user_data,
+    )
+
+
+def build(settings: Settings) -> Service:
+    """Build the chat service without opening any connection."""
+    context = PictureContext("chat", settings, "messages")
+    stores = mongo_stores(context.database, context.outbox, settings.public_url("media"))
     limits = Limits(
         messages_per_10_seconds=settings.messages_per_10_seconds,
         conversations_per_hour=settings.conversations_per_hour,
         unanswered_messages_per_day=settings.unanswered_messages_per_day,
     )
-    written = MessageUseCases(
-        **vars(shared), rate_limits=RateLimits(MongoRateCounters(database), limits)
+    use_cases = build_use_cases(stores=stores, limits=limits)
+    pictures = PictureUseCases(
+        access=use_cases.access,
+        changes=use_cases.changes,
+        messages=stores.messages,
+        pictures=context.pictures,
+        intents=context.intents,
+        transaction=context.database.transaction,
     )
-    stores = {**vars(shared), "transaction": ports["transaction"]}
-    data = UserData(**stores)
-    pictures = PictureUseCases(**stores, pictures=context.pictures, intents=context.intents)
-    handled = messaging.UseCases(
-        shared.users, shared.blocks, shared.contacts, context.erasure(data)
+    handler_dependencies = messaging.UseCases(
+        users=stores.users,
+        blocks=stores.blocks,
+        contacts=stores.contacts,
+        erasure=context.erasure(use_cases.user_data),
     )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled),
-        export=data.export,
-        dependencies={
-            "messages": written,
-            "conversations": ConversationUseCases(**stores),
-            "pictures": pictures,
-        },
-        indexes={
-            **conversations.INDEXES,
-            **messages.INDEXES,
-            **users.INDEXES,
-            **contacts.INDEXES,
-            **rate_counters.INDEXES,
-            **BLOCK_INDEXES,
-        },
+        context.consumers(messaging.subscriptions, handler_dependencies),
+        export=use_cases.user_data.export,
+        dependencies=RouteDependencies(
+            messages=use_cases.messages,
+            conversations=use_cases.conversations,
+            pictures=pictures,
+        ),
+        indexes=INDEXES,
         recovery_handlers={PICTURE: pictures.owned.recover},
     )

@@ -1,4 +1,4 @@
-"""Who writes to whom, and what may be written; no I/O."""
+"""Chat entities and the rules for participants, message content and editing."""
 
 import uuid
 from datetime import datetime, timedelta
@@ -9,18 +9,18 @@ from msgspec.structs import replace
 
 from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 
 MAX_CONTENT = 10_000
 ORGANIZATION = "organization"
 MEMBER = "member"
-# For how long a message may be changed or taken back after it was sent.
-CHANGEABLE = timedelta(minutes=15)
+# How long after sending a message can be edited or deleted.
+EDIT_WINDOW = timedelta(minutes=15)
 _MESSAGE_IDS = uuid.UUID("6f0c1f0e-3c1b-5d52-9a53-0f3ab5d9c8a1")
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What is copied here of a user; ``search_name`` is the name without case and accents."""
+    """Local copy of a user's profile. `search_name` is the name without case and accents."""
 
     role: str = ""
     name: str = ""
@@ -30,7 +30,7 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """A reason for which an organization may write to a user first: a follow or an order."""
+    """A follow or an order that allows an organization to start a conversation with a user."""
 
     organization_id: str
     user_id: str
@@ -53,17 +53,20 @@ class Limits(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Party(msgspec.Struct, frozen=True):
-    """One of the two who write to each other; without a name if they left."""
+    """A participant of a conversation. A deleted user has an empty profile."""
 
     id: str
     user: User = User()
 
 
 class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What two write to each other, one of them an organization.
+    """A conversation between an organization and another user.
 
-    ``parties`` are the organization's id and the other's; who left is ``NOBODY`` there. Each change
-    raises ``revision``. ``updated_at`` is when something was written last.
+    Attributes:
+        parties: the organization's ID, then the other user's. A deleted user's ID is replaced with
+            `DELETED_USER_ID`.
+        revision: incremented when a message is sent, edited or deleted.
+        updated_at: the time of the last message.
     """
 
     id: str
@@ -73,23 +76,24 @@ class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     updated_at: datetime
 
     def partner(self, user_id: str) -> str:
-        """Return the id of the other one.
+        """Return the ID of the other participant.
 
         Raises:
-            ForbiddenError: somebody who is neither of the two.
+            ForbiddenError: the user is not a participant.
         """
-        if user_id == NOBODY or user_id not in self.parties:
+        if user_id == DELETED_USER_ID or user_id not in self.parties:
             raise ForbiddenError("conversationId: is not yours")
         organization_id, member_id = self.parties
         return member_id if user_id == organization_id else organization_id
 
 
 class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What somebody wrote.
+    """A chat message.
 
-    ``number`` is the revision of the conversation by which it came in: later ones are higher.
-    ``unread_by`` is whom it was written to, until they read it; ``event_id`` is the night that it
-    is about, if it says one.
+    Attributes:
+        number: the conversation's revision when the message was sent. It orders the messages.
+        unread_by: the recipient's ID, until the recipient has read the message.
+        event_id: the event that the message is about, if any.
     """
 
     id: str
@@ -104,62 +108,58 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     has_picture: bool = False
 
     def edited(self, content: str, now: datetime) -> "Message":
-        """Return the message with other words."""
+        """Return a copy of the message with new content."""
         return replace(self, content=content, edited_at=now)
 
-    def check_changeable(self, user_id: str, now: datetime) -> None:
-        """Check that somebody may change a message, or take it back.
+    def check_editable(self, user_id: str, now: datetime) -> None:
+        """Check that a user may edit or delete the message.
 
         Raises:
-            ForbiddenError: somebody else wrote it.
-            ConflictError: it was sent too long ago.
+            ForbiddenError: another user sent the message.
+            ConflictError: the message is older than 15 minutes.
         """
         if self.sender_id != user_id:
             raise ForbiddenError("messageId: is not yours")
-        if now - self.created_at > CHANGEABLE:
-            minutes = int(CHANGEABLE.total_seconds()) // 60
+        if now - self.created_at > EDIT_WINDOW:
+            minutes = int(EDIT_WINDOW.total_seconds()) // 60
             raise ConflictError(f"a message can be changed for {minutes} minutes only")
 
 
-def sides(one: Party, other: Party) -> tuple[str, str]:
-    """Return the ids of two parties, the organization's first; of two organizations, the smaller.
+def ordered_party_ids(sender: Party, recipient: Party) -> tuple[str, str]:
+    """Return two participants' IDs with the organization first.
+
+    If both are organizations, the smaller ID comes first.
 
     Raises:
-        InvalidError: the same user twice, or no organization among them.
+        InvalidError: both are the same user, or neither is an organization.
     """
-    organizations = sorted(party.id for party in (one, other) if party.user.role == ORGANIZATION)
-    if one.id == other.id:
+    organizations = sorted(
+        party.id for party in (sender, recipient) if party.user.role == ORGANIZATION
+    )
+    if sender.id == recipient.id:
         raise InvalidError("recipientId: expected somebody else's id", field="recipientId")
     if not organizations:
         raise InvalidError("recipientId: members write to organizations only", field="recipientId")
     first = organizations[0]
-    return first, other.id if one.id == first else one.id
+    return first, recipient.id if sender.id == first else sender.id
 
 
 def content(value: str) -> str:
-    """Return the words of a message.
+    """Validate and normalize the text of a message.
 
     Raises:
-        InvalidError: nothing to see, or longer than 10,000 characters.
+        InvalidError: the text is blank or longer than 10,000 characters.
     """
     return texts.paragraphs("content", value, MAX_CONTENT)
 
 
 def conversation_id(value: str) -> str:
-    """Return the id of a conversation.
-
-    Raises:
-        InvalidError: it is none.
-    """
+    """Normalize a conversation ID. Raise `InvalidError` if it is not a UUID."""
     return _uuid("conversationId", value)
 
 
 def event_id(value: str | None) -> str | None:
-    """Return the id of the event that a message is about, if it is about one.
-
-    Raises:
-        InvalidError: it is none.
-    """
+    """Normalize an optional event ID. Raise `InvalidError` if it is not a UUID."""
     return None if value is None else _uuid("eventId", value)
 
 
@@ -171,7 +171,7 @@ def _uuid(field: str, value: str) -> str:
 
 
 def message_id(sender_id: str, key: str | None) -> str:
-    """Return a message's id: by the same key the same, so that a retry finds what was stored.
+    """Derive a message ID from the idempotency key, or generate a random ID without a key.
 
     Raises:
         InvalidError: the key is blank, or longer than 255 characters.
@@ -181,6 +181,9 @@ def message_id(sender_id: str, key: str | None) -> str:
     return str(uuid.uuid5(_MESSAGE_IDS, idempotency.scoped(sender_id, key)))
 
 
-def contains(search_name: str, part: str) -> bool:
-    """Tell whether a name has a text in it; no text is in all, one of mere accents in none."""
-    return not part.strip() or texts.contains(search_name, part)
+def contains(search_name: str, query: str) -> bool:
+    """Return whether a name matches a search text.
+
+    A blank text matches every name. A text of only combining accents matches none.
+    """
+    return not query.strip() or texts.contains(search_name, query)

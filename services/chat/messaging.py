@@ -1,4 +1,4 @@
-"""The messages that chat consumes."""
+"""Handlers of the broker messages that the chat service consumes."""
 
 from typing import NamedTuple
 
@@ -28,7 +28,7 @@ from services.kit.storage.ports import Blocks, Replica
 
 
 class UseCases(NamedTuple):
-    """What the handlers call."""
+    """The repositories and use cases that the message handlers call."""
 
     users: Replica[User]
     blocks: Blocks
@@ -91,7 +91,8 @@ async def _order_confirmed(
 
 @subscriptions.on(OrderRefunded)
 async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
-    # Returned free tickets end the contact. A buyer who paid may need to ask about the refund.
+    # Returning free tickets deactivates the contact. Paying buyers stay contacts, because they may
+    # need to ask about the refund.
     is_free_return = message.is_whole and message.amount == 0
     if is_free_return and (contact := await use_cases.contacts.get(message.order_id)):
         await use_cases.contacts.record(replace(contact, active=False), delivery.version)

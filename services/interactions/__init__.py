@@ -1,1 +1,1 @@
-"""Interactions: likes, follows, reviews, attendance, blocks."""
+"""Interactions service: likes, follows, reviews, attendance and blocks."""

@@ -1,5 +1,7 @@
 """Wires the interactions service."""
 
+from dataclasses import dataclass
+
 from services.interactions import messaging
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.follows import FollowUseCases
@@ -8,37 +10,126 @@ from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
-from services.interactions.http.api import API
+from services.interactions.http.api import API, RouteDependencies
 from services.interactions.storage.relations import EVENTS, USERS
-from services.interactions.storage.stores import INDEXES, stores
+from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit.database_context import DatabaseContext, DatabaseSettings
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
 
 Settings = DatabaseSettings
 
 
+@dataclass(frozen=True, kw_only=True)
+class UseCases:
+    """The use cases of the interactions service."""
+
+    likes: LikeUseCases
+    follows: FollowUseCases
+    attendance: AttendanceUseCases
+    reviews: ReviewUseCases
+    privacy: PrivacyUseCases
+    insights: InsightUseCases
+    user_data: UserData
+
+
+def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
+    """Build each use case from the repositories it needs."""
+    likes = LikeUseCases(
+        events=stores.events,
+        users=stores.users,
+        likes=stores.likes,
+        blocks=stores.blocks,
+        outbox=stores.outbox,
+        transactions=stores.transactions,
+        clock=clock,
+    )
+    follows = FollowUseCases(
+        users=stores.users,
+        follows=stores.follows,
+        blocks=stores.blocks,
+        outbox=stores.outbox,
+        transactions=stores.transactions,
+        clock=clock,
+    )
+    attendance = AttendanceUseCases(
+        events=stores.events,
+        users=stores.users,
+        attendance=stores.attendance,
+        follows=stores.follows,
+        reviews=stores.reviews,
+        purchase_times=stores.purchase_times,
+        outbox=stores.outbox,
+    )
+    reviews = ReviewUseCases(
+        events=stores.events,
+        users=stores.users,
+        attendance=stores.attendance,
+        blocks=stores.blocks,
+        reviews=stores.reviews,
+        outbox=stores.outbox,
+        transactions=stores.transactions,
+        clock=clock,
+    )
+    privacy = PrivacyUseCases(
+        users=stores.users,
+        likes=stores.likes,
+        attendance=stores.attendance,
+        follows=stores.follows,
+        privacy=stores.privacy,
+        outbox=stores.outbox,
+        transactions=stores.transactions,
+    )
+    insights = InsightUseCases(events=stores.events, users=stores.users, insights=stores.insights)
+    user_data = UserData(
+        events=stores.events,
+        users=stores.users,
+        likes=stores.likes,
+        attendance=stores.attendance,
+        follows=stores.follows,
+        blocks=stores.blocks,
+        reviews=stores.reviews,
+        insights=stores.insights,
+        purchase_times=stores.purchase_times,
+    )
+    return UseCases(
+        likes=likes,
+        follows=follows,
+        attendance=attendance,
+        reviews=reviews,
+        privacy=privacy,
+        insights=insights,
+        user_data=user_data,
+    )
+
+
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the interactions service without opening any connection."""
     context = DatabaseContext("interactions", settings)
-    ports = stores(context.database, context.outbox, settings.public_url("media"))
-    likes = LikeUseCases(**ports)
-    attendance = AttendanceUseCases(**ports)
-    data = UserData(**ports)
-    insights = InsightUseCases(**ports)
-    erasures = context.erasure(data), context.event_erasure(data.erase_event)
-    handled = messaging.UseCases(likes.events, likes.users, attendance, insights, *erasures)
+    stores = mongo_stores(context.database, context.outbox, settings.public_url("media"))
+    use_cases = build_use_cases(stores)
+    handler_dependencies = messaging.UseCases(
+        events=stores.events,
+        users=stores.users,
+        attendance=use_cases.attendance,
+        insights=use_cases.insights,
+        erasure=context.erasure(use_cases.user_data),
+        event_erasure=context.event_erasure(use_cases.user_data.erase_event),
+    )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled, likes.group_commit),
-        export=data.export,
-        dependencies={
-            "attendance": attendance,
-            "likes": likes,
-            "follows": FollowUseCases(**ports),
-            "reviews": ReviewUseCases(**ports),
-            "privacy": PrivacyUseCases(**ports),
-            "insights": insights,
-        },
+        context.consumers(
+            messaging.subscriptions, handler_dependencies, stores.transactions.grouped
+        ),
+        export=use_cases.user_data.export,
+        dependencies=RouteDependencies(
+            attendance=use_cases.attendance,
+            likes=use_cases.likes,
+            follows=use_cases.follows,
+            reviews=use_cases.reviews,
+            privacy=use_cases.privacy,
+            insights=use_cases.insights,
+        ),
         indexes=INDEXES,
         cached={EVENTS: "", USERS: ""},
     )

@@ -1,9 +1,9 @@
-"""What members do about events and each other, and which of it is allowed; no I/O."""
+"""Entities of the interactions service, and the rules for reviews and visibility."""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Final
+from typing import Final, NamedTuple
 
 import msgspec
 from msgspec.structs import replace
@@ -19,11 +19,26 @@ DRAFT = "DRAFT"
 COMPLETED = "COMPLETED"
 
 Ratings = Mapping[str, int]
-"""How many reviews gave each rating; what nobody gave is absent."""
+"""The number of reviews per rating ("1" to "5"). Unused ratings may be absent."""
+
+
+class RelationEntry(NamedTuple):
+    """A user's like, attendance, follow or block. `target` is the event's or other user's ID."""
+
+    target: str
+    created_at: datetime
+
+
+class ReviewFilter(NamedTuple):
+    """Selects the reviews whose `field` equals `value`, optionally with a specific rating."""
+
+    field: str
+    value: str
+    rating: int | None = None
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is copied here of an event, ``None`` until it was told, and what is counted about it."""
+    """Local copy of an event, with its counters. A field is None until a message supplies it."""
 
     creator_id: str | None = None
     collaborator_ids: tuple[str, ...] | None = None
@@ -37,8 +52,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def organizations(self) -> tuple[str, ...]:
-        """Who makes it: its creator first, then who collaborates."""
-        others = (one for one in self.collaborator_ids or () if one != self.creator_id)
+        """The organizers' IDs: the creator first, then the collaborators."""
+        others = (user_id for user_id in self.collaborator_ids or () if user_id != self.creator_id)
         return (self.creator_id or "", *others)
 
     def had_started_by(self, moment: datetime) -> bool:
@@ -49,14 +64,14 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def visible(self) -> bool:
-        """Whether anybody may know of it."""
+        """Whether the event is public, meaning that it is known and not a draft."""
         return self.creator_id is not None and self.status not in {None, DRAFT}
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is copied here of a user, what they hide, and what is counted about them.
+    """Local copy of a user's profile, with privacy settings and counters.
 
-    ``ratings`` are those of their own events, ``assisted_ratings`` of those they collaborated on.
+    `ratings` covers events the user created, and `assisted_ratings` events they collaborated on.
     """
 
     role: str = ""
@@ -77,7 +92,7 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
 
 
 class Day(msgspec.Struct, frozen=True, kw_only=True):
-    """What was done for an organization on a UTC day, as far as it was not undone since."""
+    """An organization's new followers, likes, participants and ratings on one UTC day."""
 
     followers: int = 0
     likes: int = 0
@@ -86,7 +101,7 @@ class Day(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Answer(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What an organization answers to a review of its event."""
+    """An organizer's reply to a review."""
 
     user_id: str
     text: str
@@ -95,7 +110,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """A review; whose event it was is kept as it was then."""
+    """A review of an event. The organizer IDs are a snapshot from when it was written."""
 
     id: str
     event_id: str
@@ -112,7 +127,7 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def edited(
         self, rating: int, title: str | None, comment: str | None, now: datetime
     ) -> "Review":
-        """Return the review with other words; without a title it keeps its own."""
+        """Return an edited copy of the review. A title of None retains the current title."""
         return replace(
             self,
             rating=rating,
@@ -122,26 +137,22 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         )
 
     def answered(self, user_id: str, text: str, now: datetime) -> "Review":
-        """Return the review with an answer, or with that of before in other words."""
+        """Return a copy of the review with the organizer's reply added or replaced."""
         since = now if self.answer is None else self.answer.created_at
         answer = Answer(user_id=user_id, text=text, created_at=since, updated_at=now)
         return replace(self, answer=answer)
 
     def check_may_answer(self, user_id: str, event: Event | None) -> None:
-        """Check that a user created the event, or collaborates on it and has not left.
-
-        Raises:
-            ForbiddenError: they did not.
-        """
+        """Raise `ForbiddenError` unless the user is the creator or a current collaborator."""
         if user_id not in (event.organizations if event else (self.creator_id,)):
             raise ForbiddenError("only who made the event answers its reviews")
 
 
 def check_visible(event: Event | None) -> Event:
-    """Return an event that anybody may know of.
+    """Return the event if it is public.
 
     Raises:
-        NotFoundError: it is not known (yet), or a draft.
+        NotFoundError: the event is unknown or a draft.
     """
     if event is None or not event.visible:
         raise NotFoundError("no such event")
@@ -149,46 +160,44 @@ def check_visible(event: Event | None) -> Event:
 
 
 def check_reviewable(event: Event | None, user_id: str) -> Event:
-    """Return an event that somebody may review, if they were there.
+    """Return the event if it is open for the user's review. Attendance is not checked.
 
     Raises:
-        NotFoundError: it is not known (yet).
-        InvalidError: it is not over, or one's own.
+        NotFoundError: the event is unknown or a draft.
+        InvalidError: the event has not ended, or the user is one of its organizers.
     """
-    found = check_visible(event)
-    was_cut_short = found.cancelled_at is not None and found.had_started_by(found.cancelled_at)
-    if found.status != COMPLETED and not was_cut_short:
+    visible = check_visible(event)
+    was_cut_short = visible.cancelled_at is not None and visible.had_started_by(
+        visible.cancelled_at
+    )
+    if visible.status != COMPLETED and not was_cut_short:
         raise InvalidError("eventId: only completed events are reviewed", field="eventId")
-    if user_id in found.organizations:
+    if user_id in visible.organizations:
         raise InvalidError("eventId: one's own event cannot be reviewed", field="eventId")
-    return found
+    return visible
 
 
 def rating(value: int) -> int:
-    """Return a rating.
-
-    Raises:
-        InvalidError: not from 1 to 5.
-    """
+    """Validate a rating. Raise `InvalidError` unless it is between 1 and 5."""
     if str(value) not in RATINGS:
         raise InvalidError("rating: expected a whole number from 1 to 5", field="rating")
     return value
 
 
 def title(value: str) -> str:
-    """Return a review's title.
+    """Validate and normalize a review's title.
 
     Raises:
-        InvalidError: nothing to see, or longer than 200 characters.
+        InvalidError: the text is blank or longer than 200 characters.
     """
     return texts.line("title", value, MAX_TITLE)
 
 
 def comment(value: str | None) -> str | None:
-    """Return a review's text, ``None`` for an empty one.
+    """Validate and normalize a review's comment. Return None if it is blank.
 
     Raises:
-        InvalidError: longer than 5,000 characters.
+        InvalidError: the text is longer than 5,000 characters.
     """
     if value is None or not value.strip():
         return None
@@ -196,29 +205,29 @@ def comment(value: str | None) -> str | None:
 
 
 def answer(value: str) -> str:
-    """Return the text of an answer.
+    """Validate and normalize the text of a reply to a review.
 
     Raises:
-        InvalidError: nothing to see, or longer than 2,000 characters.
+        InvalidError: the text is blank or longer than 2,000 characters.
     """
     return texts.paragraphs("text", value, MAX_ANSWER)
 
 
 def average(ratings: Ratings) -> float:
-    """Return the average rating to two places, 0 without any."""
+    """Return the average rating rounded to two decimals, or 0 if there are no ratings."""
     count = sum(ratings.values())
-    total = sum(int(one) * many for one, many in ratings.items())
+    total = sum(int(stars) * reviews for stars, reviews in ratings.items())
     return round(total / count, 2) if count else 0.0
 
 
-def counted(ratings: Iterable[int]) -> Ratings:
-    """Return how often each rating is among these."""
+def count_ratings(ratings: Iterable[int]) -> Ratings:
+    """Count how often each rating occurs."""
     return Counter(map(str, ratings))
 
 
-def contains(name: str | None, part: str) -> bool:
-    """Tell whether a name has a text in it; case and accents do not count.
+def contains(name: str | None, query: str) -> bool:
+    """Return whether a name contains a search text, ignoring case and accents.
 
-    A text of nothing else is in no name.
+    A search text that is empty after normalization matches nothing.
     """
-    return texts.contains(texts.folded(name or ""), part)
+    return texts.contains(texts.folded(name or ""), query)

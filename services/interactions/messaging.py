@@ -1,4 +1,4 @@
-"""The messages that interactions consumes."""
+"""Handlers of the broker messages that the interactions service consumes."""
 
 from datetime import UTC, datetime
 from typing import NamedTuple
@@ -22,23 +22,23 @@ from services.contracts.messages import (
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.domain import Event, User
+from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.multi_pass import MultiPass
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 
 
 class UseCases(NamedTuple):
-    """What the handlers call."""
+    """The repositories and use cases that the message handlers call."""
 
     events: Replica[Event]
     users: Replica[User]
     attendance: AttendanceUseCases
     insights: InsightUseCases
     erasure: Erasure
-    event_erasure: MultiPass
+    event_erasure: ChunkedJob
 
 
 subscriptions = Subscriptions[UseCases]("interactions_queue", owner="interactions", partitions=4)
@@ -72,9 +72,9 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
 
 @subscriptions.on(EventUpdated)
 async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: Delivery) -> None:
-    helpers = tuple(message.collaborator_ids or ())
+    collaborator_ids = tuple(message.collaborator_ids or ())
     event = Event(
-        collaborator_ids=helpers,
+        collaborator_ids=collaborator_ids,
         status=message.status,
         name=message.name,
         starts_at=_start(message),
@@ -112,7 +112,7 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
     await use_cases.attendance.confirmed(message.event_id, message.user_id, at)
 
 
-# Not grouped: it would not find a row that its own group is still to insert.
+# Refunds skip group commit, where they would miss attendance that the group has not inserted yet.
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:

@@ -1,1 +1,1 @@
-"""Notifications: what users are told of, in a list and at once."""
+"""Notifications service: the in-app list, Socket.IO delivery, email and web push."""

@@ -1,15 +1,23 @@
 """Wires the notifications service."""
 
+from dataclasses import dataclass
+
+from services.kit.chunked_job import ChunkedJob
 from services.kit.database_context import DatabaseContext
+from services.kit.erasure import Erasure
 from services.kit.runtime import http_client
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
 from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
 from services.notifications import messaging
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.deliveries import DeliveryWorker, PendingNotifications
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.application.notifier import Notifier
+from services.notifications.application.ports import Realtime
 from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.user_data import UserData
 from services.notifications.application.web_push import WebPushUseCases
@@ -17,16 +25,20 @@ from services.notifications.gateways.contacts import HttpContacts
 from services.notifications.gateways.smtp import MailSettings, SmtpMailer
 from services.notifications.gateways.ticketing import HttpTicketDocuments
 from services.notifications.gateways.web_push import WebPush
-from services.notifications.http.api import API
-from services.notifications.http.mails import SignedUnsubscriptions
-from services.notifications.realtime.broadcasts import open_cache
+from services.notifications.http.api import API, RouteDependencies
+from services.notifications.http.unsubscribe import SignedUnsubscribeLinks
+from services.notifications.realtime.broadcasts import open_redis
 from services.notifications.realtime.sockets import Sockets
-from services.notifications.storage.channels import MongoRecipients
-from services.notifications.storage.stores import INDEXES, stores
+from services.notifications.storage.delivery_schedule import MongoRecipients
+from services.notifications.storage.notifications import MongoNotifications
+from services.notifications.storage.stores import INDEXES, Stores, mongo_stores
 
 
 class Settings(MailSettings, frozen=True, kw_only=True):
-    """Redis is optional: without it, replicas hear of each other within seconds."""
+    """Settings of the notifications service.
+
+    Redis is optional. Without it, replicas find new notifications by polling MongoDB.
+    """
 
     users_url: Url
     ticketing_url: Url
@@ -34,53 +46,174 @@ class Settings(MailSettings, frozen=True, kw_only=True):
     redis_ca_file: CaFile = ""
 
 
+@dataclass(frozen=True, kw_only=True)
+class UseCases:
+    """The use cases that do not call an external service."""
+
+    notifier: Notifier
+    notifications: NotificationUseCases
+    announcements: AnnouncementUseCases
+    likes: LikeUseCases
+    user_data: UserData
+    pending: PendingNotifications
+
+
+def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) -> UseCases:
+    """Build the use cases that need only the repositories and the Socket.IO server."""
+    notifier = Notifier(
+        notifications=stores.notifications,
+        interests=stores.interests,
+        email_queue=stores.email_queue,
+        realtime=realtime,
+        clock=clock,
+    )
+    notifications = NotificationUseCases(
+        notifications=stores.notifications,
+        interests=stores.interests,
+        realtime=realtime,
+        transaction=stores.transaction,
+    )
+    announcements = AnnouncementUseCases(
+        announcements=stores.announcements,
+        notifications=stores.notifications,
+        interests=stores.interests,
+        events=stores.events,
+        blocks=stores.blocks,
+        email_queue=stores.email_queue,
+        notifier=notifier,
+        transaction=stores.transaction,
+        clock=clock,
+    )
+    likes = LikeUseCases(
+        notifications=stores.notifications,
+        interests=stores.interests,
+        privacy=stores.privacy,
+        blocks=stores.blocks,
+        notifier=notifier,
+        clock=clock,
+    )
+    user_data = UserData(
+        notifications=stores.notifications,
+        announcements=stores.announcements,
+        interests=stores.interests,
+        blocks=stores.blocks,
+        privacy=stores.privacy,
+        profiles=stores.profiles,
+        subscriptions=stores.subscriptions,
+        email_queue=stores.email_queue,
+        realtime=realtime,
+    )
+    pending = PendingNotifications(
+        notifications=stores.notifications,
+        interests=stores.interests,
+        events=stores.events,
+        blocks=stores.blocks,
+    )
+    return UseCases(
+        notifier=notifier,
+        notifications=notifications,
+        announcements=announcements,
+        likes=likes,
+        user_data=user_data,
+        pending=pending,
+    )
+
+
+def build_handler_dependencies(
+    stores: Stores, use_cases: UseCases, erasure: Erasure, event_erasure: ChunkedJob
+) -> messaging.UseCases:
+    """Collect the use cases and repositories that the message handlers call."""
+    return messaging.UseCases(
+        notifier=use_cases.notifier,
+        announcements=use_cases.announcements,
+        likes=use_cases.likes,
+        notifications=stores.notifications,
+        announcement_queue=stores.announcements,
+        interests=stores.interests,
+        events=stores.events,
+        blocks=stores.blocks,
+        privacy=stores.privacy,
+        profiles=stores.profiles,
+        erasure=erasure,
+        event_erasure=event_erasure,
+    )
+
+
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the notifications service without opening any connection."""
     context = DatabaseContext("notifications", settings)
     database = context.database
-    stored = stores(context.database)
-    journal = stored["notifications"]
-    cache = open_cache(settings.redis_url, settings.redis_ca_file)
+    stores = mongo_stores(database)
     key = SharedKey(database, "channels")
-    outside = http_client.new_client(context.name)
-    sockets = Sockets(context.name, context.verifier, context.sessions, journal, cache, key)
-    feed = NotificationUseCases(**stored, live=sockets, transaction=database.transaction)
-    announcements = AnnouncementUseCases(**vars(feed))
-    data = UserData(**vars(feed))
+    sockets = Sockets(
+        service=context.name,
+        verifier=context.verifier,
+        sessions=context.sessions,
+        store=MongoNotifications(database),
+        redis=open_redis(settings.redis_url, settings.redis_ca_file),
+        key=key,
+    )
+    use_cases = build_use_cases(stores=stores, realtime=sockets)
+
+    app_url = f"{settings.public_scheme}://{settings.host}/"
+    contacts = HttpContacts(settings.users_url, context.tokens, context.client)
+    mailer = SmtpMailer(settings)
     mails = MailUseCases(
-        **vars(feed),
-        app=f"{settings.public_scheme}://{settings.host}/",
-        recipients=MongoRecipients(database, "mail"),
-        contacts=HttpContacts(settings.users_url, context.tokens, context.client),
-        mailer=SmtpMailer(settings),
-        unsubscriptions=SignedUnsubscriptions(settings.public_url(context.name), key),
+        pending=use_cases.pending,
+        notifications=stores.notifications,
+        email_queue=stores.email_queue,
+        contacts=contacts,
+        mailer=mailer,
+        unsubscribe_links=SignedUnsubscribeLinks(settings.public_url(context.name), key),
+        app_url=app_url,
     )
+    mail_worker = DeliveryWorker(recipients=MongoRecipients(database, mails.channel), sender=mails)
     transactional_emails = TransactionalEmails(
-        queue=feed.email_queue,
-        events=feed.events,
-        contacts=mails.contacts,
+        queue=stores.email_queue,
+        events=stores.events,
+        contacts=contacts,
         tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
-        mailer=mails.mailer if settings.smtp_host else None,
-        app_url=mails.app,
+        mailer=mailer if settings.smtp_host else None,
+        app_url=app_url,
     )
-    push = WebPush(key, settings.mail_sender, outside)
-    pushed = MongoRecipients(database, "push")
-    web_push = WebPushUseCases(**vars(feed), recipients=pushed, push_service=push)
-    erasures = context.erasure(data), context.event_erasure(announcements.event_deleted)
-    handled = messaging.UseCases(feed, announcements, LikeUseCases(**vars(feed)), *erasures)
+
+    push_client = http_client.new_client(context.name)
+    web_push = WebPushUseCases(
+        pending=use_cases.pending,
+        notifications=stores.notifications,
+        subscriptions=stores.subscriptions,
+        realtime=sockets,
+        push_service=WebPush(key, settings.mail_sender, push_client),
+    )
+    push_worker = DeliveryWorker(
+        recipients=MongoRecipients(database, web_push.channel), sender=web_push
+    )
+
+    handler_dependencies = build_handler_dependencies(
+        stores=stores,
+        use_cases=use_cases,
+        erasure=context.erasure(use_cases.user_data),
+        event_erasure=context.event_erasure(use_cases.announcements.event_deleted),
+    )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, handled),
-        export=data.export,
-        dependencies={"notifications": feed, "mails": mails, "web_push": web_push},
+        context.consumers(messaging.subscriptions, handler_dependencies),
+        export=use_cases.user_data.export,
+        dependencies=RouteDependencies(
+            notifications=use_cases.notifications,
+            mails=mails,
+            web_push=web_push,
+        ),
         prepare=[key.prepare],
         jobs={
-            **announcements.jobs,
-            "mails": mails.run,
+            "announcements": use_cases.announcements.run,
+            "reminders": use_cases.announcements.remind,
+            "removals": stores.notifications.run_pending_deletions,
+            "mails": mail_worker.run,
             "transactional emails": transactional_emails.run,
-            "web push": web_push.run,
+            "web push": push_worker.run,
         },
-        close=[outside.aclose],
+        close=[push_client.aclose],
         sockets=sockets,
         indexes=INDEXES,
     )

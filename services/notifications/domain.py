@@ -1,4 +1,4 @@
-"""What users are told of, by which lists, and for how long it is kept; no I/O."""
+"""Notification kinds, preferences, delivery times and retention rules."""
 
 import uuid
 from collections.abc import Collection, Mapping
@@ -8,8 +8,8 @@ from zoneinfo import ZoneInfo
 
 import msgspec
 
-# Existing clients know the first four, and fail on a list with any other.
-OlderKind = Literal["like", "follow", "review", "new_event"]
+# The v1 API lists only these four kinds, because legacy clients fail on any other.
+V1Kind = Literal["like", "follow", "review", "new_event"]
 ListedKind = Literal[
     "like",
     "follow",
@@ -31,19 +31,19 @@ ListedKind = Literal[
     "collaboration-invited",
 ]
 Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
-# What is pushed to devices besides what is listed.
+# Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
-List = Literal["v1", "v2"]
+ListVersion = Literal["v1", "v2"]
 Channel = Literal["mail", "push"]
-OLDER: Final = frozenset({"like", "follow", "review", "new_event"})
+V1_KINDS: Final = frozenset({"like", "follow", "review", "new_event"})
 GROUPED: Final = frozenset({"like", "follow", "review", "friend-goes", "tickets-sold"})
 CHAT: Final = frozenset({"message", "message-updated", "message-deleted"})
 RETENTION = timedelta(days=180)
-# What is in no list is kept for clients that were away.
-REPLAY = timedelta(days=7)
-# How long before a night those who like it are reminded.
-REMINDER = timedelta(hours=6)
-# What is of no use once the night has begun.
+# Chat notifications are not listed. They are stored only for replay to reconnecting clients.
+CHAT_RETENTION = timedelta(days=7)
+# How long before an event starts its reminder is sent.
+REMINDER_LEAD_TIME = timedelta(hours=6)
+# These kinds are useless after the event starts, so they never wait for the daily digest.
 URGENT: Final[frozenset[ListedKind]] = frozenset({"event-changed", "event-cancelled", "reminder"})
 # These kinds are always emailed, whatever the user's preferences are.
 TRANSACTIONAL: Final = frozenset(
@@ -52,21 +52,26 @@ TRANSACTIONAL: Final = frozenset(
 # These kinds are always emailed to users who have tickets for the event.
 TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"})
 PUSHED: Final[frozenset[PushedKind]] = frozenset({*get_args(ListedKind), "message"})
-# What is read or taken back by then is not mailed.
+# Emails are delayed so that notifications read or deleted in the meantime are left out.
 MAIL_DELAY = timedelta(minutes=5)
-# Between two mails to the same user; what comes meanwhile is in the next one.
-MAIL_PAUSE = timedelta(minutes=15)
+# Minimum interval between two digest emails to the same user.
+MIN_MAIL_INTERVAL = timedelta(minutes=15)
 DAILY_HOUR: Final = 18
-# Whoever likes so many nights of an organization may want to hear of the next ones.
-LIKED_OFTEN: Final = 3
-_IDS = uuid.UUID("0c9d6f52-7a0e-5d3e-8f0b-1f2f4d6a5b10")
+# Number of liked events of one organization that triggers a suggestion to follow it.
+FOLLOW_SUGGESTION_LIKES: Final = 3
+_ID_NAMESPACE = uuid.UUID("0c9d6f52-7a0e-5d3e-8f0b-1f2f4d6a5b10")
+# A sequence number. JavaScript clients cannot represent larger integers exactly.
+SequenceNumber = Annotated[int, msgspec.Meta(ge=0, le=2**53)]
 
 
 class Notification(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What one user is told.
+    """A notification for one user.
 
-    ``number`` counts up for each user. ``about`` has the ids of all that it names: when one of them
-    is deleted, it goes, too. ``lists`` says in which versions of the list it is.
+    Attributes:
+        about: IDs of the users, events or orders it refers to. Deleting one of them deletes the
+            notification.
+        lists: the API versions that list it.
+        number: the sequence number, which increases per user.
     """
 
     id: str
@@ -74,7 +79,7 @@ class Notification(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     type: Kind
     metadata: Mapping[str, Any]
     about: Collection[str]
-    lists: Collection[List]
+    lists: Collection[ListVersion]
     read: bool = False
     number: int = 0
     created_at: datetime
@@ -83,7 +88,7 @@ class Notification(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def group(self) -> str:
-        """What it has in common with others that say the same of the same, of other people."""
+        """The key shared by notifications that can be collapsed, such as likes of one event."""
         about = self.metadata.get("eventId", "") if self.type in GROUPED else self.id
         return f"{self.type}:{about}"
 
@@ -96,35 +101,65 @@ def notification(
     at: datetime,
     key: str = "",
 ) -> Notification:
-    """Return what a user is told; the same about the same has the same id, however often it comes.
+    """Create a notification with an ID derived from its kind, user, `about` and `key`.
 
-    So whoever likes, takes it back and likes again is told of once. `key` tells one time from
-    another where each is news.
+    The deterministic ID removes duplicates: liking, unliking and liking again notifies once. Pass a
+    distinct `key` when every occurrence must notify.
     """
     return Notification(
-        id=str(uuid.uuid5(_IDS, ":".join([kind, user_id, *about, key]))),
+        id=str(uuid.uuid5(_ID_NAMESPACE, ":".join([kind, user_id, *about, key]))),
         user_id=user_id,
         type=kind,
         metadata=metadata,
         about=about,
-        lists=[] if kind in CHAT else ["v1", "v2"] if kind in OLDER else ["v2"],
+        lists=[] if kind in CHAT else ["v1", "v2"] if kind in V1_KINDS else ["v2"],
         created_at=at,
         updated_at=at,
-        expires_at=at + (REPLAY if kind in CHAT else RETENTION),
+        expires_at=at + (CHAT_RETENTION if kind in CHAT else RETENTION),
     )
 
 
+class Push(msgspec.Struct, frozen=True):
+    """A notification as it is sent over Socket.IO.
+
+    Attributes:
+        number: the notification's per-user sequence number.
+        event: the Socket.IO event name.
+        data: the event's payload.
+    """
+
+    number: int
+    event: str
+    data: Mapping[str, Any]
+
+
+class Bookmark(msgspec.Struct, frozen=True):
+    """The resume position of a browser tab whose Socket.IO client sends no cursor.
+
+    Attributes:
+        session: the ID of the login session.
+        number: the sequence number of the last push known to have arrived.
+        replica: the replica that holds the connection, or empty if the connection was lost.
+    """
+
+    session: str
+    number: int
+    replica: str = ""
+
+
+# Bookmarks by socket ID. None deletes the bookmark of a closed tab.
+BookmarkChanges = Mapping[str, Bookmark | None]
 Hour = Annotated[int, msgspec.Meta(ge=0, le=23)]
 
 
 class QuietHours(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Hours in which nothing is mailed or pushed: from the first one on, until the last begins."""
+    """Daily period without email or web push, from hour `begin` until hour `end` (exclusive)."""
 
     begin: Hour
     end: Hour
 
     def covers(self, hour: Hour) -> bool:
-        """Tell whether an hour is quiet; those that begin and end in the same one are none."""
+        """Return whether an hour is quiet. No hour is quiet if `begin` equals `end`."""
         if self.begin <= self.end:
             return self.begin <= hour < self.end
         return hour >= self.begin or hour < self.end
@@ -134,11 +169,15 @@ Due = Mapping[Channel, datetime]
 
 
 class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What a user wants to be told, and how.
+    """A user's notification preferences.
 
-    Of ``muted`` kinds they are told nothing. Those in ``mailed`` come by e-mail, too: at once, or
-    ``daily`` in one mail, but for what cannot wait; those in ``pushed`` to devices that asked for
-    it. Hours and days are those of ``time_zone``.
+    Attributes:
+        muted: kinds that the user does not receive.
+        mailed: kinds that are also sent by email.
+        pushed: kinds that are also sent by web push.
+        daily: whether non-urgent emails wait for a daily digest.
+        quiet_hours: the daily period without email or web push.
+        time_zone: the IANA time zone of the quiet hours and the daily digest.
     """
 
     muted: frozenset[ListedKind] = frozenset()
@@ -149,43 +188,74 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     time_zone: str = "UTC"
 
     def due(self, kind: Kind, now: datetime, mailed_at: datetime | None) -> Due:
-        """Return when news goes out by each channel; `mailed_at` is when the last mail did."""
-        here = now.astimezone(ZoneInfo(self.time_zone))
-        found: dict[Channel, datetime] = {}
+        """Return the delivery time per channel. `mailed_at` is the time of the last digest."""
+        local_time = now.astimezone(ZoneInfo(self.time_zone))
+        due_times: dict[Channel, datetime] = {}
         if kind in self.pushed:
-            # Nobody tells that a chat was read: its delivery looks at once who is connected.
-            found["push"] = now if kind in CHAT else self.awake(here)
+            # Chat notifications are never marked as read. They are due immediately, even in quiet
+            # hours, so that the worker can skip users who are online now.
+            due_times["push"] = now if kind in CHAT else self.after_quiet_hours(local_time)
         if kind in self.mailed:
-            earliest = now + MAIL_DELAY  # in UTC: the clocks of the place may change meanwhile
+            earliest = now + MAIL_DELAY  # Add in UTC to be safe across DST changes.
             if mailed_at is not None:
-                earliest = max(earliest, mailed_at + MAIL_PAUSE)
-            earliest = earliest.astimezone(here.tzinfo)
+                earliest = max(earliest, mailed_at + MIN_MAIL_INTERVAL)
+            earliest = earliest.astimezone(local_time.tzinfo)
             waits = self.daily and kind not in URGENT
-            found["mail"] = self.awake(_next(earliest, DAILY_HOUR) if waits else earliest)
-        return found
+            due_times["mail"] = self.after_quiet_hours(
+                _next_full_hour(earliest, DAILY_HOUR) if waits else earliest
+            )
+        return due_times
 
-    def awake(self, moment: datetime) -> datetime:
-        """Return a moment, or the end of the quiet hours that it is in."""
-        here = moment.astimezone(ZoneInfo(self.time_zone))
+    def after_quiet_hours(self, moment: datetime) -> datetime:
+        """Return `moment`, or the end of the quiet hours if `moment` falls within them."""
+        local_time = moment.astimezone(ZoneInfo(self.time_zone))
         quiet = self.quiet_hours
-        woken = _next(here, quiet.end) if quiet and quiet.covers(here.hour) else here
-        return woken.astimezone(UTC)
+        allowed_at = (
+            _next_full_hour(local_time, quiet.end)
+            if quiet and quiet.covers(local_time.hour)
+            else local_time
+        )
+        return allowed_at.astimezone(UTC)
 
 
-def _next(moment: datetime, hour: int) -> datetime:
-    """Return when the clocks of the same place next show an hour."""
+def _next_full_hour(moment: datetime, hour: int) -> datetime:
+    """Return the next time, from `moment` on, when the local clock shows the full hour."""
     today = moment.replace(hour=hour, minute=0, second=0, microsecond=0)
     return today if today >= moment else today + timedelta(days=1)
 
 
+class Recipient(msgspec.Struct, frozen=True, kw_only=True):
+    """A user with a claimed email or web push delivery.
+
+    Attributes:
+        number: the user's latest sequence number at the time of the claim.
+        delivered_up_to: the last sequence number that the channel has delivered.
+        tries: the number of delivery attempts, including this one.
+    """
+
+    user_id: str
+    number: int
+    delivered_up_to: int
+    tries: int
+    preferences: Preferences
+
+
+class EmailContent(msgspec.Struct, frozen=True):
+    """An email's subject, plain text body and HTML body."""
+
+    subject: str
+    text: str
+    html: str
+
+
 class Subscription(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """Where news is pushed to a device, and how it is encrypted (RFC 8291).
+    """A browser's web push endpoint and encryption keys (RFC 8291).
 
     Args:
-        endpoint: the address at the service of the device's browser.
+        endpoint: the URL at the browser's push service.
         p256dh: the device's public key, base64url.
-        auth: its secret, base64url.
-        language: to write in.
+        auth: the device's authentication secret, base64url.
+        language: the language of the push messages.
     """
 
     endpoint: str
@@ -195,9 +265,10 @@ class Subscription(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Interest(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """Whether somebody follows an organization, or likes an event: the subject.
+    """A follow, like or order that subscribes a user to announcements.
 
-    ``creator_id`` is who made the event. ``is_order`` marks an interest that comes from an order.
+    `subject_id` is the followed account, or the liked or booked event. `creator_id` is the creator
+    of a liked event.
     """
 
     user_id: str
@@ -215,16 +286,17 @@ class Profile(msgspec.Struct, frozen=True):
 
 
 class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What somebody hides from others."""
+    """Whether a user hides their likes and event attendance from other users."""
 
     hides_likes: bool = False
     hides_attendance: bool = False
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """What is copied here of an event; dates are texts in UTC.
+    """Local copy of an event. Dates are ISO 8601 strings in UTC.
 
-    Of its place and its end, an empty text says that it has none, ``None`` that nothing was told.
+    For the location and end date, an empty string means "not set" and None means "not received
+    yet".
     """
 
     status: str = ""
@@ -237,16 +309,16 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def is_public(self) -> bool:
-        """Whether everybody sees it."""
+        """Whether the event is published."""
         return self.status == "PUBLISHED"
 
     @property
     def is_over(self) -> bool:
-        """Whether it is cancelled or completed, so that a late invitation is no news."""
+        """Whether the event is cancelled or completed."""
         return self.status in {"CANCELLED", "COMPLETED"}
 
     def when_and_where(self) -> Mapping[str, str | None]:
-        """Return what people plan by, as it is on the wire."""
+        """Return the event's dates and location as notification metadata."""
         return {
             "date": self.date,
             "endDate": self.end_date or None,
@@ -256,9 +328,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
 
 class Announcement(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What everybody with an interest in a subject is being told, in the order of their ids.
+    """A notification being fanned out to all users interested in an account or event.
 
-    The same announcement has the same id. ``position`` is the id of the last one who was told.
+    Users are notified in ID order, and `position` is the ID of the last notified user. The
+    announcement's ID is deterministic, which prevents duplicates.
     """
 
     id: str

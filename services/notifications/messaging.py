@@ -1,4 +1,4 @@
-"""The messages that notifications consume."""
+"""Handlers of the broker messages that the notifications service consumes."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -37,30 +37,39 @@ from services.contracts.messages import (
     UserDeleted,
     UserUpdated,
 )
+from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.multi_pass import MultiPass
+from services.kit.storage.ports import Blocks, Replica
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
-from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.application.notifier import Notifier
+from services.notifications.application.ports import Announcements, Events, Interests, Notifications
 from services.notifications.domain import Event, Interest, Privacy, Profile
 
 
 class UseCases(NamedTuple):
-    """What the handlers call."""
+    """The use cases and repositories that the message handlers call."""
 
-    notifications: NotificationUseCases
+    notifier: Notifier
     announcements: AnnouncementUseCases
     likes: LikeUseCases
+    notifications: Notifications
+    announcement_queue: Announcements
+    interests: Interests
+    events: Events
+    blocks: Blocks
+    privacy: Replica[Privacy]
+    profiles: Replica[Profile]
     erasure: Erasure
-    event_erasure: MultiPass
+    event_erasure: ChunkedJob
 
 
 subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notifications")
 # Chat has its own queue, so that it does not wait behind a rush of sales. It is partitioned by
 # conversation, so that one busy conversation does not delay all the others.
-chat_subscriptions = subscriptions.beside("notifications_chat_queue", partitions=4)
+chat_subscriptions = subscriptions.add_queue("notifications_chat_queue", partitions=4)
 
 
 @subscriptions.on_batch("notifications_likes_queue", LikeCreated, LikeDeleted)
@@ -72,24 +81,22 @@ async def _likes_changed(
 
 @subscriptions.on(FollowCreated)
 async def _followed(use_cases: UseCases, message: FollowCreated, delivery: Delivery) -> None:
-    await _interested(use_cases, message.follower_id, message.followed_id, delivery=delivery)
+    await _store_interest(use_cases, message.follower_id, message.followed_id, delivery=delivery)
     metadata = {
         "followerId": message.follower_id,
         "followerName": message.follower_name,
         "followerAvatar": message.follower_avatar,
     }
-    await use_cases.notifications.tell(
-        "follow", [message.followed_id], metadata, message.follower_id
-    )
+    await use_cases.notifier.notify("follow", [message.followed_id], metadata, message.follower_id)
 
 
 @subscriptions.on(FollowDeleted)
 async def _unfollowed(use_cases: UseCases, message: FollowDeleted, delivery: Delivery) -> None:
     ids = message.follower_id, message.followed_id
-    await _interested(use_cases, *ids, delivery=delivery, active=False)
+    await _store_interest(use_cases, *ids, delivery=delivery, active=False)
 
 
-async def _interested(
+async def _store_interest(
     use_cases: UseCases,
     user_id: str,
     subject_id: str,
@@ -98,8 +105,8 @@ async def _interested(
     active: bool = True,
     order_id: str = "",
 ) -> None:
-    """Keep whether somebody has an interest in something; each reason for one has its own."""
-    interests = use_cases.notifications.interests
+    """Store a user's interest in an account or event. Each order gets a separate record."""
+    interests = use_cases.interests
     if not await interests.deleted(user_id, subject_id):
         interest = Interest(
             user_id=user_id, subject_id=subject_id, active=active, is_order=bool(order_id)
@@ -112,27 +119,29 @@ async def _interested(
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     active = isinstance(message, BlockCreated)
     ids = (message.blocker_id, message.blocked_id)
-    await use_cases.notifications.blocks.set_block(*ids, delivery.version, active=active)
+    await use_cases.blocks.set_block(*ids, delivery.version, active=active)
     if active:
-        # Followers who are being told just now would be missed.
-        await use_cases.notifications.notifications.lock("friend-goes")
-        withdraw = use_cases.notifications.notifications.withdraw
+        # Force a concurrent "friend-goes" batch to retry, so that it sees the block.
+        await use_cases.notifications.lock("friend-goes")
+        withdraw = use_cases.notifications.withdraw
         for user_id, other in (ids, ids[::-1]):
             await withdraw("friend-goes", other, user_id=user_id)
 
 
 @subscriptions.on(PrivacyUpdated)
-async def _hidden(use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery) -> None:
-    """Take back what others were told of somebody who hides it from now on."""
+async def _privacy_updated(
+    use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery
+) -> None:
+    """Store a user's privacy settings, and delete notifications about activity now hidden."""
     # Notifications only ever mention future attendance.
     hides_attendance = message.hides_attendance or not message.shows_future_attendance
     privacy = Privacy(hides_likes=message.hides_likes, hides_attendance=hides_attendance)
-    await use_cases.notifications.privacy.put(message.user_id, privacy, delivery.version)
-    withdraw = use_cases.notifications.notifications.withdraw
+    await use_cases.privacy.put(message.user_id, privacy, delivery.version)
+    withdraw = use_cases.notifications.withdraw
     if message.hides_likes:
         await use_cases.likes.hide(message.user_id)
     if hides_attendance:
-        await use_cases.announcements.announcements.remove(message.user_id, "friend-goes")
+        await use_cases.announcement_queue.remove(message.user_id, "friend-goes")
         await withdraw("friend-goes", message.user_id)
 
 
@@ -147,11 +156,11 @@ async def _reviewed(use_cases: UseCases, message: ReviewCreated, _: Delivery) ->
         "userAvatar": message.user_avatar,
     }
     about = message.user_id, message.event_id
-    await use_cases.notifications.tell("review", [message.creator_id], metadata, *about)
+    await use_cases.notifier.notify("review", [message.creator_id], metadata, *about)
 
 
 @subscriptions.on(ReviewAnswered)
-async def _answered(use_cases: UseCases, message: ReviewAnswered, _: Delivery) -> None:
+async def _review_answered(use_cases: UseCases, message: ReviewAnswered, _: Delivery) -> None:
     metadata = {
         "eventId": message.event_id,
         "organizationId": message.organization_id,
@@ -159,18 +168,20 @@ async def _answered(use_cases: UseCases, message: ReviewAnswered, _: Delivery) -
         "organizationAvatar": message.organization_avatar,
     }
     about = message.organization_id, message.event_id
-    await use_cases.notifications.tell("review-answered", [message.user_id], metadata, *about)
+    await use_cases.notifier.notify("review-answered", [message.user_id], metadata, *about)
 
 
 @subscriptions.on(ReviewAnswerDeleted)
-async def _unanswered(use_cases: UseCases, message: ReviewAnswerDeleted, _: Delivery) -> None:
-    withdraw = use_cases.notifications.notifications.withdraw
+async def _review_answer_deleted(
+    use_cases: UseCases, message: ReviewAnswerDeleted, _: Delivery
+) -> None:
+    withdraw = use_cases.notifications.withdraw
     await withdraw("review-answered", message.event_id, user_id=message.user_id)
 
 
 @subscriptions.on(ReviewDeleted)
 async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delivery) -> None:
-    withdraw = use_cases.notifications.notifications.withdraw
+    withdraw = use_cases.notifications.withdraw
     event_id = message.event_id
     await withdraw("review", message.user_id, event_id, user_id=message.creator_id)
     await withdraw("review-answered", event_id, user_id=message.user_id)
@@ -178,32 +189,32 @@ async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delive
 
 @subscriptions.on(OrderConfirmed)
 async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
-    """Tell the buyer and who made the event; changes of it concern the buyer from now on."""
-    await _holds_tickets(use_cases, message, delivery, active=True)
-    metadata = _order(message)
-    tell = use_cases.notifications.tell
-    # Of the order alone: who paid reads it after the event is deleted, too.
-    await tell("order-confirmed", [message.user_id], metadata, message.order_id)
+    """Notify the buyer and the organizer, and subscribe the buyer to changes of the event."""
+    await _store_order_interest(use_cases, message, delivery, active=True)
+    metadata = _order_metadata(message)
+    notify = use_cases.notifier.notify
+    # Refer only to the order, so that the confirmation survives the event's deletion.
+    await notify("order-confirmed", [message.user_id], metadata, message.order_id)
     if message.creator_id and message.creator_id != message.user_id:
         about = message.event_id, message.order_id
-        await tell("tickets-sold", [message.creator_id], metadata, *about)
+        await notify("tickets-sold", [message.creator_id], metadata, *about)
 
 
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     is_partial = message.keeps_tickets and not message.is_whole
-    await _holds_tickets(use_cases, message, delivery, active=is_partial)
+    await _store_order_interest(use_cases, message, delivery, active=is_partial)
     if not message.keeps_tickets:
         going = message.user_id, message.event_id
-        await use_cases.announcements.announcements.stop("friend-goes", *going)
-        await use_cases.notifications.notifications.withdraw("friend-goes", *going)
-    tell = use_cases.notifications.tell
-    metadata = _refund(message)
+        await use_cases.announcement_queue.stop("friend-goes", *going)
+        await use_cases.notifications.withdraw("friend-goes", *going)
+    notify = use_cases.notifier.notify
+    metadata = _refund_metadata(message)
     key = delivery.id
-    await tell("order-refunded", [message.user_id], metadata, message.order_id, key=key)
+    await notify("order-refunded", [message.user_id], metadata, message.order_id, key=key)
     if message.creator_id and message.creator_id != message.user_id:
         about = message.event_id, message.order_id
-        await tell("tickets-refunded", [message.creator_id], metadata, *about, key=key)
+        await notify("tickets-refunded", [message.creator_id], metadata, *about, key=key)
 
 
 @subscriptions.on(OrderRefundFailed)
@@ -211,59 +222,63 @@ async def _refund_failed(
     use_cases: UseCases, message: OrderRefundFailed, delivery: Delivery
 ) -> None:
     user_ids = sorted({message.user_id, message.creator_id or message.user_id})
-    await use_cases.notifications.tell(
-        "refund-failed", user_ids, _refund(message), message.order_id, key=delivery.id
+    await use_cases.notifier.notify(
+        "refund-failed", user_ids, _refund_metadata(message), message.order_id, key=delivery.id
     )
 
 
-def _refund(message: OrderRefunded | OrderRefundFailed) -> dict[str, object]:
+def _refund_metadata(message: OrderRefunded | OrderRefundFailed) -> dict[str, object]:
     if message.amount is None:
-        return {**_order(message)}
-    return {**_order(message), "amount": message.amount, "currency": message.currency}
+        return {**_order_metadata(message)}
+    return {**_order_metadata(message), "amount": message.amount, "currency": message.currency}
 
 
 @subscriptions.on(OrderRejected)
 async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) -> None:
-    """Tell who counts on tickets; who left the payment page knows that there are none."""
+    """Notify the buyer of a failed payment. An abandoned checkout needs no notification."""
     if message.payment_failed:
-        tell = use_cases.notifications.tell
-        await tell("payment-failed", [message.user_id], _order(message), message.order_id)
+        notify = use_cases.notifier.notify
+        await notify(
+            "payment-failed", [message.user_id], _order_metadata(message), message.order_id
+        )
 
 
 @subscriptions.on(OrderDisputed)
 async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) -> None:
-    both = sorted({message.user_id, message.creator_id or message.user_id})
+    user_ids = sorted({message.user_id, message.creator_id or message.user_id})
     outcome = message.outcome or ""
-    tell = use_cases.notifications.tell
-    metadata = _order(message) | ({"outcome": outcome} if outcome else {})
+    notify = use_cases.notifier.notify
+    metadata = _order_metadata(message) | ({"outcome": outcome} if outcome else {})
     if message.dispute_id:
         metadata["disputeId"] = message.dispute_id
     key = outcome + (message.dispute_id or "")
-    await tell("payment-disputed", both, metadata, message.order_id, key=key)
+    await notify("payment-disputed", user_ids, metadata, message.order_id, key=key)
 
 
-def _order(message: Order) -> dict[str, str]:
+def _order_metadata(message: Order) -> dict[str, str]:
     metadata = {"eventId": message.event_id, "orderId": message.order_id}
     return {**metadata, "eventName": message.event_name} if message.event_name else metadata
 
 
-async def _holds_tickets(
+async def _store_order_interest(
     use_cases: UseCases, message: Order, delivery: Delivery, *, active: bool
 ) -> None:
     ids = message.user_id, message.event_id
-    # Versions count the changes of one order: each has an interest of its own.
-    await _interested(use_cases, *ids, delivery=delivery, active=active, order_id=message.order_id)
-    await use_cases.announcements.tell_if_cancelled(message.event_id, message.user_id)
+    # Message versions are per order, so each order needs its own interest record.
+    await _store_interest(
+        use_cases, *ids, delivery=delivery, active=active, order_id=message.order_id
+    )
+    await use_cases.announcements.notify_if_cancelled(message.event_id, message.user_id)
 
 
 @subscriptions.on(AttendanceCreated)
-async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) -> None:
-    """Tell those who follow somebody where they go."""
-    # What somebody did just before they hid it may be told after that.
-    privacy = await use_cases.notifications.privacy.get(message.user_id)
+async def _attendance_created(use_cases: UseCases, message: AttendanceCreated, _: Delivery) -> None:
+    """Notify a user's followers that the user is going to an event."""
+    # The message may arrive after the user has hidden their attendance.
+    privacy = await use_cases.privacy.get(message.user_id)
     if privacy is not None and privacy.hides_attendance:
         return
-    event = await use_cases.announcements.events.get(message.event_id)
+    event = await use_cases.events.get(message.event_id)
     if event is not None and event.is_over:
         return
     metadata = {
@@ -278,7 +293,7 @@ async def _goes(use_cases: UseCases, message: AttendanceCreated, _: Delivery) ->
 
 
 @chat_subscriptions.on(MessageCreated)
-async def _written(use_cases: UseCases, message: MessageCreated, _: Delivery) -> None:
+async def _message_created(use_cases: UseCases, message: MessageCreated, _: Delivery) -> None:
     metadata = {
         "conversationId": message.conversation_id,
         "senderId": message.sender_id,
@@ -290,33 +305,35 @@ async def _written(use_cases: UseCases, message: MessageCreated, _: Delivery) ->
     }
     if message.event_id is not None:
         metadata["eventId"] = message.event_id
-    both = message.receiver_id, message.sender_id
+    user_ids = message.receiver_id, message.sender_id
     about = message.sender_id, message.message_id
-    await use_cases.notifications.notifications.add_partners(*both)
-    await use_cases.notifications.tell("message", both, metadata, *about)
+    await use_cases.notifications.add_partners(*user_ids)
+    await use_cases.notifier.notify("message", user_ids, metadata, *about)
 
 
 @chat_subscriptions.on(MessageUpdated)
-async def _rewritten(use_cases: UseCases, message: MessageUpdated, delivery: Delivery) -> None:
-    words = {"message": message.message}
-    await use_cases.notifications.notifications.rewrite(message.message_id, words)
-    both = message.receiver_id, message.sender_id
-    metadata = {**_place(message), **words, "hasPicture": message.has_picture}
+async def _message_updated(
+    use_cases: UseCases, message: MessageUpdated, delivery: Delivery
+) -> None:
+    text_field = {"message": message.message}
+    await use_cases.notifications.update_metadata(message.message_id, text_field)
+    user_ids = message.receiver_id, message.sender_id
+    metadata = {**_message_metadata(message), **text_field, "hasPicture": message.has_picture}
     about = message.sender_id, message.message_id
-    await use_cases.notifications.tell("message-updated", both, metadata, *about, key=delivery.id)
+    await use_cases.notifier.notify("message-updated", user_ids, metadata, *about, key=delivery.id)
 
 
 @chat_subscriptions.on(MessageDeleted)
-async def _withdrawn(use_cases: UseCases, message: MessageDeleted, _: Delivery) -> None:
-    await use_cases.notifications.notifications.remove(message.message_id)
-    both = message.receiver_id, message.sender_id
+async def _message_deleted(use_cases: UseCases, message: MessageDeleted, _: Delivery) -> None:
+    await use_cases.notifications.remove(message.message_id)
+    user_ids = message.receiver_id, message.sender_id
     about = message.sender_id, message.message_id
-    await use_cases.notifications.tell("message-deleted", both, _place(message), *about)
-    # Leaves a tombstone: its text may still come back from the dead letters.
-    await use_cases.notifications.interests.delete(message.message_id)
+    await use_cases.notifier.notify("message-deleted", user_ids, _message_metadata(message), *about)
+    # Leave a tombstone, so that a dead-letter replay cannot restore the deleted chat message.
+    await use_cases.interests.delete(message.message_id)
 
 
-def _place(message: MessageUpdated | MessageDeleted) -> dict[str, str]:
+def _message_metadata(message: MessageUpdated | MessageDeleted) -> dict[str, str]:
     return {
         "conversationId": message.conversation_id,
         "messageId": message.message_id,
@@ -341,8 +358,8 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(status="PUBLISHED", name=message.name)
-    known = await use_cases.announcements.events.put(message.event_id, event, delivery.version)
-    if known is not None and known.is_over:
+    stored = await use_cases.events.put(message.event_id, event, delivery.version)
+    if stored is not None and stored.is_over:
         return
     metadata = {
         "creatorId": message.creator_id,
@@ -362,7 +379,7 @@ async def _cancelled(use_cases: UseCases, message: EventCancelled, delivery: Del
 @subscriptions.on(EventCompleted)
 async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Delivery) -> None:
     event = Event(status="COMPLETED")
-    await use_cases.announcements.events.put(message.event_id, event, delivery.version)
+    await use_cases.events.put(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventDeleted)
@@ -379,15 +396,13 @@ async def _invited(use_cases: UseCases, message: CollaboratorInvited, _: Deliver
         "eventName": message.event_name,
     }
     about = message.creator_id, message.event_id
-    await use_cases.notifications.tell(
-        "collaboration-invited", [message.invitee_id], metadata, *about
-    )
+    await use_cases.notifier.notify("collaboration-invited", [message.invitee_id], metadata, *about)
 
 
 @subscriptions.on(UserUpdated)
 async def _user_updated(use_cases: UseCases, message: UserUpdated, delivery: Delivery) -> None:
     profile = Profile(message.name, message.avatar)
-    await use_cases.notifications.profiles.put(message.id, profile, delivery.version)
+    await use_cases.profiles.put(message.id, profile, delivery.version)
 
 
 @subscriptions.on(UserDeleted)

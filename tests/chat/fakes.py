@@ -1,4 +1,4 @@
-"""Fakes of what chat stores: users by name, conversations and messages."""
+"""In-memory fakes of the chat repositories."""
 
 from collections import Counter
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from fakes import Database, Replica, Table
 from services.chat.domain import Contact, Conversation, Message, Party, User
 from services.contracts.errors import NotFoundError
-from services.contracts.messages import NOBODY
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 
 
@@ -21,11 +21,11 @@ class Users(Replica[User]):
         name: str,
         prefix: str,
         *,
-        besides: Collection[str],
+        exclude: Collection[str],
         limit: int,
         among: Collection[str] | None = None,
     ) -> Sequence[Party]:
-        found = [
+        matches = [
             Party(key, user)
             for key, user in self.items()
             if user.role == role
@@ -33,8 +33,8 @@ class Users(Replica[User]):
             and key.startswith(prefix)
             and (among is None or key in among)
         ]
-        found.sort(key=lambda party: party.user.search_name)
-        return [party for party in found if party.id not in besides][:limit]
+        matches.sort(key=lambda party: party.user.search_name)
+        return [party for party in matches if party.id not in exclude][:limit]
 
 
 class Messages:
@@ -43,8 +43,8 @@ class Messages:
         self.removed: Table[bool] = Table(database)
 
     def of(self, conversation_id: str) -> list[Message]:
-        found = [row for row in self.rows.values() if row.conversation_id == conversation_id]
-        return sorted(found, key=attrgetter("number"), reverse=True)
+        matches = [row for row in self.rows.values() if row.conversation_id == conversation_id]
+        return sorted(matches, key=attrgetter("number"), reverse=True)
 
     async def get(self, message_id: str) -> Message | None:
         return self.rows.get(message_id)
@@ -64,10 +64,10 @@ class Messages:
         return message_id in self.removed
 
     async def page(
-        self, conversation_id: str, asked: Window, before: int | None
+        self, conversation_id: str, window: Window, before: int | None
     ) -> Sequence[Message]:
-        found = [row for row in self.of(conversation_id) if before is None or row.number < before]
-        return found[asked.offset : asked.offset + asked.limit + 1]
+        matches = [row for row in self.of(conversation_id) if before is None or row.number < before]
+        return matches[window.offset : window.offset + window.limit + 1]
 
     async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
         return Counter(
@@ -94,48 +94,50 @@ class Messages:
             if row.sender_id == user_id:
                 yield row
 
-    async def pictured(self, user_id: str) -> Sequence[Message]:
-        found = [row for row in self.rows.values() if row.sender_id == user_id]
-        return [row for row in found if row.has_picture]
+    async def with_pictures(self, user_id: str) -> Sequence[Message]:
+        matches = [row for row in self.rows.values() if row.sender_id == user_id]
+        return [row for row in matches if row.has_picture]
 
     async def forget_user(self, user_id: str) -> int:
         for row in list(self.rows.values()):
             if row.unread_by == user_id:
                 self.rows[row.id] = replace(row, unread_by=None)
-        mine = [row.id for row in self.rows.values() if row.sender_id == user_id]
-        for message_id in mine:
+        owned = [row.id for row in self.rows.values() if row.sender_id == user_id]
+        for message_id in owned:
             del self.rows[message_id]
-        return len(mine)
+        return len(owned)
 
 
 class Conversations:
     def __init__(self, database: Database, messages: Messages) -> None:
         self.rows: Table[Conversation] = Table(database)
         self._messages = messages
-        self._recalled: dict[str, Conversation | None] = {}
+        self._cache: dict[str, Conversation | None] = {}
 
     async def get(self, conversation_id: str) -> Conversation | None:
         return self.rows.get(conversation_id)
 
-    async def recall(self, conversation_id: str) -> Conversation | None:
-        return self._recalled.setdefault(conversation_id, self.rows.get(conversation_id))
+    async def get_cached(self, conversation_id: str) -> Conversation | None:
+        return self._cache.setdefault(conversation_id, self.rows.get(conversation_id))
 
-    async def between(self, one: str, other: str) -> Conversation | None:
-        return next((row for row in self.rows.values() if {*row.parties} == {one, other}), None)
+    async def between(self, user_id: str, other_id: str) -> Conversation | None:
+        return next(
+            (row for row in self.rows.values() if {*row.parties} == {user_id, other_id}), None
+        )
 
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        known = await self.between(*parties)
-        if known is None:
-            # As a UUID, since everybody's ids are checked for that.
-            known = Conversation(
+        conversation = await self.between(*parties)
+        if conversation is None:
+            # The use cases accept only UUIDs as conversation IDs.
+            conversation = Conversation(
                 id=f"00000000-0000-4000-8000-{len(self.rows):012}",
                 parties=parties,
                 revision=0,
                 created_at=at,
                 updated_at=at,
             )
-            self.rows[known.id] = known
-        return await self.advance(known.id, at)
+            self.rows[conversation.id] = conversation
+        return await self.advance(conversation.id, at)
 
     async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
         row = self.rows.get(conversation_id)
@@ -145,31 +147,31 @@ class Conversations:
         self.rows[row.id] = replace(row, revision=row.revision + 1, updated_at=when)
         return self.rows[row.id]
 
-    def _mine(self, user_id: str) -> list[Conversation]:
-        found = [row for row in self.rows.values() if user_id in row.parties]
-        return sorted(found, key=attrgetter("updated_at"), reverse=True)
+    def _of_user(self, user_id: str) -> list[Conversation]:
+        matches = [row for row in self.rows.values() if user_id in row.parties]
+        return sorted(matches, key=attrgetter("updated_at"), reverse=True)
 
     async def page(
-        self, user_id: str, asked: Window, hidden_partners: Collection[str] = ()
+        self, user_id: str, window: Window, hidden_partners: Collection[str] = ()
     ) -> Sequence[Conversation]:
         visible = [
-            row for row in self._mine(user_id) if row.partner(user_id) not in hidden_partners
+            row for row in self._of_user(user_id) if row.partner(user_id) not in hidden_partners
         ]
-        return visible[asked.offset : asked.offset + asked.limit + 1]
+        return visible[window.offset : window.offset + window.limit + 1]
 
     async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
-        found = {one: self._messages.of(one) for one in conversation_ids}
-        return {one: messages[0] for one, messages in found.items() if messages}
+        matches = {key: self._messages.of(key) for key in conversation_ids}
+        return {key: messages[0] for key, messages in matches.items() if messages}
 
     async def forget_user(self, user_id: str) -> tuple[int, int]:
-        mine = self._mine(user_id)
-        kept = [row for row in mine if self._messages.of(row.id)]
-        for row in mine:
+        owned = self._of_user(user_id)
+        retained = [row for row in owned if self._messages.of(row.id)]
+        for row in owned:
             del self.rows[row.id]
-        for row in kept:
-            one, other = (NOBODY if party == user_id else party for party in row.parties)
-            self.rows[row.id] = replace(row, parties=(one, other))
-        return len(mine) - len(kept), len(kept)
+        for row in retained:
+            first, other = (DELETED_USER_ID if party == user_id else party for party in row.parties)
+            self.rows[row.id] = replace(row, parties=(first, other))
+        return len(owned) - len(retained), len(retained)
 
 
 class Contacts:

@@ -1,32 +1,32 @@
-"""How the routes of chat are called: the owner, an organization, writes with a member."""
+"""Builds a valid request for each chat route, for the tests that cover all routes."""
 
 from typing import Any
 
 from client import Person, picture
 from scene import Asked, Call, Scene, request
 
-WORDS = {"content": "Ci sono ancora tavoli?"}
+MESSAGE = {"content": "Ci sono ancora tavoli?"}
 
 
-async def _ask(scene: Scene, person: Person, path: str, body: dict[str, Any]) -> Any:
-    answer = await scene.client.chat("POST", path, headers=person.auth, json=body)
-    assert answer.status_code == 201, answer.text
-    return answer.json()
+async def _post(scene: Scene, person: Person, path: str, body: dict[str, Any]) -> Any:
+    response = await scene.client.chat("POST", path, headers=person.auth, json=body)
+    assert response.status_code == 201, response.text
+    return response.json()
 
 
 async def _partner(scene: Scene) -> Person:
-    """Return a new member whom chat and the owner know."""
+    """Register a member to whom the owner can send messages."""
     member = await scene.client.register()
     await scene.client.reachable(scene.owner, member)
     return member
 
 
 async def _conversation(scene: Scene) -> tuple[str, str]:
-    """Return the conversation's id, and its member's."""
+    """Return the ID of the owner's conversation and the ID of the member in it."""
     if "conversation" not in scene.kept:
         member = await _partner(scene)
-        body = {**WORDS, "recipientId": scene.owner.id}
-        sent = await _ask(scene, member, f"/users/{member.id}/conversations", body)
+        body = {**MESSAGE, "recipientId": scene.owner.id}
+        sent = await _post(scene, member, f"/users/{member.id}/conversations", body)
         scene.kept["conversation"] = f"{sent['conversationId']} {member.id}"
     conversation_id, _, member_id = scene.kept["conversation"].partition(" ")
     return conversation_id, member_id
@@ -36,7 +36,7 @@ async def _conversation(scene: Scene) -> tuple[str, str]:
 async def _start(scene: Scene, asked: Asked) -> Call:
     other = (await _partner(scene)).id if asked.allowed else "x"
     path = f"/users/{scene.owner.id}/conversations"
-    return Call(path, {"json": {**WORDS, "recipientId": other}})
+    return Call(path, {"json": {**MESSAGE, "recipientId": other}})
 
 
 @request("chat GET /users/{user_id}/conversations/{conversation_id}")
@@ -46,7 +46,7 @@ async def _start(scene: Scene, asked: Asked) -> Call:
 async def _in_a_conversation(scene: Scene, asked: Asked) -> Call:
     conversation_id, _ = await _conversation(scene)
     path = asked.path.format(user_id=scene.owner.id, conversation_id=conversation_id)
-    return Call(path, {"json": WORDS} if path.endswith("/messages") else {})
+    return Call(path, {"json": MESSAGE} if path.endswith("/messages") else {})
 
 
 @request("chat PUT /users/{user_id}/conversations/{conversation_id}/messages/{message_id}")
@@ -54,13 +54,13 @@ async def _in_a_conversation(scene: Scene, asked: Asked) -> Call:
 async def _change(scene: Scene, _: Asked) -> Call:
     conversation_id, _member_id = await _conversation(scene)
     path = f"/users/{scene.owner.id}/conversations/{conversation_id}/messages"
-    sent = await _ask(scene, scene.owner, path, WORDS)
+    sent = await _post(scene, scene.owner, path, MESSAGE)
     return Call(f"{path}/{sent['id']}", {"json": {"content": "A che ora?"}})
 
 
 @request("chat GET /conversations/{organization_id}/{user_id}")
 @request("chat GET /conversations/{organization_id}/{user_id}/messages")
-async def _of_two(scene: Scene, asked: Asked) -> Call:
+async def _by_participants(scene: Scene, asked: Asked) -> Call:
     _, member_id = await _conversation(scene)
     return Call(asked.path.format(organization_id=scene.owner.id, user_id=member_id))
 

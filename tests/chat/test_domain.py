@@ -1,4 +1,4 @@
-"""What chat refuses names its field."""
+"""Validation errors of the chat domain."""
 
 import pytest
 
@@ -11,14 +11,17 @@ ANNA, BRUNO = (Party(name, User(role=MEMBER)) for name in ("anna", "bruno"))
 
 
 @pytest.mark.parametrize(
-    ("one", "other", "words"), [(CLUB, CLUB, "somebody else"), (ANNA, BRUNO, "organizations only")]
+    ("sender", "recipient", "expected"),
+    [(CLUB, CLUB, "somebody else"), (ANNA, BRUNO, "organizations only")],
 )
-def test_a_recipient_who_cannot_be_written_to(one: Party, other: Party, words: str) -> None:
-    field, message = refusal(lambda: domain.sides(one, other))
+def test_invalid_recipient_error_names_recipient_field(
+    sender: Party, recipient: Party, expected: str
+) -> None:
+    field, message = refusal(lambda: domain.ordered_party_ids(sender, recipient))
     assert field == "recipientId"
-    assert words in message
+    assert expected in message
 
 
-def test_ids_that_are_none() -> None:
+def test_malformed_id_error_names_its_field() -> None:
     assert refusal(lambda: domain.event_id("x")) == ("eventId", "eventId: expected a UUID")
     assert refusal(lambda: domain.conversation_id("x"))[0] == "conversationId"

@@ -1,4 +1,4 @@
-"""Pictures of messages: seen by two, and gone with their message."""
+"""Access control and deletion of chat picture attachments."""
 
 import io
 
@@ -8,7 +8,9 @@ from client import eventually, picture
 from in_process.backend import Backend
 
 
-async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(backend: Backend) -> None:
+async def test_picture_is_private_to_participants_and_deleted_with_message(
+    backend: Backend,
+) -> None:
     club = await backend.register("organization")
     anna = await backend.register()
     other = await backend.register()
@@ -16,18 +18,18 @@ async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(backend
     body = {"recipientId": club.id, "content": "Il palco?"}
     path = f"/users/{anna.id}/conversations"
     sent = (await backend.chat("POST", path, json=body, headers=anna.auth)).json()
-    place = f"conversations/{sent['conversationId']}/messages/{sent['id']}"
+    message_path = f"conversations/{sent['conversationId']}/messages/{sent['id']}"
     files = {"picture": ("p.png", picture("PNG"))}
-    url = f"/users/{anna.id}/{place}/picture"
-    answer = await backend.chat("PUT", url, files=files, headers=anna.auth)
-    assert (answer.status_code, answer.json()["hasPicture"]) == (200, True)
+    url = f"/users/{anna.id}/{message_path}/picture"
+    response = await backend.chat("PUT", url, files=files, headers=anna.auth)
+    assert (response.status_code, response.json()["hasPicture"]) == (200, True)
     for person in (anna, club):
-        url = f"/users/{person.id}/{place}/picture"
+        url = f"/users/{person.id}/{message_path}/picture"
         shown = await backend.chat("GET", url, headers=person.auth)
         assert shown.status_code == 200, shown.text
         assert Image.open(io.BytesIO(shown.content)).size == (60, 80)
         assert shown.headers["cache-control"] == "no-store"
-    url = f"/users/{other.id}/{place}/picture"
+    url = f"/users/{other.id}/{message_path}/picture"
     assert (await backend.chat("GET", url, headers=other.auth)).status_code == 403
     key = f"messages/{sent['id']}/picture.jpg"
     for query in ("", "?width=320"):
@@ -36,11 +38,11 @@ async def test_a_picture_is_seen_by_the_two_who_write_and_by_nobody_else(backend
 
     service = await backend.service()
 
-    async def is_gone() -> bool:
-        found = await backend.media("GET", f"/internal/pictures/{key}", headers=service)
-        return found.status_code == 404
+    async def is_deleted() -> bool:
+        stored = await backend.media("GET", f"/internal/pictures/{key}", headers=service)
+        return stored.status_code == 404
 
-    assert not await is_gone()
-    gone = await backend.chat("DELETE", f"/users/{anna.id}/{place}", headers=anna.auth)
-    assert gone.status_code == 204, gone.text
-    await eventually(is_gone)
+    assert not await is_deleted()
+    deleted = await backend.chat("DELETE", f"/users/{anna.id}/{message_path}", headers=anna.auth)
+    assert deleted.status_code == 204, deleted.text
+    await eventually(is_deleted)

@@ -1,7 +1,8 @@
-"""Two processes on one database: one conversation for a pair, each message stored once."""
+"""Chat storage with two concurrent replicas on one MongoDB database."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
+from dataclasses import replace
 from typing import Any
 
 import pymongo.monitoring
@@ -9,25 +10,16 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from chat.test_use_cases import LIMITS
-from services.chat.application.conversations import ConversationUseCases
+from services.chat.app import build_use_cases
 from services.chat.application.messages import MessageUseCases
-from services.chat.application.rate_limits import RateLimits
-from services.chat.application.user_data import UserData
 from services.chat.domain import Contact, Message, User
-from services.chat.storage import contacts, conversations, messages, users
-from services.chat.storage.contacts import MongoContacts
-from services.chat.storage.conversations import MongoConversations
-from services.chat.storage.messages import MongoMessages
-from services.chat.storage.rate_counters import MongoRateCounters
-from services.chat.storage.users import MongoUsers
+from services.chat.storage.stores import INDEXES, Stores, mongo_stores
 from services.contracts.errors import ConflictError, InvalidError
 from services.kit import database_context
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
-from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 
 pytestmark = pytest.mark.shared_database
 
@@ -36,22 +28,12 @@ RECORDER = CommandRecorder()
 pymongo.monitoring.register(RECORDER)
 
 
-def ports(database: Mongo) -> dict[str, Any]:
-    return {
-        "users": MongoUsers(database, User, "http://media.here"),
-        "blocks": MongoBlocks(database),
-        "contacts": MongoContacts(database),
-        "conversations": MongoConversations(database),
-        "messages": MongoMessages(database),
-        "outbox": Outbox(database),
-        "transaction": GroupCommit(database),
-    }
+def build_stores(database: Mongo) -> Stores:
+    return mongo_stores(database, Outbox(database), "http://media.here")
 
 
-def message_use_cases(stores: dict[str, Any]) -> MessageUseCases:
-    # A transaction's session only works with the client that started it.
-    counters = MongoRateCounters(stores["contacts"]._rows.database)
-    return MessageUseCases(**stores, rate_limits=RateLimits(counters, LIMITS))
+def message_use_cases(stores: Stores) -> MessageUseCases:
+    return build_use_cases(stores, LIMITS).messages
 
 
 def as_caller(user_id: str) -> Identity:
@@ -63,48 +45,47 @@ ANNA = as_caller("anna")
 
 
 @pytest.fixture
-async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
-    """The ports of two processes on one database that knows some people."""
+async def replicas(database: Mongo) -> AsyncIterator[list[Stores]]:
+    """The repositories of two replicas that share a database with three users."""
     other = database.reopened()
-    found = [ports(database), ports(other)]
-    own = {**conversations.INDEXES, **messages.INDEXES, **users.INDEXES, **BLOCK_INDEXES}
-    await database.ensure_indexes({**database_context.INDEXES, **own, **contacts.INDEXES})
+    stores = [build_stores(database), build_stores(other)]
+    await database.ensure_indexes({**database_context.INDEXES, **INDEXES})
     for name, role in (("club", "organization"), ("anna", "member"), ("bruno", "member")):
-        await found[0]["users"].put(name, User(role=role, name=name, search_name=name), 1)
-        await found[0]["contacts"].record(
+        await stores[0].users.put(name, User(role=role, name=name, search_name=name), 1)
+        await stores[0].contacts.record(
             Contact(organization_id="club", user_id=name, kind="follower"), 1
         )
-    yield found
+    yield stores
     await other.close()
 
 
-async def test_first_messages_sent_at_once_are_in_one_conversation(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_concurrent_first_messages_share_one_conversation(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    services = [message_use_cases(one) for one in replicas]
+    services = [message_use_cases(stores) for stores in replicas]
     pairs = [(CLUB, "anna") if number % 2 else (ANNA, "club") for number in range(20)]
-    found = await asyncio.gather(
+    results = await asyncio.gather(
         *(
             services[number // 2 % 2].start(caller, str(caller.user_id), other, str(number), None)
             for number, (caller, other) in enumerate(pairs)
         ),
         return_exceptions=True,
     )
-    stored = [one for one in found if isinstance(one, Message)]
-    # A member who comes after them all is shown to the conversation that there is.
-    assert all(isinstance(one, Message | InvalidError) for one in found), found
+    stored = [result for result in results if isinstance(result, Message)]
+    # A member who starts after the conversation exists gets an `InvalidError`.
+    assert all(isinstance(result, Message | InvalidError) for result in results), results
     assert len(stored) >= 10
-    assert len({one.conversation_id for one in stored}) == 1
-    assert sorted(one.number for one in stored) == list(range(1, len(stored) + 1))
+    assert len({result.conversation_id for result in stored}) == 1
+    assert sorted(result.number for result in stored) == list(range(1, len(stored) + 1))
     assert await database["conversations"].count_documents({}) == 1
     assert await database["messages"].count_documents({}) == len(stored)
     assert await database["outbox"].count_documents({}) == len(stored)
 
 
-async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_concurrent_sends_with_same_idempotency_key_store_one_message(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    services = [message_use_cases(one) for one in replicas]
+    services = [message_use_cases(stores) for stores in replicas]
     chat = (await services[0].start(ANNA, "anna", "club", "Ciao", None)).conversation_id
     sent = await asyncio.gather(
         *(
@@ -112,54 +93,54 @@ async def test_a_message_sent_many_times_at_once_with_its_key_is_stored_once(
             for number in range(12)
         )
     )
-    assert len({one.id for one in sent}) == 1
+    assert len({result.id for result in sent}) == 1
     assert await database["messages"].count_documents({}) == 2
-    assert await ConversationUseCases(**replicas[0]).unread(CLUB, "club") == 2
+    assert await build_use_cases(replicas[0], LIMITS).conversations.unread(CLUB, "club") == 2
 
 
-async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
-    one = replicas[0]
-    writing = message_use_cases(one)
-    finding = ConversationUseCases(**one)
-    data = UserData(**one)
-    await one["blocks"].set_block("club", "x", 1, active=True)
+async def test_queries_use_no_collection_scan(replicas: list[Stores], database: Mongo) -> None:
+    stores = replicas[0]
+    messages = message_use_cases(stores)
+    conversations = build_use_cases(stores, LIMITS).conversations
+    data = build_use_cases(stores, LIMITS).user_data
+    await stores.blocks.set_block("club", "x", 1, active=True)
     RECORDER.commands.clear()
     RECORDER.on = True
-    chat = (await writing.start(ANNA, "anna", "club", "Ciao", "k")).conversation_id
-    answer = await writing.send(CLUB, "club", chat, "Benvenuta", None)
-    await writing.edit(CLUB, "club", chat, answer.id, "Benvenuti")
-    (listed,) = (await finding.page(ANNA, "anna", ALL)).items
+    chat = (await messages.start(ANNA, "anna", "club", "Ciao", "k")).conversation_id
+    reply = await messages.send(CLUB, "club", chat, "Benvenuta", None)
+    await messages.edit(CLUB, "club", chat, reply.id, "Benvenuti")
+    (listed,) = (await conversations.page(ANNA, "anna", ALL)).items
     assert (listed.unread, listed.newest and listed.newest.content) == (1, "Benvenuti")
-    found = (await finding.search(CLUB, "club", "N", "", ALL)).items
-    assert [(summary.id, summary.member.id) for summary in found] == [
+    results = (await conversations.search(CLUB, "club", "N", "", ALL)).items
+    assert [(summary.id, summary.member.id) for summary in results] == [
         (chat, "anna"),
         (None, "bruno"),
     ]
-    assert await finding.unread(ANNA, "anna") == 1
-    await finding.between(ANNA, "club", "anna")
-    thread = await writing.page(ANNA, "anna", chat, ALL, answer.number + 1)
+    assert await conversations.unread(ANNA, "anna") == 1
+    await conversations.between(ANNA, "club", "anna")
+    thread = await messages.page(ANNA, "anna", chat, ALL, reply.number + 1)
     assert [message.content for message in thread.page.items] == ["Benvenuti", "Ciao"]
-    assert await finding.unread(ANNA, "anna") == 0
-    await writing.withdraw(CLUB, "club", chat, answer.id)
+    assert await conversations.unread(ANNA, "anna") == 0
+    await messages.withdraw(CLUB, "club", chat, reply.id)
     assert len([line async for line in data.export("club")]) == 9
     await database.transaction(lambda: data.erase("anna"))
-    assert (await finding.page(CLUB, "club", ALL)).items == []
+    assert (await conversations.page(CLUB, "club", ALL)).items == []
     RECORDER.on = False
     plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
     assert len(plans) > 30
     assert [plan.command for plan in plans if "COLLSCAN" in plan.stages] == []
 
 
-async def test_a_retry_that_a_withdrawal_overtakes_brings_nothing_back(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_retry_racing_with_deletion_does_not_restore_message(
+    replicas: list[Stores], database: Mongo
 ) -> None:
     service = message_use_cases(replicas[0])
     sent = await service.start(ANNA, "anna", "club", "Ciao", "key")
 
-    async def after_the_withdrawal(work: Callable[[], Awaitable[Message]]) -> Message:
+    async def after_the_withdrawal(work: Callable[[], Awaitable[Any]]) -> Any:
         await service.withdraw(ANNA, "anna", sent.conversation_id, sent.id)
         return await database.transaction(work)
 
-    overtaken = message_use_cases(replicas[0] | {"transaction": after_the_withdrawal})
+    overtaken = message_use_cases(replace(replicas[0], group_commit=after_the_withdrawal))
     with pytest.raises(ConflictError, match="taken back"):
         await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")

@@ -1,4 +1,4 @@
-"""The use cases of chat on fakes: who may write to whom, what is unread, and what stays."""
+"""Use cases and message handlers of the chat service, tested with fakes."""
 
 from typing import Any
 
@@ -16,12 +16,10 @@ from fakes import (
     Pictures,
 )
 from services.chat import messaging
-from services.chat.application.conversations import ConversationUseCases
-from services.chat.application.messages import MessageUseCases
+from services.chat.app import build_use_cases
 from services.chat.application.pictures import PictureUseCases
-from services.chat.application.rate_limits import RateLimits
-from services.chat.application.user_data import UserData
 from services.chat.domain import MAX_CONTENT, Limits, Message
+from services.chat.storage.stores import Stores
 from services.contracts import messages as contracts
 from services.contracts.errors import (
     ConflictError,
@@ -32,7 +30,7 @@ from services.contracts.errors import (
     RefusedError,
 )
 from services.contracts.messages import (
-    NOBODY,
+    DELETED_USER_ID,
     BlockCreated,
     BlockDeleted,
     MessageCreated,
@@ -49,7 +47,7 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 
-PEOPLE = {"club": "organization", "band": "organization", "anna": "member", "bruno": "member"}
+ROLES = {"club": "organization", "band": "organization", "anna": "member", "bruno": "member"}
 ALL = Window(100, 0)
 
 
@@ -57,7 +55,7 @@ def as_caller(user_id: str) -> Identity:
     return Identity("s", user_id, frozenset(), "web", 0.0)
 
 
-CLUB, BAND, ANNA, BRUNO = map(as_caller, PEOPLE)
+CLUB, BAND, ANNA, BRUNO = map(as_caller, ROLES)
 
 
 LIMITS = Limits(
@@ -66,7 +64,7 @@ LIMITS = Limits(
 
 
 class Context:
-    """The whole context on fakes, with two organizations and two members."""
+    """The chat service wired to in-memory fakes."""
 
     def __init__(self) -> None:
         self.database = Database()
@@ -76,23 +74,27 @@ class Context:
         self.stored = Messages(self.database)
         users = Users(self.database)
         blocks = Blocks(self.database)
-        ports: dict[str, Any] = {
-            "users": users,
-            "blocks": blocks,
-            "contacts": Contacts(self.database),
-            "conversations": Conversations(self.database, self.stored),
-            "messages": self.stored,
-            "outbox": self.outbox,
-            "transaction": self.database.transaction,
-            "clock": self.clock,
-        }
-        self.messages = MessageUseCases(
-            **ports, rate_limits=RateLimits(RateCounters(), LIMITS, self.clock)
+        stores = Stores(
+            users=users,
+            blocks=blocks,
+            contacts=Contacts(self.database),
+            conversations=Conversations(self.database, self.stored),
+            messages=self.stored,
+            rate_counters=RateCounters(),
+            outbox=self.outbox,
+            group_commit=self.database.transaction,
         )
-        self.conversations = ConversationUseCases(**ports)
-        self.data = UserData(**ports)
+        use_cases = build_use_cases(stores, LIMITS, self.clock)
+        self.messages = use_cases.messages
+        self.conversations = use_cases.conversations
+        self.data = use_cases.user_data
         self.pictures = PictureUseCases(
-            **ports, pictures=Pictures(self.database), intents=self.intents
+            access=use_cases.access,
+            changes=use_cases.changes,
+            messages=self.stored,
+            pictures=Pictures(self.database),
+            intents=self.intents,
+            transaction=self.database.transaction,
         )
         erasure = Erasure(
             "chat",
@@ -102,21 +104,21 @@ class Context:
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        handled = messaging.UseCases(users, blocks, ports["contacts"], erasure)
-        self._handlers = messaging.subscriptions.handlers(handled)
+        dependencies = messaging.UseCases(users, blocks, stores.contacts, erasure)
+        self._handlers = messaging.subscriptions.handlers(dependencies)
 
     @property
     def messages_out(self) -> list[contracts.Message]:
         return [sent.message for sent in self.outbox.sent]
 
-    async def told(self, message: contracts.Message, version: int = 1) -> None:
+    async def consume(self, message: contracts.Message, version: int = 1) -> None:
         """Handle a message as the consumer does."""
         delivery = Delivery("m", "k", version, self.clock().isoformat())
         handler = self._handlers[type(message)]
         await self.database.transaction(lambda: handler(message, delivery))
 
     async def start(self, caller: Identity, other: str, text: str = "Ciao", key: str = "") -> str:
-        """Write to somebody for the first time and return the conversation's id."""
+        """Send a first message, and return the conversation's ID."""
         self.clock.advance(seconds=1)
         sent = await self.messages.start(caller, str(caller.user_id), other, text, key or None)
         return sent.conversation_id
@@ -138,11 +140,11 @@ class Context:
         return await self.conversations.unread(caller, str(caller.user_id))
 
     async def search(
-        self, caller: Identity, name: str = "", prefix: str = "", asked: Window = ALL
+        self, caller: Identity, name: str = "", prefix: str = "", window: Window = ALL
     ) -> list[tuple[bool, str, str]]:
-        """Return whether each is a conversation, and who its parties are."""
-        page = await self.conversations.search(caller, str(caller.user_id), name, prefix, asked)
-        return [(one.id is not None, one.organization.id, one.member.id) for one in page.items]
+        """Return (is an existing conversation, organization ID, member ID) for each result."""
+        page = await self.conversations.search(caller, str(caller.user_id), name, prefix, window)
+        return [(item.id is not None, item.organization.id, item.member.id) for item in page.items]
 
 
 def _profile(kind: type[contracts.UserProfile], user_id: str, name: str) -> contracts.UserProfile:
@@ -152,40 +154,40 @@ def _profile(kind: type[contracts.UserProfile], user_id: str, name: str) -> cont
         name=name,
         email="",
         avatar=f"{user_id}.jpg",
-        role=PEOPLE[user_id],
+        role=ROLES[user_id],
     )
 
 
 @pytest.fixture
 async def context() -> Context:
-    made = Context()
-    for user_id in PEOPLE:
-        await made.told(_profile(UserCreated, user_id, user_id.title()))
-        await made.told(
+    service = Context()
+    for user_id in ROLES:
+        await service.consume(_profile(UserCreated, user_id, user_id.title()))
+        await service.consume(
             contracts.FollowCreated(
                 followed_id="club", follower_id=user_id, follower_name="", follower_avatar=""
             )
         )
-    return made
+    return service
 
 
-async def test_two_write_in_one_conversation_whoever_begins(context: Context) -> None:
+async def test_starting_from_either_side_uses_one_conversation(context: Context) -> None:
     chat = await context.start(ANNA, "club", "Ci sono tavoli?")
     assert await context.start(CLUB, "anna", "Ne restano due") == chat
     await context.send(ANNA, chat, "Ne prendo uno")
     assert await context.read(CLUB, chat) == ["Ne prendo uno", "Ne restano due", "Ci sono tavoli?"]
     page = await context.conversations.page(ANNA, "anna", ALL)
-    assert [(one.organization.id, one.member.id) for one in page.items] == [("club", "anna")]
-    first, *_, last = [one for one in context.messages_out if isinstance(one, MessageCreated)]
+    assert [(item.organization.id, item.member.id) for item in page.items] == [("club", "anna")]
+    first, *_, last = [item for item in context.messages_out if isinstance(item, MessageCreated)]
     assert (first.sender_id, first.receiver_id, first.sender_name) == ("anna", "club", "Anna")
     assert (last.conversation_id, last.message) == (chat, "Ne prendo uno")
 
 
-async def test_a_member_who_has_a_conversation_writes_there(context: Context) -> None:
+async def test_member_cannot_start_existing_conversation_again(context: Context) -> None:
     await context.start(ANNA, "club", key="a")
     with pytest.raises(InvalidError, match="recipientId: you have a conversation"):
         await context.start(ANNA, "club")
-    # The same message once more is no second start.
+    # A retry with the same idempotency key is accepted.
     await context.start(ANNA, "club", key="a")
     assert await context.unread(CLUB) == 1
 
@@ -199,75 +201,77 @@ async def test_a_member_who_has_a_conversation_writes_there(context: Context) ->
         (as_caller("stranger"), "club", "userId: no such user"),
     ],
 )
-async def test_who_cannot_be_written_to_is_named(
+async def test_start_with_invalid_participant_names_the_field(
     context: Context, caller: Identity, other: str, field: str
 ) -> None:
     with pytest.raises(InvalidError, match=field):
         await context.start(caller, other)
 
 
-async def test_of_two_organizations_the_smaller_id_is_the_organization(context: Context) -> None:
+async def test_conversation_of_two_organizations_puts_smaller_id_first(context: Context) -> None:
     await context.start(CLUB, "band")
-    (found,) = (await context.conversations.page(BAND, "band", ALL)).items
-    assert (found.organization.id, found.member.id) == ("band", "club")
+    (summary,) = (await context.conversations.page(BAND, "band", ALL)).items
+    assert (summary.organization.id, summary.member.id) == ("band", "club")
 
 
 @pytest.mark.parametrize("text", ["", " \n", "\u200b", "x" * (MAX_CONTENT + 1)])
-async def test_words_are_checked(context: Context, text: str) -> None:
+async def test_blank_or_oversized_content_is_rejected(context: Context, text: str) -> None:
     chat = await context.start(ANNA, "club", "x" * MAX_CONTENT)
     with pytest.raises(InvalidError, match="content: "):
         await context.send(ANNA, chat, text)
 
 
-async def test_a_picture_is_shown_to_the_two_and_goes_with_its_message(context: Context) -> None:
+async def test_picture_is_private_to_participants_and_deleted_with_account(
+    context: Context,
+) -> None:
     chat = await context.start(ANNA, "club")
     sent = await context.send(ANNA, chat)
-    place = chat, sent.id
+    ids = chat, sent.id
     with pytest.raises(NotFoundError):
-        await context.pictures.open(CLUB, "club", *place)
-    assert (await context.pictures.attach(ANNA, "anna", *place, PICTURE)).has_picture
+        await context.pictures.open(CLUB, "club", *ids)
+    assert (await context.pictures.attach(ANNA, "anna", *ids, PICTURE)).has_picture
     for caller, user_id in ((ANNA, "anna"), (CLUB, "club")):
-        assert (await context.pictures.open(caller, user_id, *place)).content == PICTURE
+        assert (await context.pictures.open(caller, user_id, *ids)).content == PICTURE
     with pytest.raises(ForbiddenError):
-        await context.pictures.open(BRUNO, "bruno", *place)
+        await context.pictures.open(BRUNO, "bruno", *ids)
     other = await context.start(BRUNO, "club")
     with pytest.raises(NotFoundError):
         await context.pictures.open(BRUNO, "bruno", other, sent.id)
     for caller, user_id in ((CLUB, "club"), (BRUNO, "anna")):
         with pytest.raises(ForbiddenError):
-            await context.pictures.attach(caller, user_id, *place, ANOTHER_PICTURE)
-    await context.told(BlockCreated(blocker_id="club", blocked_id="anna"))
+            await context.pictures.attach(caller, user_id, *ids, ANOTHER_PICTURE)
+    await context.consume(BlockCreated(blocker_id="club", blocked_id="anna"))
     with pytest.raises(ForbiddenError):
-        await context.pictures.attach(ANNA, "anna", *place, ANOTHER_PICTURE)
-    await context.told(UserDeleted(id="anna"))
-    gone = [one.message_id for one in context.messages_out if isinstance(one, MessageDeleted)]
-    assert gone == [sent.id]
+        await context.pictures.attach(ANNA, "anna", *ids, ANOTHER_PICTURE)
+    await context.consume(UserDeleted(id="anna"))
+    deleted = [item.message_id for item in context.messages_out if isinstance(item, MessageDeleted)]
+    assert deleted == [sent.id]
 
 
-async def test_a_message_says_which_night_it_is_about(context: Context) -> None:
+async def test_message_event_id_is_validated_and_published(context: Context) -> None:
     event_id = "4f0e8a52-8f43-4a0e-9d0a-5a2f6f2f3c11"
-    asked = await context.messages.start(ANNA, "anna", "club", "Tavoli?", None, event_id=event_id)
-    told = context.messages_out[-1]
-    assert isinstance(told, MessageCreated)
-    assert asked.event_id == told.event_id == event_id
+    message = await context.messages.start(ANNA, "anna", "club", "Tavoli?", None, event_id=event_id)
+    published = context.messages_out[-1]
+    assert isinstance(published, MessageCreated)
+    assert message.event_id == published.event_id == event_id
     with pytest.raises(InvalidError, match="eventId: expected a UUID"):
-        await context.messages.send(ANNA, "anna", asked.conversation_id, "E?", None, event_id="x")
+        await context.messages.send(ANNA, "anna", message.conversation_id, "E?", None, event_id="x")
 
 
-async def test_a_message_sent_again_with_its_key_is_stored_once(context: Context) -> None:
+async def test_retry_with_same_idempotency_key_stores_one_message(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     first = await context.send(ANNA, chat, "Siamo in due", key="k")
     assert await context.send(ANNA, chat, "Siamo in due", key="k") == first
     assert len(context.stored.of(chat)) == 2
     with pytest.raises(KeyReusedError, match="Idempotency-Key"):
         await context.send(ANNA, chat, "Siamo in tre", key="k")
-    # Keys are everybody's own.
+    # Idempotency keys are scoped to the sender.
     await context.send(CLUB, chat, "Siamo in tre", key="k")
     await context.messages.edit(ANNA, "anna", chat, first.id, "Siamo in quattro")
     assert (await context.send(ANNA, chat, "Siamo in due", key="k")).content == "Siamo in quattro"
 
 
-async def test_what_is_unread_is_what_others_wrote_since(context: Context) -> None:
+async def test_unread_count_covers_received_messages_until_read(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     await context.send(ANNA, chat)
     assert (await context.unread(CLUB), await context.unread(ANNA)) == (2, 0)
@@ -281,17 +285,17 @@ async def test_what_is_unread_is_what_others_wrote_since(context: Context) -> No
     assert await context.unread(CLUB) == 0
 
 
-async def test_pages_go_on_where_they_ended_whatever_is_written_meanwhile(context: Context) -> None:
+async def test_cursor_pagination_is_unaffected_by_new_messages(context: Context) -> None:
     chat = await context.start(ANNA, "club", "0")
     for number in range(1, 5):
         await context.send(ANNA, chat, str(number))
     assert await context.read(CLUB, chat, Window(2, 0)) == ["4", "3"]
-    last = next(one for one in context.stored.of(chat) if one.content == "3")
+    last = next(item for item in context.stored.of(chat) if item.content == "3")
     await context.send(ANNA, chat, "5")
     assert await context.read(CLUB, chat, Window(2, 0), last.number) == ["2", "1"]
 
 
-async def test_others_read_and_write_nothing(context: Context) -> None:
+async def test_access_to_other_users_messages_is_forbidden(context: Context) -> None:
     chat = await context.start(ANNA, "club", key="k")
     message = context.stored.of(chat)[0].id
     attempts = [
@@ -312,19 +316,19 @@ async def test_others_read_and_write_nothing(context: Context) -> None:
     for attempt in attempts:
         with pytest.raises(ForbiddenError):
             await attempt
-    assert [one.content for one in context.stored.of(chat)] == ["Ciao"]
+    assert [item.content for item in context.stored.of(chat)] == ["Ciao"]
 
 
-async def test_a_conversation_that_is_none_is_not_found(context: Context) -> None:
+async def test_malformed_or_unknown_conversation_id_is_rejected(context: Context) -> None:
     with pytest.raises(InvalidError, match="conversationId"):
         await context.read(ANNA, "x")
     with pytest.raises(NotFoundError):
-        await context.read(ANNA, NOBODY)
+        await context.read(ANNA, DELETED_USER_ID)
     with pytest.raises(NotFoundError):
         await context.conversations.between(ANNA, "club", "anna")
 
 
-async def test_a_message_is_changed_or_taken_back_for_a_quarter_of_an_hour(
+async def test_message_can_be_edited_or_deleted_for_15_minutes(
     context: Context,
 ) -> None:
     chat = await context.start(ANNA, "club", "Alle noev")
@@ -346,27 +350,27 @@ async def test_a_message_is_changed_or_taken_back_for_a_quarter_of_an_hour(
         await context.messages.withdraw(ANNA, "anna", chat, message.id)
 
 
-async def test_who_is_blocked_learns_nothing_of_it(context: Context) -> None:
+async def test_blocked_sender_gets_error_that_does_not_reveal_block(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     left = await context.start(BRUNO, "club")
-    await context.told(BlockCreated(blocker_id="club", blocked_id="anna"), version=3)
-    await context.told(UserDeleted(id="bruno"))
-    # An older one comes late.
-    await context.told(BlockDeleted(blocker_id="club", blocked_id="anna"), version=2)
+    await context.consume(BlockCreated(blocker_id="club", blocked_id="anna"), version=3)
+    await context.consume(UserDeleted(id="bruno"))
+    # An outdated unblock message arrives out of order.
+    await context.consume(BlockDeleted(blocker_id="club", blocked_id="anna"), version=2)
     with pytest.raises(ForbiddenError) as blocked:
         await context.send(ANNA, chat)
     with pytest.raises(ForbiddenError, match="you block"):
         await context.send(CLUB, chat)
-    with pytest.raises(RefusedError) as gone:
+    with pytest.raises(RefusedError) as deleted:
         await context.send(CLUB, left)
-    assert "no such" in str(gone.value) or str(gone.value) == str(blocked.value)
+    assert "no such" in str(deleted.value) or str(deleted.value) == str(blocked.value)
     assert await context.read(ANNA, chat) == ["Ciao"]
-    await context.told(BlockDeleted(blocker_id="club", blocked_id="anna"), version=4)
+    await context.consume(BlockDeleted(blocker_id="club", blocked_id="anna"), version=4)
     await context.send(ANNA, chat)
 
 
-async def test_a_blocked_pair_starts_nothing_and_is_not_suggested(context: Context) -> None:
-    await context.told(BlockCreated(blocker_id="club", blocked_id="anna"))
+async def test_block_prevents_new_conversation_and_suggestion(context: Context) -> None:
+    await context.consume(BlockCreated(blocker_id="club", blocked_id="anna"))
     with pytest.raises(InvalidError, match="recipientId: no such user"):
         await context.start(ANNA, "club")
     assert await context.search(ANNA) == [(False, "band", "anna")]
@@ -375,16 +379,16 @@ async def test_a_blocked_pair_starts_nothing_and_is_not_suggested(context: Conte
 
 async def test_search_finds_partners_and_suggests_others(context: Context) -> None:
     await context.start(ANNA, "club")
-    await context.told(_profile(UserUpdated, "band", "Bànd del Club"), version=2)
+    await context.consume(_profile(UserUpdated, "band", "Bànd del Club"), version=2)
     assert await context.search(ANNA, "CLUB") == [(True, "club", "anna"), (False, "band", "anna")]
     assert await context.search(ANNA, "bànd") == [(False, "band", "anna")]
     assert await context.search(ANNA, "\u0301") == []
     assert await context.search(ANNA, "(") == []
     assert await context.search(ANNA, prefix="ban") == [(False, "band", "anna")]
-    assert await context.search(ANNA, asked=Window(20, 1)) == []
+    assert await context.search(ANNA, window=Window(20, 1)) == []
 
 
-async def test_a_partner_of_long_ago_is_not_suggested_as_a_stranger(
+async def test_search_returns_old_conversation_instead_of_suggestion(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.chat.application.conversations.MAX_SEARCHED", Window(0, 0))
@@ -393,7 +397,7 @@ async def test_a_partner_of_long_ago_is_not_suggested_as_a_stranger(
     assert sorted(await context.search(CLUB)) == [(True, "club", "anna"), (True, "club", "bruno")]
 
 
-async def test_a_late_retry_does_not_bring_back_what_was_taken_back(context: Context) -> None:
+async def test_late_retry_does_not_restore_deleted_message(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     sent = await context.send(ANNA, chat, "Ops", "key")
     await context.messages.withdraw(ANNA, "anna", chat.upper(), sent.id)
@@ -402,26 +406,26 @@ async def test_a_late_retry_does_not_bring_back_what_was_taken_back(context: Con
     assert await context.read(CLUB, chat.upper()) == ["Ciao"]
 
 
-async def test_who_leaves_takes_their_words_and_nothing_of_others(context: Context) -> None:
+async def test_user_deletion_removes_only_that_users_messages(context: Context) -> None:
     answered = await context.start(ANNA, "club")
     unanswered = await context.start(BRUNO, "club")
     await context.send(CLUB, answered, "Benvenuta")
     exported = [line.value async for line in context.data.export("anna") if isinstance(line, Item)]
     assert {"conversationId": answered, "content": "Ciao"}.items() <= exported[1].items()
     for user_id in ("anna", "bruno"):
-        await context.told(UserDeleted(id=user_id))
+        await context.consume(UserDeleted(id=user_id))
     report = context.messages_out[-2]
     assert isinstance(report, UserErased)
     assert (report.removed["messages"], report.kept[0].count) == (1, 1)
     assert await context.unread(CLUB) == 0
     page = await context.conversations.page(CLUB, "club", ALL)
-    assert [(one.id, one.member.id, one.member.user.name) for one in page.items] == [
-        (answered, NOBODY, "")
+    assert [(item.id, item.member.id, item.member.user.name) for item in page.items] == [
+        (answered, DELETED_USER_ID, "")
     ]
     assert await context.read(CLUB, answered) == ["Benvenuta"]
     with pytest.raises(ForbiddenError):
         await context.send(CLUB, answered)
     with pytest.raises(NotFoundError):
         await context.read(CLUB, unanswered)
-    await context.told(BlockCreated(blocker_id="club", blocked_id="anna"))
+    await context.consume(BlockCreated(blocker_id="club", blocked_id="anna"))
     assert await context.search(CLUB) == []

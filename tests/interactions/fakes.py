@@ -1,25 +1,37 @@
-"""Fakes of what interactions store: pairs, reviews, and what is counted about both."""
+"""In-memory fakes of the interactions repositories."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date, datetime
-from typing import Any
+from typing import Any, Generic, TypeVar
 
 from msgspec.structs import replace
 
 from fakes import Database, Replica, Table
 from services.contracts.errors import ConflictError
-from services.interactions.application.ports import Scope, Tie
-from services.interactions.domain import Day, Event, Ratings, Review, User, counted
+from services.interactions.domain import (
+    Day,
+    Event,
+    Ratings,
+    RelationEntry,
+    Review,
+    ReviewFilter,
+    User,
+    count_ratings,
+)
 from services.kit.http.paging import Window
 
 EVERYTHING = Window(1_000, 0)
+Name = TypeVar("Name", bound=str)
 
 
-class Relation:
-    """Pairs of one kind; the replica of their targets has the count."""
+class Relation(Generic[Name]):
+    """In-memory relation that maintains a counter on its targets."""
 
-    def __init__(self, database: Database, targets: Replica[Any], counter: str = "") -> None:
+    def __init__(
+        self, database: Database, name: Name, targets: Replica[Any], counter: str = ""
+    ) -> None:
+        self.name = name
         self._rows: Table[tuple[str, str, datetime, bool]] = Table(database)
         self._revisions: Table[int] = Table(database)
         self._targets = targets
@@ -36,10 +48,10 @@ class Relation:
         at: datetime,
         *,
         hidden: bool = False,
-        early: bool = False,
+        create_target: bool = False,
         opted_in: bool = False,
     ) -> int | None:
-        revision = await self._count(target, 1, early=early)
+        revision = await self._count(target, 1, create_target=create_target)
         if revision is not None:
             if f"{target}:{user_id}" in self._rows:
                 raise ConflictError("this is so already", code="no-change")
@@ -57,14 +69,14 @@ class Relation:
         del self._rows[key]
         return await self._count(target, -1)
 
-    async def _count(self, target: str, by: int, *, early: bool = False) -> int | None:
-        if early:
+    async def _count(self, target: str, by: int, *, create_target: bool = False) -> int | None:
+        if create_target:
             await self._targets.put(target, Event(), 0)
-        known = await self._targets.get(target)
-        if known is None:
+        document = await self._targets.get(target)
+        if document is None:
             return None
         if self._counter:
-            counts = {self._counter: getattr(known, self._counter) + by}
+            counts = {self._counter: getattr(document, self._counter) + by}
             self._targets.change(target, **counts)
         self._revisions[target] = self._revisions.get(target, 0) + 1
         return self._revisions[target]
@@ -76,48 +88,59 @@ class Relation:
         return sorted(self._rows.values(), key=lambda row: row[2], reverse=True)
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
+        self,
+        target: str,
+        window: Window,
+        *,
+        first: Collection[str] = (),
+        needs_opt_in: bool = False,
     ) -> Sequence[str]:
-        found = [
+        matches = [
             user_id
             for of, user_id, _, hidden in self._newest()
             if of == target and not hidden and (self._opted_in[user_id] or not needs_opt_in)
         ]
-        found.sort(key=lambda user_id: user_id not in first)
-        return found[asked.offset : asked.offset + asked.limit]
+        matches.sort(key=lambda user_id: user_id not in first)
+        return matches[window.offset : window.offset + window.limit]
 
     async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
         total = sum(row[0] == target for row in self._rows.values())
         return total - len(await self.users(target, Window(total, 0), needs_opt_in=needs_opt_in))
 
-    async def ties(self, user_id: str, asked: Window, *, oldest: bool = False) -> Sequence[Tie]:
-        found = [Tie(target, at) for target, who, at, _ in self._newest() if who == user_id]
+    async def entries(
+        self, user_id: str, window: Window, *, oldest: bool = False
+    ) -> Sequence[RelationEntry]:
+        matches = [
+            RelationEntry(target, at)
+            for target, owner_id, at, _ in self._newest()
+            if owner_id == user_id
+        ]
         if oldest:
-            found.reverse()
-        return found[asked.offset : asked.offset + asked.limit]
+            matches.reverse()
+        return matches[window.offset : window.offset + window.limit]
 
     async def count(self, user_id: str) -> int:
-        return sum(who == user_id for _, who, _, _ in self._rows.values())
+        return sum(owner_id == user_id for _, owner_id, _, _ in self._rows.values())
 
     async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         self._opted_in[user_id] = opted_in
-        for key, (target, who, at, _) in list(self._rows.items()):
-            if who == user_id:
-                self._rows[key] = target, who, at, hidden
+        for key, (target, owner_id, at, _) in list(self._rows.items()):
+            if owner_id == user_id:
+                self._rows[key] = target, owner_id, at, hidden
 
     async def forget_user(self, user_id: str) -> int:
-        ties = await self.ties(user_id, Window(1_000, 0))
-        return len([await self.remove(tie.target, user_id) for tie in ties])
+        entries = await self.entries(user_id, Window(1_000, 0))
+        return len([await self.remove(entry.target, user_id) for entry in entries])
 
     async def forget_target(self, target: str) -> int:
-        found = [key for key, row in self._rows.items() if row[0] == target]
-        for key in found:
+        matches = [key for key, row in self._rows.items() if row[0] == target]
+        for key in matches:
             del self._rows[key]
-        return len(found)
+        return len(matches)
 
 
 class Reviews:
-    """Reviews by event and user; their ratings are counted when asked for."""
+    """In-memory reviews. Ratings are counted on demand."""
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[Review] = Table(database)
@@ -141,7 +164,7 @@ class Reviews:
         self._revision += 1
         return self._revision
 
-    def _of(self, scope: Scope) -> list[Review]:
+    def _of(self, review_filter: ReviewFilter) -> list[Review]:
         def values(review: Review) -> Collection[str]:
             return {
                 "eventId": [review.event_id],
@@ -150,51 +173,51 @@ class Reviews:
                 "creatorId": [review.creator_id],
                 "collaboratorIds": review.collaborator_ids,
                 "organizations": [review.creator_id, *review.collaborator_ids],
-            }[scope.field]
+            }[review_filter.field]
 
-        found = [one for one in self._rows.values() if scope.value in values(one)]
-        wanted = [one for one in found if scope.rating in {None, one.rating}]
-        return sorted(wanted, key=lambda one: one.created_at, reverse=True)
+        matches = [item for item in self._rows.values() if review_filter.value in values(item)]
+        wanted = [item for item in matches if review_filter.rating in {None, item.rating}]
+        return sorted(wanted, key=lambda item: item.created_at, reverse=True)
 
-    async def page(self, scope: Scope, asked: Window) -> Sequence[Review]:
-        return self._of(scope)[asked.offset : asked.offset + asked.limit]
+    async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]:
+        return self._of(review_filter)[window.offset : window.offset + window.limit]
 
-    async def ratings(self, scope: Scope) -> Ratings:
-        return counted(one.rating for one in self._of(scope))
+    async def ratings(self, review_filter: ReviewFilter) -> Ratings:
+        return count_ratings(item.rating for item in self._of(review_filter))
 
     async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
-        return {one for one in event_ids if f"{one}:{user_id}" in self._rows}
+        return {event_id for event_id in event_ids if f"{event_id}:{user_id}" in self._rows}
 
     async def forget_event(self, event_id: str) -> None:
-        for one in self._of(Scope("eventId", event_id)):
-            del self._rows[one.id]
+        for item in self._of(ReviewFilter("eventId", event_id)):
+            del self._rows[item.id]
 
     async def forget_user(self, user_id: str) -> int:
-        found = self._of(Scope("userId", user_id))
-        for one in found:
-            del self._rows[one.id]
-        return len(found)
+        matches = self._of(ReviewFilter("userId", user_id))
+        for item in matches:
+            del self._rows[item.id]
+        return len(matches)
 
     async def forget_answers(self, user_id: str) -> int:
-        found = self._of(Scope("answer.userId", user_id))
-        for one in found:
-            self._rows[one.id] = replace(one, answer=None)
-        return len(found)
+        matches = self._of(ReviewFilter("answer.userId", user_id))
+        for item in matches:
+            self._rows[item.id] = replace(item, answer=None)
+        return len(matches)
 
-    async def clear_maker(self, user_id: str) -> int:
-        found = self._of(Scope("organizations", user_id))
-        for one in found:
-            others = tuple(helper for helper in one.collaborator_ids if helper != user_id)
-            creator = "nobody" if one.creator_id == user_id else one.creator_id
-            self._rows[one.id] = replace(one, creator_id=creator, collaborator_ids=others)
-        return len(found)
+    async def anonymize_organizer(self, user_id: str) -> int:
+        matches = self._of(ReviewFilter("organizations", user_id))
+        for item in matches:
+            others = tuple(other_id for other_id in item.collaborator_ids if other_id != user_id)
+            creator = "nobody" if item.creator_id == user_id else item.creator_id
+            self._rows[item.id] = replace(item, creator_id=creator, collaborator_ids=others)
+        return len(matches)
 
 
 class Insights:
-    """What is counted for organizations, counted when asked for: what is there, by its day."""
+    """Computes an organization's statistics on demand from the other fakes."""
 
     def __init__(
-        self, events: Replica[Event], relations: Mapping[str, Relation], reviews: Reviews
+        self, events: Replica[Event], relations: Mapping[str, Relation[Any]], reviews: Reviews
     ) -> None:
         self._events = events
         self._relations = relations
@@ -203,28 +226,30 @@ class Insights:
     async def days(self, organization_id: str, first: date, last: date) -> Mapping[date, Day]:
         events, _ = await self.events(organization_id, EVERYTHING)
         targets = {organization_id, *(event_id for event_id, _ in events)}
-        found: defaultdict[date, Day] = defaultdict(Day)
+        by_day: defaultdict[date, Day] = defaultdict(Day)
         for counter, relation in self._relations.items():
             for day in (at.date() for target, at in relation.pairs() if target in targets):
-                found[day] = replace(found[day], **{counter: getattr(found[day], counter) + 1})
-        for review in await self._reviews.page(Scope("creatorId", organization_id), EVERYTHING):
+                by_day[day] = replace(by_day[day], **{counter: getattr(by_day[day], counter) + 1})
+        for review in await self._reviews.page(
+            ReviewFilter("creatorId", organization_id), EVERYTHING
+        ):
             day = review.created_at.date()
-            ratings = Counter(found[day].ratings) + Counter([str(review.rating)])
-            found[day] = replace(found[day], ratings=ratings)
-        return {day: counted for day, counted in found.items() if first <= day <= last}
+            ratings = Counter(by_day[day].ratings) + Counter([str(review.rating)])
+            by_day[day] = replace(by_day[day], ratings=ratings)
+        return {day: counts for day, counts in by_day.items() if first <= day <= last}
 
     async def events(
-        self, organization_id: str, asked: Window
+        self, organization_id: str, window: Window
     ) -> tuple[Sequence[tuple[str, Event]], int]:
-        found = [
-            one
-            for one in self._events.items()
-            if one[1].creator_id == organization_id and one[1].visible
+        matches = [
+            item
+            for item in self._events.items()
+            if item[1].creator_id == organization_id and item[1].visible
         ]
-        found.sort(key=lambda one: (one[1].participants, one[0]), reverse=True)
-        return found[asked.offset : asked.offset + asked.limit], len(found)
+        matches.sort(key=lambda item: (item[1].participants, item[0]), reverse=True)
+        return matches[window.offset : window.offset + window.limit], len(matches)
 
-    async def adopt_event(self, event_id: str, creator_id: str) -> None: ...
+    async def credit_creator(self, event_id: str, creator_id: str) -> None: ...
     async def forget_event(self, event_id: str) -> None: ...
 
     async def forget_organization(self, organization_id: str) -> int:
@@ -237,7 +262,7 @@ class PurchaseTimes:
     def __init__(self, database: Database) -> None:
         self._rows: Table[tuple[datetime, bool]] = Table(database)
 
-    async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
+    async def record(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
         key = f"{event_id}:{user_id}"
         self._rows[key] = max((at, refund), self._rows.get(key, (at, refund)))
         return not self._rows[key][1]
@@ -252,7 +277,7 @@ class PurchaseTimes:
 
 
 class Privacy:
-    """What users hide, kept with their copies."""
+    """Stores privacy settings on the fake user copies."""
 
     def __init__(self, users: Replica[User]) -> None:
         self._users = users

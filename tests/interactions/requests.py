@@ -1,31 +1,31 @@
-"""How the routes of interactions are called."""
+"""Builds a valid request for each interactions route, for the tests that cover all routes."""
 
 from typing import Any
 
 from client import Person
-from interactions.nights import night
+from interactions.seeding import seed_event
 from scene import Asked, Call, Scene, json_request, request
 
 REVIEW = {"rating": 5, "title": "Bella serata", "comment": "Da rifare"}
 
-# A request that changes nothing, for which an event of before will do.
+# Marks a request that leaves the review unchanged, so a previously created event can be reused.
 READING = Asked("", "", "", allowed=False)
 
 json_request("interactions PUT /users/{user_id}/privacy", hidesLikes=False, hidesAttendance=False)
 
 
-async def _ask(scene: Scene, person: Person, method: str, path: str, **options: Any) -> None:
-    answer = await scene.client.interactions(method, path, headers=person.auth, **options)
-    assert answer.is_success or answer.status_code == 409, answer.text
+async def _send(scene: Scene, person: Person, method: str, path: str, **options: Any) -> None:
+    response = await scene.client.interactions(method, path, headers=person.auth, **options)
+    assert response.is_success or response.status_code == 409, response.text
 
 
 async def _reviewed(scene: Scene, asked: Asked) -> str:
-    """Return an event that the owner reviewed; a new one for who may change it."""
+    """Return an event that the owner reviewed. A caller who may modify it gets a new one."""
     if not asked.allowed and "reviewed" in scene.kept:
         return scene.kept["reviewed"]
-    event = await night(scene.client, scene.people["organization"], [scene.owner])
+    event = await seed_event(scene.client, scene.people["organization"], [scene.owner])
     body = {**REVIEW, "userId": scene.owner.id}
-    await _ask(scene, scene.owner, "POST", f"/events/{event}/reviews", json=body)
+    await _send(scene, scene.owner, "POST", f"/events/{event}/reviews", json=body)
     if not asked.allowed:
         scene.kept["reviewed"] = event
     return event
@@ -33,14 +33,14 @@ async def _reviewed(scene: Scene, asked: Asked) -> str:
 
 @request("interactions POST /events/{event_id}/likes")
 async def _like(scene: Scene, _: Asked) -> Call:
-    event = await night(scene.client, scene.people["organization"], status="PUBLISHED")
+    event = await seed_event(scene.client, scene.people["organization"], status="PUBLISHED")
     return Call(f"/events/{event}/likes", {"json": {"userId": scene.owner.id}})
 
 
 @request("interactions DELETE /events/{event_id}/likes/{user_id}")
 async def _unlike(scene: Scene, _: Asked) -> Call:
     event = await _reviewed(scene, READING)
-    await _ask(scene, scene.owner, "POST", f"/events/{event}/likes")
+    await _send(scene, scene.owner, "POST", f"/events/{event}/likes")
     return Call(f"/events/{event}/likes/{scene.owner.id}")
 
 
@@ -57,7 +57,7 @@ async def _about_an_event(scene: Scene, asked: Asked) -> Call:
 
 @request("interactions POST /events/{event_id}/reviews")
 async def _review(scene: Scene, _: Asked) -> Call:
-    event = await night(scene.client, scene.people["organization"], [scene.owner])
+    event = await seed_event(scene.client, scene.people["organization"], [scene.owner])
     return Call(f"/events/{event}/reviews", {"json": {**REVIEW, "userId": scene.owner.id}})
 
 
@@ -75,14 +75,14 @@ async def _remove(scene: Scene, asked: Asked) -> Call:
 @request("interactions PUT /events/{event_id}/reviews/{user_id}/answer")
 @request("interactions DELETE /events/{event_id}/reviews/{user_id}/answer")
 async def _answer(scene: Scene, _: Asked) -> Call:
-    """Answer, or take back, what a member wrote of the owner's event."""
+    """Build a request that updates or deletes the owner's reply to a member's review."""
     member = scene.people["member"]
-    helpers = [scene.people["collaborator"]]
-    event = await night(scene.client, scene.owner, [member], helpers=helpers)
+    collaborators = [scene.people["collaborator"]]
+    event = await seed_event(scene.client, scene.owner, [member], collaborators=collaborators)
     body = {**REVIEW, "userId": member.id}
-    await _ask(scene, member, "POST", f"/events/{event}/reviews", json=body)
+    await _send(scene, member, "POST", f"/events/{event}/reviews", json=body)
     path = f"/events/{event}/reviews/{member.id}/answer"
-    await _ask(scene, scene.owner, "PUT", path, json={"text": "Grazie!"})
+    await _send(scene, scene.owner, "PUT", path, json={"text": "Grazie!"})
     return Call(path, {"json": {"text": "A presto!"}})
 
 
@@ -112,7 +112,7 @@ async def _follow(scene: Scene, asked: Asked) -> Call:
 async def _followed(scene: Scene, asked: Asked) -> Call:
     other = scene.people["member"].id
     path = f"/users/{scene.owner.id}/following"
-    await _ask(scene, scene.owner, "POST", path, json={"followedId": other})
+    await _send(scene, scene.owner, "POST", path, json={"followedId": other})
     return Call(asked.path.format(user_id=scene.owner.id, other_id=other))
 
 
@@ -121,5 +121,5 @@ async def _followed(scene: Scene, asked: Asked) -> Call:
 @request("interactions DELETE /users/{user_id}/blocks/{other_id}")
 async def _blocked(scene: Scene, asked: Asked) -> Call:
     path = asked.path.format(user_id=scene.owner.id, other_id=scene.people["organization"].id)
-    await _ask(scene, scene.owner, "PUT", path)
+    await _send(scene, scene.owner, "PUT", path)
     return Call(path)

@@ -1,4 +1,4 @@
-"""The rules of reviews, and the field that each refusal names."""
+"""Review rules and validation errors."""
 
 from collections.abc import Callable
 from datetime import UTC, datetime
@@ -23,30 +23,30 @@ REVIEW = Review(
     created_at=FIRST,
     updated_at=FIRST,
 )
-night = partial(Event, creator_id="club", collaborator_ids=("band",))
+event = partial(Event, creator_id="club", collaborator_ids=("band",))
 
 
-def test_an_edit_keeps_the_title_unless_it_has_one_and_never_the_comment() -> None:
+def test_review_edit_retains_omitted_title_but_clears_omitted_comment() -> None:
     bare = REVIEW.edited(4, None, None, SECOND)
     full = REVIEW.edited(4, "Good", "Fine.", SECOND)
     assert (bare.title, bare.comment, full.title, full.comment) == ("Loud", None, "Good", "Fine.")
     assert (bare.rating, bare.created_at, bare.updated_at) == (4, FIRST, SECOND)
 
 
-def test_an_answer_in_other_words_keeps_the_day_of_the_first() -> None:
-    found = REVIEW.answered("club", "Sorry.", SECOND).answered("band", "No.", THIRD)
-    assert found.answer == Answer(user_id="band", text="No.", created_at=SECOND, updated_at=THIRD)
-    assert found.updated_at == FIRST
+def test_edited_reply_retains_creation_time() -> None:
+    review = REVIEW.answered("club", "Sorry.", SECOND).answered("band", "No.", THIRD)
+    assert review.answer == Answer(user_id="band", text="No.", created_at=SECOND, updated_at=THIRD)
+    assert review.updated_at == FIRST
 
 
-def test_an_average_has_two_places() -> None:
-    assert domain.average(domain.counted([5, 5, 1])) == 3.67
+def test_average_is_rounded_to_two_decimals() -> None:
+    assert domain.average(domain.count_ratings([5, 5, 1])) == 3.67
     assert domain.average({}) == 0
 
 
-@pytest.mark.parametrize(("typed", "kept"), [(None, None), (" \n", None), ("Fine.", "Fine.")])
-def test_a_blank_comment_is_none(typed: str | None, kept: str | None) -> None:
-    assert domain.comment(typed) == kept
+@pytest.mark.parametrize(("typed", "expected"), [(None, None), (" \n", None), ("Fine.", "Fine.")])
+def test_blank_comment_becomes_none(typed: str | None, expected: str | None) -> None:
+    assert domain.comment(typed) == expected
 
 
 @pytest.mark.parametrize(
@@ -56,11 +56,11 @@ def test_a_blank_comment_is_none(typed: str | None, kept: str | None) -> None:
         ("title", lambda: domain.title("x" * 201)),
         ("comment", lambda: domain.comment("x" * 5_001)),
         ("text", lambda: domain.answer("x" * 2_001)),
-        ("eventId", lambda: domain.check_reviewable(night(status="PUBLISHED"), "anna")),
-        ("eventId", lambda: domain.check_reviewable(night(status="COMPLETED"), "band")),
+        ("eventId", lambda: domain.check_reviewable(event(status="PUBLISHED"), "anna")),
+        ("eventId", lambda: domain.check_reviewable(event(status="COMPLETED"), "band")),
     ],
 )
-def test_a_refusal_names_its_field(field: str, check: Callable[[], object]) -> None:
-    with pytest.raises(InvalidError, match=f"^{field}: ") as refusal:
+def test_validation_error_names_its_field(field: str, check: Callable[[], object]) -> None:
+    with pytest.raises(InvalidError, match=f"^{field}: ") as error:
         check()
-    assert refusal.value.field == field
+    assert error.value.field == field

@@ -1,4 +1,4 @@
-"""Fakes of what notifications store, and of the sockets."""
+"""In-memory fakes of the notifications repositories and the Socket.IO server."""
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
@@ -14,13 +14,13 @@ from services.notifications.domain import (
     Event,
     Interest,
     Kind,
-    List,
+    ListVersion,
     Notification,
     Preferences,
+    Push,
     PushedKind,
     Subscription,
 )
-from services.notifications.realtime.pushes import Push
 
 
 class Notifications:
@@ -30,47 +30,51 @@ class Notifications:
         self._preferences: Table[Preferences] = Table(database)
         self._partners: Table[bool] = Table(database)
 
-    async def add_partners(self, one: str, other: str) -> None:
-        self._partners[f"{one}:{other}"] = self._partners[f"{other}:{one}"] = True
+    async def add_partners(self, user_id: str, other_id: str) -> None:
+        self._partners[f"{user_id}:{other_id}"] = self._partners[f"{other_id}:{user_id}"] = True
 
-    async def have_written(self, one: str, other: str) -> bool:
-        return f"{one}:{other}" in self._partners
+    async def are_partners(self, user_id: str, other_id: str) -> bool:
+        return f"{user_id}:{other_id}" in self._partners
 
-    async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
+    async def append(self, notifications: Sequence[Notification]) -> Sequence[Notification]:
         stored = []
-        for one in news:
-            muted = (await self.preferences(one.user_id)).muted
-            if one.id not in self.rows and one.type not in muted:
-                self._numbers[one.user_id] = self._numbers.get(one.user_id, 0) + 1
-                self.rows[one.id] = replace(one, number=self._numbers[one.user_id])
-                stored.append(self.rows[one.id])
+        for item in notifications:
+            muted = (await self.preferences(item.user_id)).muted
+            if item.id not in self.rows and item.type not in muted:
+                self._numbers[item.user_id] = self._numbers.get(item.user_id, 0) + 1
+                self.rows[item.id] = replace(item, number=self._numbers[item.user_id])
+                stored.append(self.rows[item.id])
         return stored
 
-    def _listed(self, user_id: str, version: List, *, unread_only: bool) -> list[Notification]:
-        mine = [row for row in self.rows.values() if row.user_id == user_id]
-        found = [row for row in mine if version in row.lists and not (unread_only and row.read)]
-        return sorted(found, key=attrgetter("number"), reverse=True)
+    def _listed(
+        self, user_id: str, version: ListVersion, *, unread_only: bool
+    ) -> list[Notification]:
+        user_rows = [row for row in self.rows.values() if row.user_id == user_id]
+        matches = [
+            row for row in user_rows if version in row.lists and not (unread_only and row.read)
+        ]
+        return sorted(matches, key=attrgetter("number"), reverse=True)
 
     async def page(
-        self, user_id: str, version: List, asked: Window, *, unread_only: bool = False
+        self, user_id: str, version: ListVersion, window: Window, *, unread_only: bool = False
     ) -> Sequence[Notification]:
-        found = self._listed(user_id, version, unread_only=unread_only)
-        return found[asked.offset : asked.offset + asked.limit]
+        matches = self._listed(user_id, version, unread_only=unread_only)
+        return matches[window.offset : window.offset + window.limit]
 
     async def before(
         self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
     ) -> Sequence[Notification]:
         del with_blocked  # Blocks are applied by the query, which the storage tests cover.
-        found = self._listed(user_id, "v2", unread_only=False)
-        return [row for row in found if number is None or row.number < number][:limit]
+        matches = self._listed(user_id, "v2", unread_only=False)
+        return [row for row in matches if number is None or row.number < number][:limit]
 
-    async def count(self, user_id: str, version: List, *, unread_only: bool = False) -> int:
+    async def count(self, user_id: str, version: ListVersion, *, unread_only: bool = False) -> int:
         return len(self._listed(user_id, version, unread_only=unread_only))
 
     async def mark_read(
         self,
         user_id: str,
-        version: List = "v2",
+        version: ListVersion = "v2",
         *,
         ids: Collection[str] | None = None,
         newest: int | None = None,
@@ -87,28 +91,28 @@ class Notifications:
     async def preferences(self, user_id: str) -> Preferences:
         return self._preferences.get(user_id, Preferences())
 
-    async def prefer(self, user_id: str, preferences: Preferences) -> None:
+    async def set_preferences(self, user_id: str, preferences: Preferences) -> None:
         self._preferences[user_id] = preferences
 
-    async def stop_mails(self, user_id: str) -> None:
-        wishes = await self.preferences(user_id)
-        self._preferences[user_id] = replace(wishes, mailed=frozenset())
+    async def disable_emails(self, user_id: str) -> None:
+        preferences = await self.preferences(user_id)
+        self._preferences[user_id] = replace(preferences, mailed=frozenset())
 
     async def unread_after(
         self, user_id: str, number: int, kinds: Collection[PushedKind], limit: int
     ) -> Sequence[Notification]:
-        found = [row for row in self.rows.values() if row.user_id == user_id and not row.read]
-        found.sort(key=attrgetter("number"), reverse=True)
-        return [row for row in found if row.number > number and row.type in kinds][:limit]
+        matches = [row for row in self.rows.values() if row.user_id == user_id and not row.read]
+        matches.sort(key=attrgetter("number"), reverse=True)
+        return [row for row in matches if row.number > number and row.type in kinds][:limit]
 
-    async def has_left(self, user_id: str, session: str) -> bool:
+    async def is_signed_out(self, user_id: str, session: str) -> bool:
         del user_id, session
         return False
 
-    async def remove_rest(self) -> None:
-        """All went at once."""
+    async def run_pending_deletions(self) -> None:
+        """Do nothing, because this fake deletes everything immediately."""
 
-    async def rewrite(self, about: str, metadata: Mapping[str, str]) -> None:
+    async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         for row in list(self.rows.values()):
             if about in row.about:
                 self.rows[row.id] = replace(row, metadata={**row.metadata, **metadata})
@@ -118,8 +122,8 @@ class Notifications:
 
     async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         for row in list(self.rows.values()):
-            is_meant = row.type == kind and set(about) <= set(row.about)
-            if is_meant and user_id in {None, row.user_id}:
+            is_match = row.type == kind and set(about) <= set(row.about)
+            if is_match and user_id in {None, row.user_id}:
                 del self.rows[row.id]
 
     async def remove(self, about: str) -> None:
@@ -127,8 +131,8 @@ class Notifications:
 
     async def forget_user(self, user_id: str) -> int:
         ids = [row.id for row in self.rows.values() if user_id in {row.user_id, *row.about}]
-        for one in ids:
-            del self.rows[one]
+        for key in ids:
+            del self.rows[key]
         self._numbers.pop(user_id, None)
         return len(ids)
 
@@ -140,10 +144,12 @@ class Subscriptions:
     async def put(self, user_id: str, session: str, subscription: Subscription) -> None:
         self.rows[subscription.endpoint] = user_id, session, subscription, 0
 
-    async def of(self, user_id: str) -> Mapping[Subscription, int]:
-        return {one: number for owner, _, one, number in self.rows.values() if owner == user_id}
+    async def of_user(self, user_id: str) -> Mapping[Subscription, int]:
+        return {
+            device: number for owner, _, device, number in self.rows.values() if owner == user_id
+        }
 
-    async def note(self, subscription: Subscription, number: int) -> None:
+    async def mark_delivered(self, subscription: Subscription, number: int) -> None:
         owner, session, _, _ = self.rows[subscription.endpoint]
         self.rows[subscription.endpoint] = owner, session, subscription, number
 
@@ -152,35 +158,49 @@ class Subscriptions:
             del self.rows[endpoint]
 
     async def forget(self, user_id: str) -> int:
-        gone = [endpoint for endpoint, (owner, *_) in self.rows.items() if owner == user_id]
-        for endpoint in gone:
+        endpoints = [endpoint for endpoint, (owner, *_) in self.rows.items() if owner == user_id]
+        for endpoint in endpoints:
             del self.rows[endpoint]
-        return len(gone)
+        return len(endpoints)
 
 
 class Interests(Replica[Interest]):
     async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
-        known = {one.subject_id for _, one in self.items() if one.user_id == user_id}
+        known = {interest.subject_id for _, interest in self.items() if interest.user_id == user_id}
         return known.intersection(subject_ids).difference(await self.subjects(user_id))
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
-        active = [one for _, one in self.items() if one.active and one.user_id in user_ids]
-        return Counter((one.user_id, one.creator_id) for one in active if one.creator_id)
+        active = [
+            interest
+            for _, interest in self.items()
+            if interest.active and interest.user_id in user_ids
+        ]
+        return Counter(
+            (interest.user_id, interest.creator_id) for interest in active if interest.creator_id
+        )
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
-        found = [one for _, one in self.items() if one.active and one.subject_id == subject_id]
-        return sorted(one.user_id for one in found if one.user_id > after)[:limit]
+        matches = [
+            interest
+            for _, interest in self.items()
+            if interest.active and interest.subject_id == subject_id
+        ]
+        return sorted(interest.user_id for interest in matches if interest.user_id > after)[:limit]
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
         orders = [row for _, row in self.items() if row.is_order and row.subject_id == event_id]
         return {row.user_id for row in orders if row.active and row.user_id in among}
 
     async def subjects(self, user_id: str) -> Sequence[str]:
-        found = [one for _, one in self.items() if one.active and one.user_id == user_id]
-        return [one.subject_id for one in found]
+        matches = [
+            interest
+            for _, interest in self.items()
+            if interest.active and interest.user_id == user_id
+        ]
+        return [interest.subject_id for interest in matches]
 
-    async def forget(self, one: str) -> int:
-        keys = [key for key, _ in self.items() if one in key.split(":")]
+    async def forget(self, entity_id: str) -> int:
+        keys = [key for key, _ in self.items() if entity_id in key.split(":")]
         return len([await self.delete(key) for key in keys])
 
 
@@ -226,33 +246,33 @@ class Announcements:
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
         named = [row for row in self.rows.values() if about in row.about]
-        found = [row.id for row in named if kind in {None, row.type}]
-        for one in found:
-            del self.rows[one]
-        return len(found)
+        ids = [row.id for row in named if kind in {None, row.type}]
+        for key in ids:
+            del self.rows[key]
+        return len(ids)
 
 
 class Sockets:
-    """What everybody heard, by user, in the order of its numbers; a transaction may run twice."""
+    """Records pushes by user and sequence number, so a retried transaction adds no duplicates."""
 
     def __init__(self) -> None:
-        self.heard: dict[tuple[str, int], Push] = {}
-        self.expelled: set[str] = set()
+        self.pushes: dict[tuple[str, int], Push] = {}
+        self.disconnected: set[str] = set()
 
     def push(self, pushes: Mapping[str, Push]) -> None:
-        self.heard |= {(user_id, push.number): push for user_id, push in pushes.items()}
+        self.pushes |= {(user_id, push.number): push for user_id, push in pushes.items()}
 
     def of(self, user_id: str) -> list[Push]:
-        return [self.heard[key] for key in sorted(self.heard) if key[0] == user_id]
+        return [self.pushes[key] for key in sorted(self.pushes) if key[0] == user_id]
 
     async def end_session(self, session: str) -> None:
-        """Sockets end elsewhere."""
+        """Do nothing, because this fake has no connections to close."""
 
-    def expel(self, user_id: str) -> None:
-        self.expelled.add(user_id)
+    def disconnect_user(self, user_id: str) -> None:
+        self.disconnected.add(user_id)
 
     async def is_online(self, user_id: str) -> bool:
-        return any(key[0] == user_id for key in self.heard)
+        return any(key[0] == user_id for key in self.pushes)
 
 
 class EmailQueue:

@@ -1,10 +1,10 @@
-"""How the routes of notifications are called: the owner reads what they were told."""
+"""Builds a valid request for each notifications route, for the tests that cover all routes."""
 
 from client import eventually
 from scene import Asked, Call, Scene, json_request, request
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.shared_key import SharedKey
-from services.notifications.http.mails import SignedUnsubscriptions
+from services.notifications.http.unsubscribe import SignedUnsubscribeLinks
 
 json_request("notifications PUT /v2/notifications/read", upTo=1)
 json_request(
@@ -22,21 +22,21 @@ async def _read(scene: Scene, asked: Asked) -> Call:
         await scene.client.known(member, scene.owner)
         path = f"/users/{member.id}/following"
         body = {"followedId": scene.owner.id}
-        answer = await scene.client.interactions("POST", path, json=body, headers=member.auth)
-        assert answer.is_success, answer.text
+        response = await scene.client.interactions("POST", path, json=body, headers=member.auth)
+        assert response.is_success, response.text
 
-        async def told() -> str:
-            found = await scene.client.notifications("GET", "/", headers=scene.owner.auth)
-            listed = found.json()["notifications"]["notifications"]
+        async def first_notification_id() -> str:
+            page = await scene.client.notifications("GET", "/", headers=scene.owner.auth)
+            listed = page.json()["notifications"]["notifications"]
             return str(listed[0]["id"]) if listed else ""
 
-        scene.kept["notification"] = await eventually(told)
+        scene.kept["notification"] = await eventually(first_notification_id)
     return Call(asked.path.format(notification_id=scene.kept["notification"]))
 
 
 @request("notifications GET /v2/notifications")
 async def _list(scene: Scene, asked: Asked) -> Call:
-    """Put an invitation to a draft on the collaborator's first page; it names the draft."""
+    """Put an invitation that mentions a draft event on the collaborator's first page."""
     if asked.caller == "collaborator":
         invited = scene.people["collaborator"]
         event_id = await scene.client.create_event(
@@ -59,15 +59,15 @@ async def _device(_: Scene, __: Asked) -> Call:
     )
 
 
-async def _from_a_mail(scene: Scene, _: Asked) -> Call:
-    """Call the address that the owner gets in a mail."""
+async def _unsubscribe(scene: Scene, _: Asked) -> Call:
+    """Build a request to the owner's unsubscribe URL."""
     url = scene.client.servers.environment("notifications")["MONGO_URL"]
     database = Mongo(url, service="test")
     key = await SharedKey(database, "channels").stored()
     await database.close()
-    signed = SignedUnsubscriptions("", lambda: key).address(scene.owner.id, "it")
+    signed = SignedUnsubscribeLinks("", lambda: key).address(scene.owner.id, "it")
     return Call(signed)
 
 
 for method in ("GET", "POST"):
-    request(f"notifications {method} /mails/{{token}}")(_from_a_mail)
+    request(f"notifications {method} /mails/{{token}}")(_unsubscribe)

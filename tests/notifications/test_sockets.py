@@ -1,4 +1,4 @@
-"""The running product: what one does, the other hears at once, and through the gateway, too."""
+"""Real-time notifications on the running stack, directly and through the gateway."""
 
 from collections.abc import AsyncIterator
 from typing import NamedTuple
@@ -14,121 +14,133 @@ from services.kit.storage.mongo import Mongo
 ORIGIN = "http://app.example:3000"
 
 
-class Two(NamedTuple):
+class ConnectedUsers(NamedTuple):
     """An organization and a member, with a socket each."""
 
     organizer: Person
     member: Person
-    theirs: Phone
-    mine: Phone
+    organizer_socket: Phone
+    member_socket: Phone
 
 
 @pytest.fixture
-async def two(product: Client) -> AsyncIterator[Two]:
+async def users(product: Client) -> AsyncIterator[ConnectedUsers]:
     organizer = await product.register("organization")
     member = await product.register()
     await product.known(organizer, member)
     await product.reachable(member, organizer)
     url = product.servers.url("notifications")
     async with (
-        phone(url, token=organizer.access, userId=organizer.id) as theirs,
-        phone(url, token=member.access, userId=member.id) as mine,
+        phone(url, token=organizer.access, userId=organizer.id) as organizer_socket,
+        phone(url, token=member.access, userId=member.id) as member_socket,
     ):
-        yield Two(organizer, member, theirs, mine)
+        yield ConnectedUsers(organizer, member, organizer_socket, member_socket)
 
 
 @pytest.mark.journey
-async def test_whatever_is_done_is_heard_and_listed(product: Client, two: Two) -> None:
-    organizer = two.organizer
-    member = two.member
+async def test_user_actions_are_pushed_to_sockets_and_listed(
+    product: Client, users: ConnectedUsers
+) -> None:
+    organizer = users.organizer
+    member = users.member
     path = f"/users/{member.id}/following"
     body = {"followedId": organizer.id}
-    answer = await product.interactions("POST", path, json=body, headers=member.auth)
-    assert answer.status_code == 201, answer.text
-    await two.theirs.has_heard("follow")
+    response = await product.interactions("POST", path, json=body, headers=member.auth)
+    assert response.status_code == 201, response.text
+    await users.organizer_socket.has_heard("follow")
     event_id = await product.create_event(organizer)
-    await two.mine.has_heard("new_event")
-    assert two.mine.events("new_event")[0]["metadata"]["eventId"] == event_id
+    await users.member_socket.has_heard("new_event")
+    assert users.member_socket.events("new_event")[0]["metadata"]["eventId"] == event_id
 
     async def liked() -> bool:
         path = f"/events/{event_id}/likes"
         body = {"userId": member.id}
-        answer = await product.interactions("POST", path, json=body, headers=member.auth)
-        return answer.is_success
+        response = await product.interactions("POST", path, json=body, headers=member.auth)
+        return response.is_success
 
     await eventually(liked)
-    await two.theirs.has_heard("like")
+    await users.organizer_socket.has_heard("like")
     body = {"recipientId": organizer.id, "content": "Ci sono tavoli?"}
     path = f"/users/{member.id}/conversations"
-    answer = await product.chat("POST", path, json=body, headers=member.auth)
-    assert answer.status_code == 201, answer.text
-    for one in (two.theirs, two.mine):
-        await one.has_heard("message")
-        metadata = one.events("message")[0]["metadata"]
+    response = await product.chat("POST", path, json=body, headers=member.auth)
+    assert response.status_code == 201, response.text
+    for client in (users.organizer_socket, users.member_socket):
+        await client.has_heard("message")
+        metadata = client.events("message")[0]["metadata"]
         assert (metadata["message"], metadata["senderId"]) == ("Ci sono tavoli?", member.id)
-    ask = {"headers": organizer.auth}
-    assert (await product.notifications("GET", "/unread-count", **ask)).json() == 2
-    page = (await product.notifications("GET", "/", **ask)).json()["notifications"]
-    assert [one["type"] for one in page["notifications"]] == ["like", "follow"]
+    options = {"headers": organizer.auth}
+    assert (await product.notifications("GET", "/unread-count", **options)).json() == 2
+    page = (await product.notifications("GET", "/", **options)).json()["notifications"]
+    assert [item["type"] for item in page["notifications"]] == ["like", "follow"]
     assert (page["total"], page["limit"], page["offset"], page["hasMore"]) == (2, 20, 0, False)
-    assert (await product.notifications("GET", "/unread-count", **ask)).json() == 0
+    assert (await product.notifications("GET", "/unread-count", **options)).json() == 0
 
 
 @pytest.mark.journey
-async def test_the_newer_list_is_the_clients_to_read_and_to_choose(
-    product: Client, two: Two
+async def test_v2_api_marks_read_explicitly_and_validates_preferences(
+    product: Client, users: ConnectedUsers
 ) -> None:
-    organizer = two.organizer
-    member = two.member
+    organizer = users.organizer
+    member = users.member
     path = "/v2/notifications"
-    ask = {"headers": member.auth}
+    options = {"headers": member.auth}
     body = {"followedId": member.id}
     where = f"/users/{organizer.id}/following"
-    answer = await product.interactions("POST", where, json=body, headers=organizer.auth)
-    assert answer.status_code == 201, answer.text
-    await two.mine.has_heard("follow")
-    number = two.mine.events("follow")[0]["number"]
-    for _ in range(2):  # reading it marks nothing
-        page = (await product.notifications("GET", path, **ask)).json()
-        assert [(one["number"], one["read"]) for one in page["items"]] == [(number, False)]
+    response = await product.interactions("POST", where, json=body, headers=organizer.auth)
+    assert response.status_code == 201, response.text
+    await users.member_socket.has_heard("follow")
+    number = users.member_socket.events("follow")[0]["number"]
+    for _ in range(2):  # Listing does not mark notifications as read.
+        page = (await product.notifications("GET", path, **options)).json()
+        assert [(item["number"], item["read"]) for item in page["items"]] == [(number, False)]
         assert (page["unreadCount"], page["hasMore"]) == (1, False)
-    for word in ("x", -1, 2**64):
-        wrong = await product.notifications("PUT", f"{path}/read", json={"upTo": word}, **ask)
+    for value in ("x", -1, 2**64):
+        wrong = await product.notifications("PUT", f"{path}/read", json={"upTo": value}, **options)
         assert (wrong.status_code, wrong.json()["field"]) == (400, "upTo")
-    await product.notifications("PUT", f"{path}/read", json={"upTo": number}, **ask)
-    assert (await product.notifications("GET", path, **ask)).json()["unreadCount"] == 0
+    await product.notifications("PUT", f"{path}/read", json={"upTo": number}, **options)
+    assert (await product.notifications("GET", path, **options)).json()["unreadCount"] == 0
     chosen = {"muted": ["like", "follow"]}
-    answer = await product.notifications("PUT", f"{path}/preferences", json=chosen, **ask)
-    assert sorted(answer.json()["muted"]) == ["follow", "like"]
+    response = await product.notifications("PUT", f"{path}/preferences", json=chosen, **options)
+    assert sorted(response.json()["muted"]) == ["follow", "like"]
     wrong = await product.notifications(
-        "PUT", f"{path}/preferences", json={"muted": ["message"]}, **ask
+        "PUT", f"{path}/preferences", json={"muted": ["message"]}, **options
     )
     assert (wrong.status_code, "muted" in wrong.json()["detail"]) == (400, True)
 
 
-async def test_presence_is_visible_only_to_conversation_partners(product: Client, two: Two) -> None:
-    path = f"/users/{two.member.id}/is-online"
+async def test_presence_is_visible_only_to_conversation_partners(
+    product: Client, users: ConnectedUsers
+) -> None:
+    path = f"/users/{users.member.id}/is-online"
 
     async def online() -> bool:
-        answer = await product.notifications("GET", path, headers=two.organizer.auth)
-        assert answer.json()["userId"] == two.member.id
-        return bool(answer.json()["isOnline"])
+        response = await product.notifications("GET", path, headers=users.organizer.auth)
+        assert response.json()["userId"] == users.member.id
+        return bool(response.json()["isOnline"])
 
     assert not await online()
-    assert two.theirs.events("user-online") == two.mine.events("user-online") == []
-    await product.converse(two.member, two.organizer)
+    assert (
+        users.organizer_socket.events("user-online")
+        == users.member_socket.events("user-online")
+        == []
+    )
+    await product.converse(users.member, users.organizer)
     await eventually(online)
-    await two.mine.line.disconnect()
+    await users.member_socket.line.disconnect()
 
-    async def gone() -> bool:
-        return two.member.id in [one["userId"] for one in two.theirs.events("user-offline")]
+    async def is_offline() -> bool:
+        return users.member.id in [
+            item["userId"] for item in users.organizer_socket.events("user-offline")
+        ]
 
-    await eventually(gone)
+    await eventually(is_offline)
     assert not await online()
 
 
-async def test_sockets_end_with_the_session_that_they_began_with(product: Client, two: Two) -> None:
-    person = two.member
+async def test_sockets_close_when_their_login_session_ends(
+    product: Client, users: ConnectedUsers
+) -> None:
+    person = users.member
     url = product.servers.url("notifications")
     login = {"username": person.email, "password": PASSWORD}
     other = (await product.users("POST", "/login", json=login)).json()
@@ -139,69 +151,74 @@ async def test_sockets_end_with_the_session_that_they_began_with(product: Client
             "confirmPassword": "another-horse-8!",
         }
         path = f"/{person.id}/password"
-        answer = await product.users("PUT", path, json=change, headers=person.auth)
-        assert answer.is_success, answer.text
+        response = await product.users("PUT", path, json=change, headers=person.auth)
+        assert response.is_success, response.text
         await eventually(lambda: _refused(elsewhere))
-        assert two.mine.refusal is None
+        assert users.member_socket.refusal is None
         token = {"refreshToken": person.refresh}
         assert (await product.users("POST", "/logout", json=token)).status_code == 204
-        await eventually(lambda: _refused(two.mine))
+        await eventually(lambda: _refused(users.member_socket))
 
 
-async def test_a_password_that_is_reset_by_mail_ends_every_older_session(
-    product: Client, two: Two
+async def test_password_reset_closes_sockets_of_earlier_sessions(
+    product: Client, users: ConnectedUsers
 ) -> None:
-    person = two.member
-    body = {"email": two.member.email}
-    asked = await product.users("POST", "/password/forgotten", json=body, headers=from_elsewhere())
-    assert asked.status_code == 202, asked.text
+    person = users.member
+    body = {"email": users.member.email}
+    response = await product.users(
+        "POST", "/password/forgotten", json=body, headers=from_elsewhere()
+    )
+    assert response.status_code == 202, response.text
     mongo = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
     keycloak = Keycloak(product, product.http)
     path = "eventonight/users"
-    (found,) = await keycloak.call("GET", f"{path}?exact=true&email={person.email}")
+    (account,) = await keycloak.call("GET", f"{path}?exact=true&email={person.email}")
 
-    async def expected() -> bool:
-        return await mongo["resets"].find_one({"_id": found["id"]}) is not None
+    async def is_reset_pending() -> bool:
+        return await mongo["resets"].find_one({"_id": account["id"]}) is not None
 
-    await eventually(expected)
+    await eventually(is_reset_pending)
     await mongo.close()
-    # What Keycloak's page does for who does not tick the box that signs others out.
+    # Reset the password as Keycloak's form does when "sign out other devices" is unchecked.
     new = {"type": "password", "value": "third-horse-9!", "temporary": False}
-    await keycloak.call("PUT", f"{path}/{found['id']}/reset-password", new)
-    await eventually(lambda: _refused(two.mine))
-    assert two.theirs.refusal is None
+    await keycloak.call("PUT", f"{path}/{account['id']}/reset-password", new)
+    await eventually(lambda: _refused(users.member_socket))
+    assert users.organizer_socket.refusal is None
 
 
-async def _refused(one: Phone) -> bool:
-    return one.refusal == {"message": "you are not signed in any more"}
+async def _refused(client: Phone) -> bool:
+    return client.refusal == {"message": "you are not signed in any more"}
 
 
 @pytest.mark.parametrize("query", ["limit=0", "limit=101", "offset=-1", "limit=x", "unreadOnly=no"])
-async def test_a_bad_page_is_refused(backend: Backend, query: str) -> None:
+async def test_invalid_list_parameters_are_rejected(backend: Backend, query: str) -> None:
     member = await backend.register()
-    answer = await backend.notifications("GET", f"/?{query}", headers=member.auth)
-    assert (answer.status_code, query.partition("=")[0] in answer.json()["error"]) == (400, True)
+    response = await backend.notifications("GET", f"/?{query}", headers=member.auth)
+    assert (response.status_code, query.partition("=")[0] in response.json()["error"]) == (
+        400,
+        True,
+    )
 
 
 @pytest.mark.journey
-async def test_the_gateway_keeps_a_client_on_one_replica_and_lets_pages_in(
-    product: Client, two: Two
+async def test_gateway_sets_sticky_cookie_and_cors_headers(
+    product: Client, users: ConnectedUsers
 ) -> None:
     path = "/socket.io/?EIO=4&transport=polling"
-    answer = await product.gateway("GET", path, host="notifications", headers={"Origin": ORIGIN})
-    assert answer.status_code == 200
-    assert answer.headers.get_list("access-control-allow-origin") == [ORIGIN]
-    assert answer.headers["access-control-allow-credentials"] == "true"
-    assert "notifications_sticky=" in answer.headers["set-cookie"]
-    asked = {"Origin": ORIGIN, "Access-Control-Request-Method": "GET"}
-    asked["Access-Control-Request-Headers"] = "authorization"
-    answer = await product.gateway("OPTIONS", "/", host="notifications", headers=asked)
-    assert answer.headers["access-control-allow-origin"] == ORIGIN
-    assert "authorization" in answer.headers["access-control-allow-headers"].lower()
-    # What pages choose is sent with it.
-    assert "PUT" in answer.headers["access-control-allow-methods"]
-    site = product.servers.setup.site
+    response = await product.gateway("GET", path, host="notifications", headers={"Origin": ORIGIN})
+    assert response.status_code == 200
+    assert response.headers.get_list("access-control-allow-origin") == [ORIGIN]
+    assert response.headers["access-control-allow-credentials"] == "true"
+    assert "notifications_sticky=" in response.headers["set-cookie"]
+    preflight = {"Origin": ORIGIN, "Access-Control-Request-Method": "GET"}
+    preflight["Access-Control-Request-Headers"] = "authorization"
+    response = await product.gateway("OPTIONS", "/", host="notifications", headers=preflight)
+    assert response.headers["access-control-allow-origin"] == ORIGIN
+    assert "authorization" in response.headers["access-control-allow-headers"].lower()
+    # The web app updates preferences with PUT.
+    assert "PUT" in response.headers["access-control-allow-methods"]
+    site = product.servers.setup.paths
     url = f"http://127.0.0.1:{site.ports['gateway']}"
     headers = {"Host": f"notifications.{site.host}", "Origin": ORIGIN}
-    async with phone(url, headers, token=two.member.access) as one:
-        assert one.events("registered") == [{"userId": two.member.id}]
+    async with phone(url, headers, token=users.member.access) as client:
+        assert client.events("registered") == [{"userId": users.member.id}]

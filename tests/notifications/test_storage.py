@@ -1,4 +1,4 @@
-"""Two processes on one database: numbers have no gap and no twin, followers are told once."""
+"""Notification storage with two concurrent replicas on one MongoDB database."""
 
 import asyncio
 from collections import Counter
@@ -22,13 +22,11 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Mongo
+from services.notifications.app import UseCases, build_use_cases
 from services.notifications.application import announcements
-from services.notifications.application.announcements import AnnouncementUseCases
-from services.notifications.application.likes import LikeUseCases
-from services.notifications.application.notifications import NotificationUseCases
-from services.notifications.application.user_data import UserData
 from services.notifications.domain import (
     Announcement,
+    Bookmark,
     Channel,
     Event,
     Interest,
@@ -38,11 +36,10 @@ from services.notifications.domain import (
     Subscription,
     notification,
 )
-from services.notifications.realtime.bookmarks import Bookmark
 from services.notifications.storage import notifications
-from services.notifications.storage.channels import MongoRecipients
+from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
-from services.notifications.storage.stores import INDEXES, stores
+from services.notifications.storage.stores import INDEXES, Stores, mongo_stores
 
 pytestmark = pytest.mark.shared_database
 
@@ -51,16 +48,16 @@ pymongo.monitoring.register(RECORDER)
 ANNA = Identity("s", "anna", frozenset(), "web", 0.0)
 
 
-def ports(database: Mongo) -> dict[str, Any]:
-    return {**stores(database), "live": Sockets(), "transaction": database.transaction}
+def wire(stores: Stores) -> UseCases:
+    return build_use_cases(stores, Sockets())
 
 
 @pytest.fixture
-async def replicas(database: Mongo) -> AsyncIterator[list[dict[str, Any]]]:
-    """The ports of two processes on one database."""
+async def replicas(database: Mongo) -> AsyncIterator[list[Stores]]:
+    """The repositories of two replicas that share one database."""
     other = database.reopened()
     await database.ensure_indexes({**database_context.INDEXES, **INDEXES})
-    yield [ports(database), ports(other)]
+    yield [mongo_stores(database), mongo_stores(other)]
     await other.close()
 
 
@@ -75,99 +72,100 @@ def announcement(event_id: str) -> Announcement:
     )
 
 
-async def _following(one: dict[str, Any], count: int) -> list[str]:
-    people = [f"u{number:03}" for number in range(count)]
-    for person in people:
-        interest = Interest(user_id=person, subject_id="club", active=True)
-        await one["interests"].put(f"{person}:club", interest, 1)
-    return people
+async def _following(stores: Stores, count: int) -> list[str]:
+    user_ids = [f"u{number:03}" for number in range(count)]
+    for user_id in user_ids:
+        interest = Interest(user_id=user_id, subject_id="club", active=True)
+        await stores.interests.put(f"{user_id}:club", interest, 1)
+    return user_ids
 
 
-async def test_what_is_told_at_once_has_its_own_number_each(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_concurrent_notifications_get_consecutive_sequence_numbers(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    services = [NotificationUseCases(**one) for one in replicas]
+    sockets = [Sockets(), Sockets()]
 
-    async def tell(service: NotificationUseCases, numbers: range) -> None:
+    async def notify(replica: int, numbers: range) -> None:
+        notifier = build_use_cases(replicas[replica], sockets[replica]).notifier
         for number in numbers:
-            people = ["anna", f"u{number % 3}"]
-            await service.transaction(
-                partial(service.tell, "like", people, {}, "bruno", str(number))
+            user_ids = ["anna", f"u{number % 3}"]
+            await replicas[replica].transaction(
+                partial(notifier.notify, "like", user_ids, {}, "bruno", str(number))
             )
 
-    await asyncio.gather(tell(services[0], range(20)), tell(services[1], range(20, 40)))
+    await asyncio.gather(notify(0, range(20)), notify(1, range(20, 40)))
     stored = await database["notifications"].find({"userId": "anna"}).sort("number").to_list()
     assert [row["number"] for row in stored] == list(range(1, 41))
-    assert await replicas[0]["notifications"].newest(["anna", "x"]) == {"anna": 40}
-    pushes = [push for one in replicas for push in one["live"].of("anna")]
+    assert await MongoNotifications(database).newest(["anna", "x"]) == {"anna": 40}
+    pushes = [push for fake in sockets for push in fake.of("anna")]
     assert sorted(push.number for push in pushes) == list(range(1, 41))
-    after = await replicas[0]["notifications"].after("anna", 37, 10)
+    after = await MongoNotifications(database).after("anna", 37, 10)
     assert [push.number for push in after] == [38, 39, 40]
 
 
-async def test_followers_are_told_once_although_replicas_race_and_die(
-    replicas: list[dict[str, Any]], database: Mongo, monkeypatch: pytest.MonkeyPatch
+async def test_announcement_notifies_each_follower_once_despite_races_and_crashes(
+    replicas: list[Stores], database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(announcements, "BATCH", 7)
-    people = await _following(replicas[0], 60)
+    user_ids = await _following(replicas[0], 60)
     for event_id in ("one", "two"):
-        await replicas[0]["announcements"].insert(announcement(event_id))
-    everybody = [AnnouncementUseCases(**one) for one in replicas]
-    for _ in range(8):  # a process that dies leaves what it did not commit
-        dying = asyncio.create_task(everybody[0].run())
+        await replicas[0].announcements.insert(announcement(event_id))
+    workers = [wire(stores).announcements for stores in replicas]
+    for _ in range(8):  # Cancelling the worker simulates a crash during a transaction.
+        dying = asyncio.create_task(workers[0].run())
         await asyncio.sleep(0.02)
         await cancel_and_wait(dying)
-    running = [asyncio.create_task(one.run()) for one in everybody]
+    running = [asyncio.create_task(worker.run()) for worker in workers]
 
     async def done() -> bool:
         return not await database["announcements"].count_documents({"pending": True})
 
     await eventually(done, every=0.02)
     await cancel_and_wait(*running)
-    told = Counter([row["userId"] async for row in database["notifications"].find()])
-    assert told == dict.fromkeys(people, 2)
+    counts = Counter([row["userId"] async for row in database["notifications"].find()])
+    assert counts == dict.fromkeys(user_ids, 2)
 
 
 @pytest.mark.parametrize("kind", [None, "like"])
-async def test_what_names_very_many_is_removed_in_parts(
-    replicas: list[dict[str, Any]],
+async def test_large_deletion_finishes_in_background(
+    replicas: list[Stores],
     database: Mongo,
     monkeypatch: pytest.MonkeyPatch,
     kind: ListedKind | None,
 ) -> None:
     monkeypatch.setattr(notifications, "BATCH", 4)
-    stored: MongoNotifications = replicas[0]["notifications"]
-    telling = NotificationUseCases(**replicas[0])
+    stored = replicas[0].notifications
+    notifier = wire(replicas[0]).notifier
     for event_id in map(str, range(11)):
-        await telling.tell("like", ["anna"], {}, "bruno", event_id)
-    await telling.tell("like", ["anna"], {}, "carla", "0")
+        await notifier.notify("like", ["anna"], {}, "bruno", event_id)
+    await notifier.notify("like", ["anna"], {}, "carla", "0")
     if kind is None:
         await database.transaction(partial(stored.remove, "bruno"))
     else:
         await database.transaction(partial(stored.withdraw, kind, "bruno"))
     assert await stored.count("anna", "v1") == 8
-    rest = asyncio.create_task(stored.remove_rest())
+    rest = asyncio.create_task(stored.run_pending_deletions())
 
     async def removed() -> bool:
-        return not await database["removals"].count_documents({})
+        return not await database["pending_deletions"].count_documents({})
 
     await eventually(removed, every=0.02)
     await cancel_and_wait(rest)
     assert await stored.count("anna", "v1") == 1
 
 
-async def test_very_many_are_marked_as_read_in_batches(
-    replicas: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+async def test_mark_read_covers_multiple_batches(
+    replicas: list[Stores], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(notifications, "BATCH", 4)
-    stored: MongoNotifications = replicas[0]["notifications"]
+    stored = replicas[0].notifications
     for event_id in map(str, range(11)):
-        await NotificationUseCases(**replicas[0]).tell("like", ["anna"], {}, "bruno", event_id)
+        await wire(replicas[0]).notifier.notify("like", ["anna"], {}, "bruno", event_id)
     assert await stored.mark_read("anna", newest=9) == 9
     assert await stored.count("anna", "v2", unread_only=True) == 2
 
 
-async def test_a_cancellation_and_its_retry_are_mailed_before_reminders(database: Mongo) -> None:
+async def test_cancellation_email_and_its_retry_precede_reminders(database: Mongo) -> None:
     await database.ensure_indexes(INDEXES)
     clock = Clock()
     stored = MongoNotifications(database, clock=clock)
@@ -183,166 +181,168 @@ async def test_a_cancellation_and_its_retry_are_mailed_before_reminders(database
 
 
 def like(user_id: str, event_id: str = "night") -> LikeCreated:
-    words: Any = dict.fromkeys(("event_name", "user_name", "user_avatar"), "")
-    return LikeCreated(creator_id="club", event_id=event_id, user_id=user_id, **words)
+    names: Any = dict.fromkeys(("event_name", "user_name", "user_avatar"), "")
+    return LikeCreated(creator_id="club", event_id=event_id, user_id=user_id, **names)
 
 
-async def test_a_batch_of_likes_is_numbered_without_gap_and_tells_of_each_once(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_like_batch_is_deduplicated_and_numbered_consecutively(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    ports = replicas[0]
-    taken_back = LikeDeleted(event_id="night", user_id="anna")
+    stores = replicas[0]
+    unlike = LikeDeleted(event_id="night", user_id="anna")
     batch: list[tuple[LikeCreated | LikeDeleted, int]] = [(like("anna"), 1), (like("bruno"), 2)]
-    batch += [(taken_back, 4), (like("anna"), 3)]
+    batch += [(unlike, 4), (like("anna"), 3)]
     batch += [(like("bruno", other), 1) for other in ("second", "third")]
-    await database.transaction(lambda: LikeUseCases(**ports).changed(batch))
-    told = await ports["notifications"].after("club", 0, 9)
-    assert [push.number for push in told] == [1, 2, 3, 4]
-    assert await ports["notifications"].newest(["club"]) == {"club": 4}
-    assert await ports["interests"].users("night", "", 9) == ["bruno"]
-    (suggested,) = await ports["notifications"].after("bruno", 0, 9)
+    await database.transaction(lambda: wire(stores).likes.changed(batch))
+    pushes = await MongoNotifications(database).after("club", 0, 9)
+    assert [push.number for push in pushes] == [1, 2, 3, 4]
+    assert await MongoNotifications(database).newest(["club"]) == {"club": 4}
+    assert await stores.interests.users("night", "", 9) == ["bruno"]
+    (suggested,) = await MongoNotifications(database).after("bruno", 0, 9)
     assert suggested.data["type"] == "follow-suggestion"
 
 
 @pytest.mark.parametrize("guard", ["on", "off"])
 @pytest.mark.parametrize("how", ["hidden", "user deleted", "event deleted"])
-async def test_a_like_that_goes_while_it_is_told_is_not_listed_only_with_the_lock(
-    replicas: list[dict[str, Any]],
+async def test_lock_prevents_like_notification_after_concurrent_hide_or_delete(
+    replicas: list[Stores],
     database: Mongo,
     monkeypatch: pytest.MonkeyPatch,
     guard: str,
     how: str,
 ) -> None:
-    telling, hiding = (LikeUseCases(**ports) for ports in replicas)
-    append = telling.notifications.append
-    has_looked = asyncio.Event()
+    likes, hiding = (wire(stores).likes for stores in replicas)
+    append = likes.notifications.append
+    has_read = asyncio.Event()
     is_gone = asyncio.Event()
 
-    async def held_back(news: Any) -> Any:
-        has_looked.set()
+    async def paused(items: Any) -> Any:
+        has_read.set()
         await is_gone.wait()
-        return await append(news)
+        return await append(items)
 
     async def hide() -> None:
         await hiding.privacy.put("anna", Privacy(hides_likes=True), 1)
         await hiding.hide("anna")
 
-    ways: dict[str, Any] = {
+    actions: dict[str, Any] = {
         "hidden": hide,
-        "user deleted": partial(UserData(**replicas[1]).erase, "anna"),
-        "event deleted": partial(AnnouncementUseCases(**replicas[1]).event_deleted, "night"),
+        "user deleted": partial(wire(replicas[1]).user_data.erase, "anna"),
+        "event deleted": partial(wire(replicas[1]).announcements.event_deleted, "night"),
     }
-    monkeypatch.setattr(telling.notifications, "append", held_back)
+    monkeypatch.setattr(likes.notifications, "append", paused)
     if guard == "off":
         monkeypatch.setattr(MongoNotifications, "lock", AsyncMock())
-    told = asyncio.create_task(database.transaction(lambda: telling.changed([(like("anna"), 1)])))
-    await has_looked.wait()
-    await hiding.transaction(ways[how])
+    task = asyncio.create_task(database.transaction(lambda: likes.changed([(like("anna"), 1)])))
+    await has_read.wait()
+    await replicas[1].transaction(actions[how])
     is_gone.set()
-    await told
-    assert await telling.notifications.count("club", "v1") == {"on": 0, "off": 1}[guard]
+    await task
+    assert await likes.notifications.count("club", "v1") == {"on": 0, "off": 1}[guard]
 
 
-async def test_a_like_that_is_taken_back_while_its_event_is_deleted_leaves_nothing(
-    replicas: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+async def test_unlike_during_event_deletion_leaves_no_interest(
+    replicas: list[Stores], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    likes = LikeUseCases(**replicas[0])
-    events = AnnouncementUseCases(**replicas[1])
+    likes = wire(replicas[0]).likes
+    events = wire(replicas[1]).announcements
     replace_many = likes.interests.replace_many
-    has_looked = asyncio.Event()
+    has_read = asyncio.Event()
     is_gone = asyncio.Event()
 
-    async def held_back(copies: Any) -> Any:
-        has_looked.set()
+    async def paused(copies: Any) -> Any:
+        has_read.set()
         await is_gone.wait()
         return await replace_many(copies)
 
-    monkeypatch.setattr(likes.interests, "replace_many", held_back)
+    monkeypatch.setattr(likes.interests, "replace_many", paused)
     batch = [(LikeDeleted(event_id="night", user_id="anna"), 2)]
-    told = asyncio.create_task(likes.transaction(lambda: likes.changed(batch)))
-    await has_looked.wait()
+    task = asyncio.create_task(replicas[0].transaction(lambda: likes.changed(batch)))
+    await has_read.wait()
     await events.transaction(partial(events.event_deleted, "night"))
     is_gone.set()
-    await told
+    await task
     assert await likes.interests.forget("night") == 0
 
 
-async def test_an_older_client_that_reads_all_leaves_unread_what_it_cannot_show(
-    replicas: list[dict[str, Any]],
+async def test_v1_read_all_leaves_v2_only_kinds_unread(
+    replicas: list[Stores],
 ) -> None:
-    use_cases = NotificationUseCases(**replicas[0])
+    use_cases = wire(replicas[0]).notifications
     for kind in ("follow", "event-cancelled"):
-        await use_cases.transaction(partial(use_cases.tell, kind, ["anna"], {}, "club"))
+        await use_cases.transaction(
+            partial(wire(replicas[0]).notifier.notify, kind, ["anna"], {}, "club")
+        )
     await use_cases.read_all(ANNA)
-    listed = await use_cases.newer(ANNA, None, 9)
-    assert {one.type: one.read for one, _ in listed.items} == {
+    listed = await use_cases.page_v2(ANNA, None, 9)
+    assert {item.type: item.read for item, _ in listed.items} == {
         "follow": True,
         "event-cancelled": False,
     }
 
 
-async def test_nothing_scans_a_collection(replicas: list[dict[str, Any]], database: Mongo) -> None:
-    one = replicas[0]
-    reading = NotificationUseCases(**one)
-    data = UserData(**one)
-    await _following(one, 3)
+async def test_queries_use_no_collection_scan(replicas: list[Stores], database: Mongo) -> None:
+    stores = replicas[0]
+    use_cases = wire(stores).notifications
+    data = wire(stores).user_data
+    await _following(stores, 3)
     RECORDER.commands.clear()
     RECORDER.on = True
     for event_id in ("e", "f"):
-        await reading.tell("like", ["anna"], {"text": ""}, "bruno", event_id)
-    await one["announcements"].insert(announcement("e"))
-    telling = AnnouncementUseCases(**one)
-    assert await telling.tell_some()
+        await wire(stores).notifier.notify("like", ["anna"], {"text": ""}, "bruno", event_id)
+    await stores.announcements.insert(announcement("e"))
+    announcer = wire(stores).announcements
+    assert await announcer.deliver_batch()
     event = Event(status="PUBLISHED", name="Notte", date="2026-05-01T20:00:00")
-    await telling.event_changed("e", event, 1)
-    assert list(await one["events"].starting("2026-05-01T18", "2026-05-02")) == ["e"]
-    await telling.event_cancelled("e", 2)
-    await one["notifications"].rewrite("f", {"text": "Ciao"})
-    found = await reading.page(ANNA, Window(1, 0), unread_only=True)
-    assert ([row.metadata for row in found.page.items], found.total) == ([{"text": "Ciao"}], 2)
-    assert await reading.unread(ANNA) == 1
-    await reading.read_all(ANNA)
-    assert len((await reading.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
-    await one["notifications"].after("anna", 0, 9)
-    await one["notifications"].newest(["anna"])
+    await announcer.event_changed("e", event, 1)
+    assert list(await stores.events.starting("2026-05-01T18", "2026-05-02")) == ["e"]
+    await announcer.event_cancelled("e", 2)
+    await stores.notifications.update_metadata("f", {"text": "Ciao"})
+    result = await use_cases.page(ANNA, Window(1, 0), unread_only=True)
+    assert ([row.metadata for row in result.page.items], result.total) == ([{"text": "Ciao"}], 2)
+    assert await use_cases.unread(ANNA) == 1
+    await use_cases.read_all(ANNA)
+    assert len((await use_cases.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
+    await MongoNotifications(database).after("anna", 0, 9)
+    await MongoNotifications(database).newest(["anna"])
     assert len([line async for line in data.export("anna")]) == 10
-    assert len((await reading.newer(ANNA, 9, 1)).items) == 1
-    await database.transaction(lambda: LikeUseCases(**one).changed([(like("anna"), 1)]))
-    stored: MongoNotifications = one["notifications"]
+    assert len((await use_cases.page_v2(ANNA, 9, 1)).items) == 1
+    await database.transaction(lambda: wire(stores).likes.changed([(like("anna"), 1)]))
+    stored = MongoNotifications(database)
     assert await stored.unread_after("anna", 0, ["like"], 9) == []
-    assert not await stored.have_written("anna", "bruno")
+    assert not await stored.are_partners("anna", "bruno")
     await stored.end_session("x")
     assert await stored.ended_sessions() == {"x"}
     device = Subscription(endpoint="https://x.example", p256dh="", auth="", language="it")
-    await one["subscriptions"].put("anna", "x", device)
-    await one["subscriptions"].note(device, 1)
+    await stores.subscriptions.put("anna", "x", device)
+    await stores.subscriptions.mark_delivered(device, 1)
     for channel in get_args(Channel):
         assert await MongoRecipients(database, channel).claim() is None
-    await reading.read_up_to(ANNA, 1)
-    await reading.prefer(ANNA, muted=frozenset({"like"}))
-    assert (await reading.preferences(ANNA)).muted == {"like"}
+    await use_cases.read_up_to(ANNA, 1)
+    await use_cases.set_preferences(ANNA, muted=frozenset({"like"}))
+    assert (await use_cases.preferences(ANNA)).muted == {"like"}
     await database.transaction(lambda: data.erase("bruno"))
-    await telling.event_deleted("e")
+    await announcer.event_deleted("e")
     RECORDER.on = False
     plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
     assert len(plans) > 20
     assert [plan.command for plan in plans if "COLLSCAN" in plan.stages] == []
 
 
-async def test_each_bookmark_is_taken_once_and_by_its_own_session(database: Mongo) -> None:
+async def test_bookmark_is_taken_once_and_only_by_its_session(database: Mongo) -> None:
     clock = Clock()
     store = MongoNotifications(database, clock=clock)
-    await store.keep_bookmarks({"too old": Bookmark("s", 0)})
+    await store.save_bookmarks({"too old": Bookmark("s", 0)})
     clock.advance(seconds=31)
     lost = [Bookmark("s", 7), Bookmark("s", 8)]
     elsewhere = Bookmark("s", 5, "there")
-    await store.keep_bookmarks({"a": elsewhere, "b": lost[1], "c": lost[0], "left": lost[0]})
+    await store.save_bookmarks({"a": elsewhere, "b": lost[1], "c": lost[0], "left": lost[0]})
     others = {"d": Bookmark("s", 1, "here"), "e": Bookmark("another", 1), "left": None}
-    await store.keep_bookmarks(others)
+    await store.save_bookmarks(others)
     assert [await store.take_bookmark("s", "here") for _ in range(4)] == [*lost, elsewhere, None]
 
 
-async def test_a_replica_that_could_not_read_for_a_while_misses_no_sign_out(
+async def test_ended_sessions_includes_logouts_from_long_polling_gap(
     database: Mongo,
 ) -> None:
     clock = Clock()
@@ -354,64 +354,69 @@ async def test_a_replica_that_could_not_read_for_a_while_misses_no_sign_out(
     assert not await cut_off.ended_sessions()
 
 
-async def test_what_waits_for_the_daily_mail_goes_soon_when_that_is_turned_off(
+async def test_disabling_daily_digest_reschedules_pending_email(
     database: Mongo,
 ) -> None:
     clock = Clock()
     stored = MongoNotifications(database, clock=clock)
     due = MongoRecipients(database, "mail", clock=clock)
-    await stored.prefer("anna", Preferences(daily=True))
+    await stored.set_preferences("anna", Preferences(daily=True))
     waiting = {"number": 1, "mail.at": clock() + timedelta(hours=12)}
-    await database["readers"].update_one({"_id": "anna"}, {"$set": waiting})
-    await stored.prefer("anna", Preferences())
+    await database["recipients"].update_one({"_id": "anna"}, {"$set": waiting})
+    await stored.set_preferences("anna", Preferences())
     assert await due.claim() is None
     clock.advance(minutes=15)
     assert await due.claim() is not None
 
 
-async def test_a_night_that_is_deleted_during_its_last_batch_leaves_no_interests(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_event_deletion_during_final_announcement_batch_leaves_no_interests(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    telling = AnnouncementUseCases(**replicas[0])
-    await telling.interests.put("anna:e", Interest(user_id="anna", subject_id="e", active=True), 1)
-    await telling.event_cancelled("e", 1)
-    deletion = database.transaction(partial(telling.event_deleted, "e"))
-    await run_overtaken(database, telling.tell_some, by=deletion)
-    assert not await telling.interests.subjects("anna")
+    announcer = wire(replicas[0]).announcements
+    await announcer.interests.put(
+        "anna:e", Interest(user_id="anna", subject_id="e", active=True), 1
+    )
+    await announcer.event_cancelled("e", 1)
+    deletion = database.transaction(partial(announcer.event_deleted, "e"))
+    await run_overtaken(database, announcer.deliver_batch, by=deletion)
+    assert not await announcer.interests.subjects("anna")
 
 
-async def test_a_follower_who_was_just_blocked_is_not_told_where_a_friend_goes(
-    replicas: list[dict[str, Any]], database: Mongo
+async def test_blocked_follower_gets_no_attendance_notification(
+    replicas: list[Stores], database: Mongo
 ) -> None:
-    telling = AnnouncementUseCases(**replicas[0])
+    announcer = wire(replicas[0]).announcements
     for name in ("bruno", "carla"):
         follow = Interest(user_id=name, subject_id="anna", active=True)
-        await telling.interests.put(f"{name}:anna", follow, 1)
-    await telling.announce("friend-goes", "anna", {"eventId": "e"}, "anna", "e")
-    await telling.blocks.set_block("anna", "bruno", 1, active=True)
-    await database.transaction(telling.tell_some)
+        await announcer.interests.put(f"{name}:anna", follow, 1)
+    await announcer.announce("friend-goes", "anna", {"eventId": "e"}, "anna", "e")
+    await announcer.blocks.set_block("anna", "bruno", 1, active=True)
+    await database.transaction(announcer.deliver_batch)
     assert await database["notifications"].distinct("userId") == ["carla"]
 
 
-async def test_a_kind_of_a_newer_version_hides_no_other(database: Mongo) -> None:
+async def test_unknown_notification_kind_is_skipped(database: Mongo) -> None:
     store = MongoNotifications(database)
     now = datetime.now(UTC)
-    await database["readers"].insert_one({"_id": "zoe", "preferences": {"muted": ["like", "new"]}})
+    await database["recipients"].insert_one(
+        {"_id": "zoe", "preferences": {"muted": ["like", "new"]}}
+    )
     assert (await store.preferences("zoe")).muted == {"like"}
-    news = [notification("follow", "zoe", {}, [one], now) for one in "ab"]
-    await database.transaction(partial(store.append, news))
-    await database["notifications"].update_one({"_id": news[0].id}, {"$set": {"type": "new"}})
-    assert [one.number for one in await store.before("zoe", None, 10)] == [2]
-    assert [one.number for one in await store.after("zoe", 0, 10)] == [2]
+    follows = [notification("follow", "zoe", {}, [item], now) for item in "ab"]
+    await database.transaction(partial(store.append, follows))
+    await database["notifications"].update_one({"_id": follows[0].id}, {"$set": {"type": "new"}})
+    assert [item.number for item in await store.before("zoe", None, 10)] == [2]
+    assert [item.number for item in await store.after("zoe", 0, 10)] == [2]
 
 
 async def test_block_suspends_partnership_in_both_directions(
-    replicas: list[dict[str, Any]],
+    replicas: list[Stores],
+    database: Mongo,
 ) -> None:
-    store = replicas[0]["notifications"]
+    store = MongoNotifications(database)
     await store.add_partners("anna", "club")
     for version, is_blocked in enumerate((True, False), start=1):
-        await replicas[0]["blocks"].set_block("club", "anna", version, active=is_blocked)
+        await replicas[0].blocks.set_block("club", "anna", version, active=is_blocked)
         for user_id, other_id in (("anna", "club"), ("club", "anna")):
             assert await store.partners(user_id) == ([] if is_blocked else [other_id])
-            assert await store.have_written(user_id, other_id) is not is_blocked
+            assert await store.are_partners(user_id, other_id) is not is_blocked

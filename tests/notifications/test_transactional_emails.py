@@ -9,8 +9,7 @@ from services.contracts.contact import Contact
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import EventCancelled, EventUpdated, OrderConfirmed, OrderRefunded
 from services.notifications.application.transactional_emails import TransactionalEmails
-from services.notifications.application.wording import Words
-from services.notifications.domain import ListedKind, QuietHours
+from services.notifications.domain import EmailContent, ListedKind, QuietHours
 
 ORDER = OrderConfirmed(order_id="o", user_id="anna", event_id="e")
 
@@ -30,20 +29,25 @@ class Mailroom(Context):
         return f"tickets of {order_id}".encode()
 
     async def send(
-        self, address: str, words: Words, *, stop: str | None, tickets: bytes | None = None
+        self,
+        address: str,
+        content: EmailContent,
+        *,
+        unsubscribe_url: str | None,
+        tickets: bytes | None = None,
     ) -> bool:
         if self.is_down:
             raise UnavailableError("down")
-        assert stop is None
-        self._sent.append((address, words.text, tickets))
+        assert unsubscribe_url is None
+        self._sent.append((address, content.text, tickets))
         return True
 
     async def flush(self) -> list[tuple[str, str, bytes | None]]:
         self._sent = []
         await self.announce()
         emails = TransactionalEmails(
-            queue=self.notifications.email_queue,
-            events=self.notifications.events,
+            queue=self.stores.email_queue,
+            events=self.stores.events,
             contacts=self,
             tickets=self,
             mailer=self,
@@ -56,14 +60,14 @@ class Mailroom(Context):
 
     async def schedule(self, day: int) -> None:
         date = f"2030-06-{day}T21:00:00"
-        await self.told(EventUpdated(event_id="e", status="PUBLISHED", name="Notte", date=date))
+        await self.consume(EventUpdated(event_id="e", status="PUBLISHED", name="Notte", date=date))
 
 
 @pytest.fixture
 async def mailroom() -> Mailroom:
     """Anna has opted out of everything and bought a ticket. Bruno only likes the event."""
     context = Mailroom()
-    await context.notifications.prefer(
+    await context.notifications.set_preferences(
         as_caller("anna"),
         muted=frozenset(get_args(ListedKind)),
         mailed=frozenset(),
@@ -71,8 +75,8 @@ async def mailroom() -> Mailroom:
         quiet_hours=QuietHours(0, 23),
     )
     await context.schedule(10)
-    await context.told(like("bruno"))
-    await context.told(ORDER)
+    await context.consume(like("bruno"))
+    await context.consume(ORDER)
     return context
 
 
@@ -82,7 +86,7 @@ async def test_confirmation_is_sent_once_with_tickets_despite_preferences(
     ((address, text, tickets),) = await mailroom.flush()
     assert (address, tickets) == ("anna", b"tickets of o")
     assert "http://app/en/orders/o" in text
-    await mailroom.told(ORDER)
+    await mailroom.consume(ORDER)
     assert await mailroom.flush() == []
 
 
@@ -97,8 +101,8 @@ async def test_latest_change_is_sent_to_buyers_only(mailroom: Mailroom) -> None:
 
 async def test_cancellation_and_refund_emails_mention_the_money(mailroom: Mailroom) -> None:
     await mailroom.flush()
-    await mailroom.told(EventCancelled(event_id="e"))
-    await mailroom.told(
+    await mailroom.consume(EventCancelled(event_id="e"))
+    await mailroom.consume(
         OrderRefunded(
             order_id="o",
             user_id="anna",

@@ -1,7 +1,8 @@
-"""Web push: encrypted as the RFC's example, only to browsers' services, and to each device once."""
+"""Web push encryption, endpoint allowlist and delivery."""
 
 import asyncio
 import base64
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -18,14 +19,14 @@ from notifications.fakes import Sockets
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.kit.storage.mongo import Mongo
-from services.notifications.application.deliveries import MAX_TRIES
-from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.app import build_use_cases
+from services.notifications.application.deliveries import MAX_TRIES, DeliveryWorker
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.domain import Preferences, QuietHours, Subscription, notification
-from services.notifications.gateways.web_push import CURVE, WebPush, encrypted
-from services.notifications.storage.channels import MongoRecipients
+from services.notifications.gateways.web_push import CURVE, WebPush, encrypt
+from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
-from services.notifications.storage.stores import INDEXES, stores
+from services.notifications.storage.stores import INDEXES, mongo_stores
 from services.notifications.storage.subscriptions import MAX_DEVICES
 
 pytestmark = pytest.mark.shared_database
@@ -38,7 +39,7 @@ DEVICE = Subscription(
     auth="BTBZMqHH6r4Tts7J_aSIgg",
     language="it",
 )
-OURS = "yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw"
+SERVER_KEY = "yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw"
 SALT = "DGv6ra1nlYgDCS1FRnbzlw"
 CONTENT = b"When I grow up, I want to be a watermelon"
 BODY = (
@@ -52,9 +53,9 @@ def _bytes(text: str) -> bytes:
     return base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
 
 
-def test_the_encryption_is_that_of_the_rfc() -> None:
-    key = ec.derive_private_key(int.from_bytes(_bytes(OURS)), CURVE)
-    assert encrypted(CONTENT, DEVICE, key, _bytes(SALT)) == _bytes(BODY)
+def test_encryption_matches_rfc_8291_example() -> None:
+    key = ec.derive_private_key(int.from_bytes(_bytes(SERVER_KEY)), CURVE)
+    assert encrypt(CONTENT, DEVICE, key, _bytes(SALT)) == _bytes(BODY)
 
 
 @pytest.mark.parametrize(
@@ -72,220 +73,229 @@ def test_the_encryption_is_that_of_the_rfc() -> None:
         "https://[::1/x",
     ],
 )
-def test_no_other_address_is_ever_called(endpoint: str) -> None:
+def test_endpoint_outside_allowlist_is_rejected(endpoint: str) -> None:
     service = WebPush(lambda: "key", "a@example.com", httpx.AsyncClient())
     expected = ("endpoint", "endpoint: expected the address of a browser's push service")
     assert refusal(lambda: service.check(endpoint)) == expected
     service.check("https://web.push.apple.com/QGu")
 
 
-class Devices:
-    """A browser's push service: it answers as it is told to, and checks who sends."""
+class FakePushService:
+    """Fake push service that verifies the VAPID header and returns configured status codes."""
 
     def __init__(self) -> None:
-        self.answers: dict[str, int] = {}
-        self.got: list[str] = []
+        self.statuses: dict[str, int] = {}
+        self.called: list[str] = []
         self.key = ""
 
     async def __call__(self, request: httpx.Request) -> httpx.Response:
         kind, _, rest = request.headers["authorization"].partition(" ")
-        token, key = [one.partition("=")[2] for one in rest.split(", ")]
+        token, key = [value.partition("=")[2] for value in rest.split(", ")]
         assert (kind, key, request.headers["content-encoding"]) == ("vapid", self.key, "aes128gcm")
         point = _bytes(key)
         x, y = [
-            base64.urlsafe_b64encode(one).decode().rstrip("=") for one in (point[1:33], point[33:])
+            base64.urlsafe_b64encode(value).decode().rstrip("=")
+            for value in (point[1:33], point[33:])
         ]
         public = ECKey.import_key({"kty": "EC", "crv": "P-256", "x": x, "y": y})
         assert jwt.decode(token, public, ["ES256"]).claims["aud"] == "https://fcm.googleapis.com"
         name = request.url.path.rpartition("/")[2]
-        self.got.append(name)
-        return httpx.Response(self.answers.get(name, 201))
+        self.called.append(name)
+        return httpx.Response(self.statuses.get(name, 201))
 
 
-class Pushing:
-    """A replica that pushes."""
+class PushHarness:
+    """A web push delivery worker connected to a fake push service."""
 
     def __init__(self, database: Mongo) -> None:
         self.clock = Clock()
-        self.devices = Devices()
+        self.devices = FakePushService()
         self.sockets = Sockets()
         self.database = database
-        stored = stores(database)
         self.stored = MongoNotifications(database, clock=self.clock)
         client = httpx.AsyncClient(transport=httpx.MockTransport(self.devices))
         service = WebPush(lambda: "key", "a@example.com", client)
         self.devices.key = service.public_key
-        ports: dict[str, Any] = {**stored, "notifications": self.stored}
+        repositories = replace(mongo_stores(database), notifications=self.stored)
         self.use_cases = WebPushUseCases(
-            **ports,
-            live=self.sockets,
-            transaction=database.transaction,
-            clock=self.clock,
-            recipients=MongoRecipients(database, "push", clock=self.clock),
+            pending=build_use_cases(repositories, self.sockets).pending,
+            notifications=self.stored,
+            subscriptions=repositories.subscriptions,
+            realtime=self.sockets,
             push_service=service,
         )
+        recipients = MongoRecipients(database, "push", clock=self.clock)
+        self.worker = DeliveryWorker(recipients=recipients, sender=self.use_cases, clock=self.clock)
 
     async def subscribe(self, *names: str) -> None:
         for name in names:
             device = msgspec.structs.replace(DEVICE, endpoint=SERVICE + name)
             await self.use_cases.subscribe(ANNA, device)
 
-    async def tell(self, event_id: str) -> None:
-        news = notification("like", "anna", {"userName": "Ada"}, ["ada", event_id], self.clock())
-        await self.database.transaction(lambda: self.stored.append([news]))
+    async def notify(self, event_id: str) -> None:
+        item = notification("like", "anna", {"userName": "Ada"}, ["ada", event_id], self.clock())
+        await self.database.transaction(lambda: self.stored.append([item]))
 
     async def write(self, sender: str, message_id: str) -> None:
         metadata = {"senderId": sender, "senderName": sender, "message": "Ciao"}
-        news = notification("message", "anna", metadata, [sender, message_id], self.clock())
-        await self.database.transaction(lambda: self.stored.append([news]))
+        item = notification("message", "anna", metadata, [sender, message_id], self.clock())
+        await self.database.transaction(lambda: self.stored.append([item]))
 
-    async def push(self, **later: float) -> list[str]:
-        """Push what is due, and return which devices were called."""
-        self.clock.now += timedelta(**later)
-        self.devices.got.clear()
-        while await self.use_cases.send_next():
+    async def push(self, **elapsed: float) -> list[str]:
+        """Advance the clock, send due pushes, and return the names of the devices called."""
+        self.clock.now += timedelta(**elapsed)
+        self.devices.called.clear()
+        while await self.worker.send_next():
             pass
-        return sorted(self.devices.got)
+        return sorted(self.devices.called)
 
 
 @pytest.fixture
-async def pushing(database: Mongo) -> Pushing:
+async def harness(database: Mongo) -> PushHarness:
     await database.ensure_indexes(INDEXES)
-    return Pushing(database)
+    return PushHarness(database)
 
 
-async def test_each_device_gets_news_once_and_dead_ones_are_forgotten(pushing: Pushing) -> None:
-    await pushing.subscribe("well", "busy", "gone", "lost")
-    pushing.devices.answers = {"busy": 500, "gone": 410, "lost": 404}
-    await pushing.tell("e")
-    assert await pushing.push() == ["busy", "gone", "lost", "well"]
-    assert await pushing.push(minutes=16) == ["busy"]
-    pushing.devices.answers = {}
-    assert await pushing.push(minutes=16) == ["busy"]
-    assert await pushing.push(minutes=16) == []
-    await pushing.tell("f")
-    assert await pushing.push() == ["busy", "well"]
+async def test_each_device_gets_one_push_and_expired_subscriptions_are_deleted(
+    harness: PushHarness,
+) -> None:
+    await harness.subscribe("well", "busy", "gone", "lost")
+    harness.devices.statuses = {"busy": 500, "gone": 410, "lost": 404}
+    await harness.notify("e")
+    assert await harness.push() == ["busy", "gone", "lost", "well"]
+    assert await harness.push(minutes=16) == ["busy"]
+    harness.devices.statuses = {}
+    assert await harness.push(minutes=16) == ["busy"]
+    assert await harness.push(minutes=16) == []
+    await harness.notify("f")
+    assert await harness.push() == ["busy", "well"]
 
 
-async def test_nothing_is_pushed_to_who_is_connected_or_has_read_it(pushing: Pushing) -> None:
-    await pushing.tell("before")
-    await pushing.subscribe("phone")
-    assert await pushing.push() == []
-    await pushing.tell("read")
-    await pushing.stored.mark_read("anna")
-    assert await pushing.push() == []
-    pushing.sockets.heard["anna", 1] = None  # type: ignore[assignment]
-    await pushing.tell("heard")
-    assert await pushing.push() == []
+async def test_push_is_skipped_for_online_user_or_read_notification(harness: PushHarness) -> None:
+    await harness.notify("before")
+    await harness.subscribe("phone")
+    assert await harness.push() == []
+    await harness.notify("read")
+    await harness.stored.mark_read("anna")
+    assert await harness.push() == []
+    harness.sockets.pushes["anna", 1] = None  # type: ignore[assignment]
+    await harness.notify("heard")
+    assert await harness.push() == []
 
 
-async def test_a_device_is_its_last_users_and_ends_with_the_session(pushing: Pushing) -> None:
-    await pushing.subscribe("shared", "own")
+async def test_subscription_belongs_to_last_user_and_ends_with_session(
+    harness: PushHarness,
+) -> None:
+    await harness.subscribe("shared", "own")
     bruno = Identity("s", "bruno", frozenset(), "web", 0.0, session="of bruno")
     shared = msgspec.structs.replace(DEVICE, endpoint=f"{SERVICE}shared")
-    await pushing.use_cases.subscribe(bruno, shared)
-    await pushing.use_cases.unsubscribe(ANNA, shared.endpoint)
-    await pushing.tell("e")
-    assert await pushing.push() == ["own"]
-    assert list(await pushing.use_cases.subscriptions.of("bruno")) == [shared]
-    await pushing.stored.end_session("of anna")
-    assert not await pushing.use_cases.subscriptions.of("anna")
+    await harness.use_cases.subscribe(bruno, shared)
+    await harness.use_cases.unsubscribe(ANNA, shared.endpoint)
+    await harness.notify("e")
+    assert await harness.push() == ["own"]
+    assert list(await harness.use_cases.subscriptions.of_user("bruno")) == [shared]
+    await harness.stored.end_session("of anna")
+    assert not await harness.use_cases.subscriptions.of_user("anna")
     with pytest.raises(UnauthenticatedError):
-        await pushing.subscribe("late")
-    await pushing.stored.end_session("of carla")
+        await harness.subscribe("late")
+    await harness.stored.end_session("of carla")
     carla = Identity("s", "carla", frozenset(), "web", 0.0, session="of carla")
     with pytest.raises(UnauthenticatedError):
-        await pushing.use_cases.subscribe(carla, shared)
-    # Whose device it is by now keeps it, and nothing is left of who is gone.
-    assert list(await pushing.use_cases.subscriptions.of("bruno")) == [shared]
-    assert await pushing.database["readers"].find_one({"_id": "carla"}) is None
-    await pushing.tell("f")
-    assert await pushing.push() == []
+        await harness.use_cases.subscribe(carla, shared)
+    # Bruno keeps the subscription, and Carla's rejected request stored nothing.
+    assert list(await harness.use_cases.subscriptions.of_user("bruno")) == [shared]
+    assert await harness.database["recipients"].find_one({"_id": "carla"}) is None
+    await harness.notify("f")
+    assert await harness.push() == []
 
 
-async def test_news_that_comes_during_a_delivery_waits_for_it(pushing: Pushing) -> None:
-    await pushing.subscribe("phone")
-    await pushing.tell("first")
-    recipients = pushing.use_cases.recipients
+async def test_notification_during_delivery_is_sent_in_next_delivery(harness: PushHarness) -> None:
+    await harness.subscribe("phone")
+    await harness.notify("first")
+    recipients = harness.worker.recipients
     claimed = await recipients.claim()
     assert claimed is not None
-    await pushing.tell("second")
-    assert await pushing.push() == []
-    assert len(await pushing.use_cases.news(claimed, ["like"])) == 1
+    await harness.notify("second")
+    assert await harness.push() == []
+    assert len(await harness.use_cases.pending.load(claimed, ["like"])) == 1
     await recipients.finish(claimed, is_sent=True)
-    assert await pushing.push() == ["phone"]
+    assert await harness.push() == ["phone"]
 
 
-async def test_a_failing_device_changes_nothing_for_the_others(pushing: Pushing) -> None:
-    await pushing.subscribe("well", "busy")
-    pushing.devices.answers = {"busy": 500}
+async def test_failing_device_does_not_affect_other_devices(harness: PushHarness) -> None:
+    await harness.subscribe("well", "busy")
+    harness.devices.statuses = {"busy": 500}
     for number in range(MAX_TRIES + 2):
-        await pushing.write("club", str(number))
-        assert await pushing.push() == ["busy", "well"]
-    await pushing.write("anna", "her own answer")
-    assert await pushing.push() == ["busy"]
+        await harness.write("club", str(number))
+        assert await harness.push() == ["busy", "well"]
+    await harness.write("anna", "her own answer")
+    assert await harness.push() == ["busy"]
 
 
 @pytest.mark.parametrize("is_connected", [True, False])
-async def test_a_chat_in_quiet_hours_is_pushed_after_them_to_who_was_away(
-    pushing: Pushing, *, is_connected: bool
+async def test_chat_message_in_quiet_hours_is_pushed_later_only_if_user_was_offline(
+    harness: PushHarness, *, is_connected: bool
 ) -> None:
-    await pushing.subscribe("phone")
-    hour = pushing.clock().hour
-    await pushing.stored.prefer("anna", Preferences(quiet_hours=QuietHours(hour, (hour + 3) % 24)))
-    if is_connected:
-        pushing.sockets.heard["anna", 1] = None  # type: ignore[assignment]
-    await pushing.write("club", "m")
-    assert await pushing.push() == []
-    pushing.sockets.heard.clear()
-    assert await pushing.push(hours=3) == ([] if is_connected else ["phone"])
-
-
-async def test_a_user_has_only_so_many_devices(pushing: Pushing) -> None:
-    await pushing.subscribe(*map(str, range(MAX_DEVICES + 2)))
-    assert await pushing.use_cases.subscriptions.forget("anna") == MAX_DEVICES
-
-
-async def test_preferences_that_are_changed_at_once_are_all_kept(database: Mongo) -> None:
-    await database.ensure_indexes(INDEXES)
-    told = NotificationUseCases(
-        **stores(database), live=Sockets(), transaction=database.transaction
+    await harness.subscribe("phone")
+    hour = harness.clock().hour
+    await harness.stored.set_preferences(
+        "anna", Preferences(quiet_hours=QuietHours(hour, (hour + 3) % 24))
     )
+    if is_connected:
+        harness.sockets.pushes["anna", 1] = None  # type: ignore[assignment]
+    await harness.write("club", "m")
+    assert await harness.push() == []
+    harness.sockets.pushes.clear()
+    assert await harness.push(hours=3) == ([] if is_connected else ["phone"])
+
+
+async def test_subscriptions_per_user_are_limited(harness: PushHarness) -> None:
+    await harness.subscribe(*map(str, range(MAX_DEVICES + 2)))
+    assert await harness.use_cases.subscriptions.forget("anna") == MAX_DEVICES
+
+
+async def test_concurrent_preference_updates_are_all_saved(database: Mongo) -> None:
+    await database.ensure_indexes(INDEXES)
+    use_cases = build_use_cases(mongo_stores(database), Sockets()).notifications
     changes: dict[str, Any] = {"daily": True, "mailed": frozenset(), "time_zone": "Europe/Rome"}
-    await asyncio.gather(*(told.prefer(ANNA, **{name: one}) for name, one in changes.items()))
-    assert await told.preferences(ANNA) == Preferences(**changes)
+    await asyncio.gather(
+        *(use_cases.set_preferences(ANNA, **{name: value}) for name, value in changes.items())
+    )
+    assert await use_cases.preferences(ANNA) == Preferences(**changes)
 
 
-async def test_a_device_whose_host_is_none_is_forgotten(pushing: Pushing) -> None:
+async def test_subscription_with_invalid_host_is_deleted(harness: PushHarness) -> None:
     odd = msgspec.structs.replace(DEVICE, endpoint="https://xn--a.push.apple.com/x")
-    await pushing.use_cases.subscribe(ANNA, odd)
-    await pushing.tell("e")
-    assert await pushing.push() == []
-    assert not await pushing.use_cases.subscriptions.of("anna")
+    await harness.use_cases.subscribe(ANNA, odd)
+    await harness.notify("e")
+    assert await harness.push() == []
+    assert not await harness.use_cases.subscriptions.of_user("anna")
 
 
-async def test_a_failure_that_nobody_expected_does_not_end_the_job(
-    pushing: Pushing, monkeypatch: pytest.MonkeyPatch
+async def test_unexpected_error_is_retried_without_stopping_worker(
+    harness: PushHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    await pushing.subscribe("phone")
-    await pushing.tell("e")
-    monkeypatch.setattr("services.notifications.application.wording.line", None)
-    assert await pushing.push() == []
+    await harness.subscribe("phone")
+    await harness.notify("e")
+    monkeypatch.setattr("services.notifications.application.templates.render_line", None)
+    assert await harness.push() == []
     monkeypatch.undo()
-    assert await pushing.push(minutes=16) == ["phone"]
+    assert await harness.push(minutes=16) == ["phone"]
 
 
 @pytest.mark.parametrize("kind", ["new_event", "reminder", "event-cancelled"])
-async def test_a_chat_message_overtakes_a_fan_out(pushing: Pushing, kind: Any) -> None:
+async def test_chat_message_is_pushed_before_pending_fan_out(
+    harness: PushHarness, kind: Any
+) -> None:
     followers = [f"follower-{number}" for number in range(20)]
-    await pushing.database["readers"].insert_many(
-        {"_id": one, "hasDevices": True} for one in followers
+    await harness.database["recipients"].insert_many(
+        {"_id": user_id, "hasDevices": True} for user_id in followers
     )
-    await pushing.stored.append(
-        [notification(kind, one, {}, ["night"], pushing.clock()) for one in followers]
+    await harness.stored.append(
+        [notification(kind, user_id, {}, ["night"], harness.clock()) for user_id in followers]
     )
-    await pushing.subscribe("phone")
-    pushing.clock.now += timedelta(minutes=1)
-    await pushing.write("club", "hello")
-    await pushing.use_cases.send_next()
-    assert pushing.devices.got == ["phone"]
+    await harness.subscribe("phone")
+    harness.clock.now += timedelta(minutes=1)
+    await harness.write("club", "hello")
+    await harness.worker.send_next()
+    assert harness.devices.called == ["phone"]

@@ -1,1 +1,1 @@
-"""Use cases of chat, and the ports they stand on."""
+"""Use cases of the chat service and the ports they depend on."""

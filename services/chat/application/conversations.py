@@ -1,23 +1,26 @@
-"""Finding conversations, and whom to write to."""
+"""Use cases for listing and searching conversations."""
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
 
 import msgspec
 
 from services.chat import domain
-from services.chat.application.ports import Ports
+from services.chat.application.access import ConversationAccess
+from services.chat.application.ports import Contacts, Conversations, Messages, Users
 from services.chat.domain import MEMBER, ORGANIZATION, Conversation, Message, Party
 from services.contracts import texts
 from services.contracts.errors import NotFoundError
-from services.kit.http.paging import Page, Window, cut
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Blocks
 
-# How many of somebody's conversations are searched, the last written first.
+# A search covers only this many of the user's most recently active conversations.
 MAX_SEARCHED = Window(5_000, 0)
 
 
 class Summary(msgspec.Struct, frozen=True, kw_only=True):
-    """A conversation in a list; without an id it could be started."""
+    """An entry of the conversation list. An entry without an ID is a suggested contact."""
 
     id: str | None
     organization: Party
@@ -26,137 +29,147 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True):
     unread: int = 0
 
 
-class ConversationUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class ConversationUseCases:
+    """Lists and searches a user's conversations, and counts unread messages."""
 
-    async def page(self, caller: Identity, user_id: str, asked: Window) -> Page[Summary]:
-        """Return somebody's conversations, the last written first.
+    access: ConversationAccess
+    users: Users
+    blocks: Blocks
+    contacts: Contacts
+    conversations: Conversations
+    messages: Messages
+
+    async def page(self, caller: Identity, user_id: str, window: Window) -> Page[Summary]:
+        """Return a page of a user's conversations, most recently active first.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        hidden = await self.hidden_partners(user_id)
-        page = cut(await self.conversations.page(user_id, asked, hidden), asked)
-        return Page(await self._summaries(user_id, page.items), asked, page.has_more)
+        hidden = await self.access.hidden_partners(user_id)
+        page = page_from_lookahead(await self.conversations.page(user_id, window, hidden), window)
+        return Page(await self._summaries(user_id, page.items), window, page.has_more)
 
     async def get(self, caller: Identity, user_id: str, conversation_id: str) -> Summary:
-        """Return a conversation.
+        """Return the summary of one of a user's conversations.
 
         Raises:
-            ForbiddenError: somebody else's.
-            InvalidError: no id of a conversation.
-            NotFoundError: no such conversation.
+            ForbiddenError: the caller is not the given user or not a participant.
+            InvalidError: the conversation ID is not a UUID.
+            NotFoundError: the conversation does not exist.
         """
         caller.check_self(user_id)
-        conversation = await self.conversation(conversation_id)
+        conversation = await self.access.conversation(conversation_id)
         conversation.partner(user_id)
         return (await self._summaries(user_id, [conversation]))[0]
 
     async def between(
         self, caller: Identity, organization_id: str, user_id: str
     ) -> tuple[Conversation, Sequence[Party]]:
-        """Return the conversation of two, the caller one of them, and both parties.
+        """Return the conversation between two users, with both participants.
 
         Raises:
-            ForbiddenError: of others.
-            NotFoundError: there is none.
+            ForbiddenError: the caller is neither of the two users.
+            NotFoundError: the conversation does not exist.
         """
         caller.check_self(organization_id if caller.user_id == organization_id else user_id)
         conversation = await self.conversations.between(organization_id, user_id)
         if conversation is None:
             raise NotFoundError("no such conversation")
-        return conversation, await self.parties(*conversation.parties)
+        return conversation, await self.access.parties(*conversation.parties)
 
     async def unread(self, caller: Identity, user_id: str) -> int:
-        """Return how many messages somebody has not read.
+        """Count a user's unread messages, except those from blocked users.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        return await self.messages.count_unread(user_id, await self.hidden_partners(user_id))
+        return await self.messages.count_unread(user_id, await self.access.hidden_partners(user_id))
 
     async def search(
-        self, caller: Identity, user_id: str, name: str, prefix: str, asked: Window
+        self, caller: Identity, user_id: str, name: str, prefix: str, window: Window
     ) -> Page[Summary]:
-        """Return conversations by their partner; the first page is filled up with suggestions.
+        """Search conversations by partner. Suggested contacts fill the rest of the first page.
 
         Args:
-            caller: the user.
-            user_id: whose.
-            name: a part of the partner's name; case and accents do not count.
-            prefix: with which the partner's id starts.
-            asked: which part.
+            caller: the authenticated user.
+            user_id: the user whose conversations are searched.
+            name: a substring of the partner's name, ignoring case and accents.
+            prefix: a prefix of the partner's ID.
+            window: the page to return.
 
         Raises:
-            ForbiddenError: somebody else's.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        mine = await self.conversations.page(
-            user_id, MAX_SEARCHED, await self.hidden_partners(user_id)
+        recent = await self.conversations.page(
+            user_id, MAX_SEARCHED, await self.access.hidden_partners(user_id)
         )
-        partners = {one.partner(user_id): one for one in mine}
+        partners = {item.partner(user_id): item for item in recent}
         users = await self.users.get_many(list(partners))
-        fitting = [
+        matches = [
             conversation
             for partner_id, conversation in partners.items()
             if partner_id.startswith(prefix)
             and partner_id in users
             and domain.contains(users[partner_id].search_name, name)
         ]
-        found = fitting[asked.offset : asked.offset + asked.limit]
-        items = list(await self._summaries(user_id, found))
-        if asked.offset == 0 and len(items) < asked.limit:
-            left = asked.limit - len(items)
-            items += await self._suggestions(user_id, name, prefix, partners.keys(), left)
-        has_more = asked.offset + len(found) < len(fitting) or len(items) == asked.limit
-        return Page(items, asked, has_more)
+        page = matches[window.offset : window.offset + window.limit]
+        items = list(await self._summaries(user_id, page))
+        if window.offset == 0 and len(items) < window.limit:
+            free_slots = window.limit - len(items)
+            items += await self._suggestions(user_id, name, prefix, partners.keys(), free_slots)
+        has_more = window.offset + len(page) < len(matches) or len(items) == window.limit
+        return Page(items, window, has_more)
 
     async def _suggestions(
         self, user_id: str, name: str, prefix: str, partners: Collection[str], limit: int
     ) -> Sequence[Summary]:
         """Suggest organizations to a member, and its followers and buyers to an organization."""
-        wanted = texts.folded(name)
-        if name.strip() and not wanted:
+        search_name = texts.folded(name)
+        if name.strip() and not search_name:
             return ()
-        user = (await self.parties(user_id))[0]
+        user = (await self.access.parties(user_id))[0]
         blocks = await self.blocks.of(user_id)
-        besides = {user_id, *partners, *(block.other(user_id) for block in blocks)}
+        exclude = {user_id, *partners, *(block.other(user_id) for block in blocks)}
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
         among = None
         if role == MEMBER:
             among = {contact.user_id for contact in await self.contacts.of_organization(user_id)}
-        found = await self.users.find(
-            role, wanted, prefix, besides=besides, limit=limit, among=among
+        candidates = await self.users.find(
+            role, search_name, prefix, exclude=exclude, limit=limit, among=among
         )
-        older = await self._older(user_id, found) if len(partners) > MAX_SEARCHED.limit else {}
-        new = [one for one in found if one.id not in older]
-        pairs = [(user, one) if role == MEMBER else (one, user) for one in new]
-        suggested = [Summary(id=None, organization=one, member=other) for one, other in pairs]
+        older = await self._older(user_id, candidates) if len(partners) > MAX_SEARCHED.limit else {}
+        new = [party for party in candidates if party.id not in older]
+        pairs = [(user, party) if role == MEMBER else (party, user) for party in new]
+        suggested = [Summary(id=None, organization=party, member=other) for party, other in pairs]
         return [*older.values(), *suggested]
 
     async def _older(self, user_id: str, others: Sequence[Party]) -> Mapping[str, Summary]:
-        """Return, by partner, conversations with these people that were too old to be searched."""
-        found = [await self.conversations.between(user_id, one.id) for one in others]
-        there = {one.partner(user_id): one for one in found if one is not None}
-        return dict(zip(there, await self._summaries(user_id, [*there.values()]), strict=True))
+        """Load conversations with these users that are too old for the search, by partner ID."""
+        conversations = [await self.conversations.between(user_id, party.id) for party in others]
+        by_partner = {item.partner(user_id): item for item in conversations if item is not None}
+        return dict(
+            zip(by_partner, await self._summaries(user_id, [*by_partner.values()]), strict=True)
+        )
 
     async def _summaries(
         self, user_id: str, conversations: Sequence[Conversation]
     ) -> Sequence[Summary]:
-        ids = [one.id for one in conversations]
+        ids = [conversation.id for conversation in conversations]
         newest = await self.conversations.newest(ids)
         unread = await self.messages.unread(user_id, ids)
-        people = {user_id for one in conversations for user_id in one.parties}
-        parties = {party.id: party for party in await self.parties(*people)}
+        user_ids = {user_id for conversation in conversations for user_id in conversation.parties}
+        parties = {party.id: party for party in await self.access.parties(*user_ids)}
         return [
             Summary(
-                id=one.id,
-                organization=parties[one.parties[0]],
-                member=parties[one.parties[1]],
-                newest=newest.get(one.id),
-                unread=unread.get(one.id, 0),
+                id=conversation.id,
+                organization=parties[conversation.parties[0]],
+                member=parties[conversation.parties[1]],
+                newest=newest.get(conversation.id),
+                unread=unread.get(conversation.id, 0),
             )
-            for one in conversations
+            for conversation in conversations
         ]

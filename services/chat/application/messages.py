@@ -1,4 +1,4 @@
-"""Writing to each other, and reading it."""
+"""Use cases for sending, editing, deleting and reading chat messages."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -7,7 +7,9 @@ from dataclasses import dataclass
 import msgspec
 
 from services.chat import domain
-from services.chat.application.ports import Ports
+from services.chat.application.access import ConversationAccess
+from services.chat.application.message_changes import MessageChanges
+from services.chat.application.ports import Contacts, Conversations, Messages
 from services.chat.application.rate_limits import RateLimits
 from services.chat.domain import Conversation, Message, Party
 from services.contracts.errors import (
@@ -17,13 +19,14 @@ from services.contracts.errors import (
     KeyReusedError,
 )
 from services.contracts.messages import MessageCreated
-from services.kit.http.paging import Page, Window, cut
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
-from services.kit.runtime.clock import instant_text
+from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.kit.storage.ports import Outbox, Transaction
 
 
 class _Draft(msgspec.Struct, frozen=True):
-    """What somebody wants to write; with a key it may be sent again."""
+    """A validated message to send. `has_key` is true if it came with an idempotency key."""
 
     id: str
     content: str
@@ -32,7 +35,7 @@ class _Draft(msgspec.Struct, frozen=True):
 
 
 class Thread(msgspec.Struct, frozen=True):
-    """A part of a conversation, as one of the two reads it."""
+    """A page of messages, with the participants and the ID of the user reading it."""
 
     page: Page[Message]
     parties: Mapping[str, Party]
@@ -40,10 +43,18 @@ class Thread(msgspec.Struct, frozen=True):
 
 
 @dataclass(frozen=True, kw_only=True)
-class MessageUseCases(Ports):
-    """Sends, edits and reads messages. Above a limit, writing raises `TooManyRequestsError`."""
+class MessageUseCases:
+    """Sends, edits and reads messages. Exceeding a rate limit raises `TooManyRequestsError`."""
 
+    access: ConversationAccess
+    changes: MessageChanges
     rate_limits: RateLimits
+    contacts: Contacts
+    conversations: Conversations
+    messages: Messages
+    outbox: Outbox
+    transaction: Transaction
+    clock: Clock = utc_now
 
     async def start(
         self,
@@ -55,29 +66,30 @@ class MessageUseCases(Ports):
         *,
         event_id: str | None = None,
     ) -> Message:
-        """Write to somebody for the first time, about an event if one is named.
+        """Send a first message to a user, creating the conversation.
 
-        First messages that are sent at once, by either, are all in the one conversation of the two.
+        Concurrent first messages from either user end up in the same conversation.
 
         Raises:
-            ForbiddenError: as another user, or to a member who is neither follower nor buyer.
-            InvalidError: a bad text or key; a user who is not known (yet), blocks the sender or may
-                not be written to; or an organization with whom there is a conversation already.
-            KeyReusedError: the key was used for another message.
+            ForbiddenError: the caller is not the given user, or the recipient is a member who is
+                neither a follower nor a buyer.
+            InvalidError: the content or key is invalid, the recipient is unknown or blocks the
+                sender, or a conversation with the receiving organization already exists.
+            KeyReusedError: the idempotency key was used for a different message.
         """
         caller.check_self(user_id)
         draft = _draft(user_id, content, event_id, key)
-        await self._check_kept(draft)
-        sender, recipient = await self.pair(user_id, recipient_id)
+        await self._check_not_deleted(draft)
+        sender, recipient = await self.access.sender_and_recipient(user_id, recipient_id)
         if not recipient.user.role:
             raise InvalidError("recipientId: no such user", field="recipientId")
-        pair = domain.sides(sender, recipient)
-        known = await self.conversations.between(user_id, recipient_id)
-        if known and recipient_id == pair[0] and await self.messages.get(draft.id) is None:
-            words = "you have a conversation with them already: write there"
-            raise InvalidError(f"recipientId: {words}", field="recipientId")
+        pair = domain.ordered_party_ids(sender, recipient)
+        existing = await self.conversations.between(user_id, recipient_id)
+        if existing and recipient_id == pair[0] and await self.messages.get(draft.id) is None:
+            error_message = "you have a conversation with them already: write there"
+            raise InvalidError(f"recipientId: {error_message}", field="recipientId")
         await self.rate_limits.count_message(user_id)
-        if known is None:
+        if existing is None:
             await self._check_may_write_first(user_id, recipient)
 
         async def work() -> Message:
@@ -103,19 +115,19 @@ class MessageUseCases(Ports):
         *,
         event_id: str | None = None,
     ) -> Message:
-        """Write in a conversation; once for each key, however often it is sent.
+        """Send a message in a conversation. Retries with the same idempotency key store it once.
 
         Raises:
-            ForbiddenError: as somebody else, in a conversation of others, or to somebody who left
-                or blocks the sender.
-            InvalidError: a bad text or key.
-            KeyReusedError: the key was used for another message.
-            NotFoundError: no such conversation.
+            ForbiddenError: the caller is not a participant, the recipient's account was deleted, or
+                one of the two blocks the other.
+            InvalidError: the content or key is invalid.
+            KeyReusedError: the idempotency key was used for a different message.
+            NotFoundError: the conversation does not exist.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
         draft = _draft(user_id, content, event_id, key)
-        sender = await self.writer(user_id, conversation_id)
+        sender = await self.access.authorize_sender(user_id, conversation_id)
         await self.rate_limits.count_message(user_id)
 
         async def work() -> Message:
@@ -124,25 +136,21 @@ class MessageUseCases(Ports):
 
         return await self.transaction(work)
 
-    async def _check_kept(self, draft: _Draft) -> None:
-        """Check that a message is no late retry of one that was taken back.
-
-        Raises:
-            ConflictError: it is.
-        """
+    async def _check_not_deleted(self, draft: _Draft) -> None:
+        """Raise `ConflictError` if the draft is a late retry of a message that was deleted."""
         if draft.has_key and await self.messages.is_removed(draft.id):
             raise ConflictError("this message was taken back")
 
     async def _append(self, conversation: Conversation, sender: Party, draft: _Draft) -> Message:
-        """Store a message and tell of it, or return what an earlier try stored."""
+        """Store a message and publish `MessageCreated`. A retry returns the stored message."""
         stored = await self.messages.get(draft.id) if draft.has_key else None
         if stored is not None:
             same = stored.edited_at is not None or stored.content == draft.content
             if stored.conversation_id != conversation.id or not same:
-                words = "Idempotency-Key: expected a new one for another message"
-                raise KeyReusedError(words, field="Idempotency-Key")
+                error_message = "Idempotency-Key: expected a new one for another message"
+                raise KeyReusedError(error_message, field="Idempotency-Key")
             return stored
-        await self._check_kept(draft)
+        await self._check_not_deleted(draft)
         await self.rate_limits.count_unanswered(conversation.id, sender.id)
         message = Message(
             id=draft.id,
@@ -172,24 +180,24 @@ class MessageUseCases(Ports):
     async def edit(
         self, caller: Identity, user_id: str, conversation_id: str, message_id: str, content: str
     ) -> Message:
-        """Give one's message other words, within 15 minutes, and tell of it.
+        """Edit the caller's message within 15 minutes of sending, and publish the change.
 
         Raises:
-            ForbiddenError: somebody else's, or to somebody who left or blocks the sender.
-            InvalidError: a bad text.
-            NotFoundError: no such conversation or message.
-            ConflictError: too late.
+            ForbiddenError: the caller is not the sender, or the recipient is deleted or blocked.
+            InvalidError: the content is invalid.
+            NotFoundError: the conversation or message does not exist.
+            ConflictError: the message is older than 15 minutes.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
-        words = domain.content(content)
-        await self.writer(user_id, conversation_id)
+        text = domain.content(content)
+        await self.access.authorize_sender(user_id, conversation_id)
         await self.rate_limits.count_message(user_id)
 
         async def work() -> Message:
-            message = await self.changeable(user_id, conversation_id, message_id)
-            edited = message.edited(words, self.clock())
-            await self.store_change(edited)
+            message = await self.changes.get_editable(user_id, conversation_id, message_id)
+            edited = message.edited(text, self.clock())
+            await self.changes.store_change(edited)
             return edited
 
         return await self.transaction(work)
@@ -197,20 +205,20 @@ class MessageUseCases(Ports):
     async def withdraw(
         self, caller: Identity, user_id: str, conversation_id: str, message_id: str
     ) -> None:
-        """Take one's message back, within 15 minutes, and tell of it.
+        """Delete the caller's message within 15 minutes of sending, and publish the deletion.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: no such message.
-            ConflictError: too late.
+            ForbiddenError: the caller did not send the message.
+            NotFoundError: the message does not exist.
+            ConflictError: the message is older than 15 minutes.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
 
         async def work() -> None:
-            message = await self.changeable(user_id, conversation_id, message_id)
+            message = await self.changes.get_editable(user_id, conversation_id, message_id)
             await self.messages.remove(message)
-            await self.tell_of_deletion(message)
+            await self.changes.publish_deletion(message)
 
         await self.transaction(work)
 
@@ -219,30 +227,32 @@ class MessageUseCases(Ports):
         caller: Identity,
         user_id: str,
         conversation_id: str,
-        asked: Window,
+        window: Window,
         before: int | None = None,
     ) -> Thread:
-        """Return messages, newest first; they and all before them are read by that.
+        """Return a page of messages, newest first, and mark them and all older ones as read.
 
         Raises:
-            ForbiddenError: somebody else's.
-            InvalidError: no id of a conversation.
-            NotFoundError: no such conversation.
+            ForbiddenError: the caller is not the given user or not a participant.
+            InvalidError: the conversation ID is not a UUID.
+            NotFoundError: the conversation does not exist.
         """
         caller.check_self(user_id)
-        conversation = await self.conversation(conversation_id)
+        conversation = await self.access.conversation(conversation_id)
         conversation.partner(user_id)
-        page = cut(await self.messages.page(conversation.id, asked, before), asked)
+        page = page_from_lookahead(
+            await self.messages.page(conversation.id, window, before), window
+        )
         if page.items:
             await self.messages.mark_read(user_id, conversation.id, page.items[0].number)
-        parties = {party.id: party for party in await self.parties(*conversation.parties)}
+        parties = {party.id: party for party in await self.access.parties(*conversation.parties)}
         return Thread(page, parties, user_id)
 
     async def read(self, caller: Identity, user_id: str, conversation_id: str) -> None:
-        """Note that somebody read a conversation; one that is not theirs stays as it is.
+        """Mark a conversation as read. An invalid or foreign conversation ID has no effect.
 
         Raises:
-            ForbiddenError: as somebody else.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
         with suppress(InvalidError):
@@ -250,11 +260,7 @@ class MessageUseCases(Ports):
 
 
 def _draft(user_id: str, content: str, event_id: str | None, key: str | None) -> _Draft:
-    """Return a message to be written.
-
-    Raises:
-        InvalidError: a bad text, key or id.
-    """
-    words = domain.content(content)
-    about = domain.event_id(event_id)
-    return _Draft(domain.message_id(user_id, key), words, about, has_key=key is not None)
+    """Validate a new message's content, event ID and idempotency key, or raise `InvalidError`."""
+    text = domain.content(content)
+    valid_event_id = domain.event_id(event_id)
+    return _Draft(domain.message_id(user_id, key), text, valid_event_id, has_key=key is not None)

@@ -1,4 +1,4 @@
-"""Pictures of messages: media keeps them, and they are shown here, to the two who write."""
+"""Chat picture attachments, stored by the media service and served only to participants."""
 
 from dataclasses import dataclass
 from functools import cached_property
@@ -6,26 +6,32 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from services.chat import domain
-from services.chat.application.ports import Ports
+from services.chat.application.access import ConversationAccess
+from services.chat.application.message_changes import MessageChanges
+from services.chat.application.ports import Messages
 from services.chat.domain import Message
 from services.contracts.errors import NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Picture, Pictures
-from services.kit.storage.ports import Intents
+from services.kit.storage.ports import Intents, Transaction
 
 PICTURE = "picture"
 
 
 @dataclass(frozen=True, kw_only=True)
-class PictureUseCases(Ports):
-    """The use cases, on ports."""
+class PictureUseCases:
+    """Attaches pictures to chat messages and serves them."""
 
+    access: ConversationAccess
+    changes: MessageChanges
+    messages: Messages
+    transaction: Transaction
     pictures: Pictures
     intents: Intents
 
     @cached_property
     def owned(self) -> OwnedPicture[Message]:
-        """The pictures of messages, which say only whether they have one."""
+        """The crash-safe picture uploader. A message stores only a `has_picture` flag."""
         return OwnedPicture(
             PICTURE,
             self.pictures,
@@ -39,21 +45,21 @@ class PictureUseCases(Ports):
     async def attach(
         self, caller: Identity, user_id: str, conversation_id: str, message_id: str, content: bytes
     ) -> Message:
-        """Add a picture to one's message, or another one in its place, within 15 minutes.
+        """Add or replace the picture of the caller's message, within 15 minutes of sending.
 
         Raises:
-            ForbiddenError: somebody else's, or to somebody who left or blocks the sender.
-            InvalidError, TooLargeError: not a picture.
-            NotFoundError: no such message.
-            ConflictError: too late.
-            UnavailableError: it could not be stored; nothing changed.
+            ForbiddenError: the caller is not the sender, or the recipient is deleted or blocked.
+            InvalidError, TooLargeError: the file is not a supported image, or is too large.
+            NotFoundError: the message does not exist.
+            ConflictError: the message is older than 15 minutes.
+            UnavailableError: the upload failed, and the message is unchanged.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
-        await self.writer(user_id, conversation_id)
+        await self.access.authorize_sender(user_id, conversation_id)
 
-        async def get(one: str) -> Message:
-            return await self.changeable(user_id, conversation_id, one)
+        async def get(owner_id: str) -> Message:
+            return await self.changes.get_editable(user_id, conversation_id, owner_id)
 
         await self.owned.replace(message_id, content, get)
         return await get(message_id)
@@ -61,21 +67,21 @@ class PictureUseCases(Ports):
     async def open(
         self, caller: Identity, user_id: str, conversation_id: str, message_id: str
     ) -> Picture:
-        """Return the picture of a message to one of the two.
+        """Return a message's picture to a participant of the conversation.
 
         Raises:
-            ForbiddenError: anybody else.
+            ForbiddenError: the caller is not a participant.
             NotFoundError: no such message, or it has no picture.
         """
         caller.check_self(user_id)
-        conversation = await self.conversation(conversation_id)
+        conversation = await self.access.conversation(conversation_id)
         conversation.partner(user_id)
         message = await self.messages.get(message_id)
         if message is not None and message.conversation_id == conversation.id:
-            found = await self.pictures.content(message_id) if message.has_picture else None
-            if found is not None:
-                return found
+            picture = await self.pictures.content(message_id) if message.has_picture else None
+            if picture is not None:
+                return picture
         raise NotFoundError("no such picture")
 
     async def _save(self, message: Message, address: str | None) -> None:
-        await self.store_change(replace(message, has_picture=address is not None))
+        await self.changes.store_change(replace(message, has_picture=address is not None))

@@ -1,22 +1,16 @@
-"""What the use cases need from outside."""
+"""Interfaces to the repositories of the chat service."""
 
-import asyncio
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
-from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Protocol
 
-from services.chat import domain
 from services.chat.domain import Contact, Conversation, Message, Party, User
-from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
-from services.contracts.messages import MessageDeleted, MessageUpdated
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Blocks, Outbox, Replica, Transaction
+from services.kit.storage.ports import Replica
 
 
 class Users(Replica[User], Protocol):
-    """The copies of users."""
+    """Local copy of user profiles, searchable by name."""
 
     async def find(
         self,
@@ -24,25 +18,25 @@ class Users(Replica[User], Protocol):
         name: str,
         prefix: str,
         *,
-        besides: Collection[str],
+        exclude: Collection[str],
         limit: int,
         among: Collection[str] | None = None,
     ) -> Sequence[Party]:
-        """Return users of a role by name, besides some.
+        """Search users by role and name, sorted by name.
 
         Args:
-            role: theirs.
-            name: a part of their search name.
-            prefix: with which their id starts.
-            besides: ids to leave out.
-            limit: how many at most.
+            role: the role that the users must have.
+            name: a substring of the normalized name.
+            prefix: a prefix of the user ID.
+            exclude: user IDs to leave out.
+            limit: the maximum number of results.
             among: if given, only users with these IDs.
         """
         ...
 
 
 class Contacts(Protocol):
-    """Who follows and who has bought from each organization."""
+    """Repository of each organization's followers and buyers."""
 
     async def get(self, key: str) -> Contact | None: ...
 
@@ -51,7 +45,7 @@ class Contacts(Protocol):
     async def of_organization(
         self, organization_id: str, among: Collection[str] | None = None
     ) -> Sequence[Contact]:
-        """Return an organization's active contacts, optionally only those with some users."""
+        """Return an organization's active contacts, optionally only for the users in `among`."""
         ...
 
     async def of_user(self, user_id: str) -> Sequence[Contact]: ...
@@ -60,7 +54,7 @@ class Contacts(Protocol):
 
 
 class RateCounters(Protocol):
-    """Fixed-window counters."""
+    """Fixed-window counters for rate limits."""
 
     async def increment(
         self, key: str, now: datetime, window: timedelta, owner: str = ""
@@ -73,30 +67,32 @@ class RateCounters(Protocol):
 
 
 class Conversations(Protocol):
-    """The stored conversations: one for each pair of users."""
+    """Repository of conversations. Each pair of users has at most one."""
 
     async def get(self, conversation_id: str) -> Conversation | None: ...
-    async def recall(self, conversation_id: str) -> Conversation | None:
-        """Return a conversation as it once was: its parties are the same, but who left is in it."""
+    async def get_cached(self, conversation_id: str) -> Conversation | None:
+        """Return a conversation from a cache, which may still name a deleted participant."""
         ...
 
-    async def between(self, one: str, other: str) -> Conversation | None: ...
+    async def between(self, user_id: str, other_id: str) -> Conversation | None: ...
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        """Return the next revision of a pair's conversation, which is made if there is none."""
+        """Increment the revision of a pair's conversation, creating it if needed, and return it."""
         ...
 
     async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
-        """Return the next revision of a conversation; `at`: something was written then.
+        """Increment a conversation's revision, and return the conversation.
+
+        Pass `at` to record the time of a new message.
 
         Raises:
-            NotFoundError: there is none any more.
+            NotFoundError: the conversation does not exist.
         """
         ...
 
     async def page(
-        self, user_id: str, asked: Window, hidden_partners: Collection[str] = ()
+        self, user_id: str, window: Window, hidden_partners: Collection[str] = ()
     ) -> Sequence[Conversation]:
-        """Return somebody's, the last written first, and one more than asked for."""
+        """Return up to `limit + 1` of a user's conversations, most recently active first."""
         ...
 
     async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
@@ -104,171 +100,52 @@ class Conversations(Protocol):
         ...
 
     async def forget_user(self, user_id: str) -> tuple[int, int]:
-        """Remove somebody's without any message, and their id from the others; return both."""
+        """Delete a user's empty conversations and anonymize the rest. Return both counts."""
         ...
 
 
 class Messages(Protocol):
-    """The stored messages."""
+    """Repository of chat messages."""
 
     async def get(self, message_id: str) -> Message | None: ...
     async def insert(self, message: Message) -> None: ...
     async def replace(self, message: Message) -> None: ...
     async def remove(self, message: Message) -> None: ...
     async def is_removed(self, message_id: str) -> bool:
-        """Tell whether a message was taken back within the last day."""
+        """Return whether a message was deleted within the last day."""
         ...
 
     async def page(
-        self, conversation_id: str, asked: Window, before: int | None
+        self, conversation_id: str, window: Window, before: int | None
     ) -> Sequence[Message]:
-        """Return a conversation's, newest first, and one more than asked for.
+        """Return up to `limit + 1` messages of a conversation, newest first.
 
-        `before`: only those with a lower number.
+        If `before` is given, only messages with a lower number are returned.
         """
         ...
 
     async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
-        """Return how many somebody has not read, by conversation, where there are any."""
+        """Count a user's unread messages per conversation, omitting counts of zero."""
         ...
 
     async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
-        """Return how many somebody has not read in all."""
+        """Count a user's unread messages across all conversations."""
         ...
 
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None
     ) -> None:
-        """Note that somebody read a conversation, up to the message of a number."""
+        """Mark a conversation as read by a user, optionally only up to a message number."""
         ...
 
     def sent(self, user_id: str) -> AsyncIterator[Message]:
-        """Return what somebody wrote, oldest first."""
+        """Yield the messages that a user sent, oldest first."""
         ...
 
-    async def pictured(self, user_id: str) -> Sequence[Message]:
-        """Return what somebody wrote that has a picture, within the `write_budget`."""
+    async def with_pictures(self, user_id: str) -> Sequence[Message]:
+        """Return a user's messages that have a picture, as many as the write budget allows."""
         ...
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove what somebody wrote, and who it is that has not read; return the first number."""
+        """Delete a user's messages and unread markers. Return the number of deleted messages."""
         ...
-
-
-@dataclass(frozen=True, kw_only=True)
-class Ports:
-    """What all use cases stand on; each class of them extends it."""
-
-    users: Users
-    blocks: Blocks
-    contacts: Contacts
-    conversations: Conversations
-    messages: Messages
-    outbox: Outbox
-    transaction: Transaction
-    clock: Clock = utc_now
-
-    async def parties(self, *ids: str) -> Sequence[Party]:
-        """Return the users of these ids; who left, or is not known yet, has no name."""
-        found = await self.users.get_many(ids)
-        return [Party(one, found[one]) if one in found else Party(one) for one in ids]
-
-    async def conversation(self, conversation_id: str) -> Conversation:
-        """Return a conversation.
-
-        Raises:
-            InvalidError: no id of a conversation.
-            NotFoundError: there is none.
-        """
-        found = await self.conversations.get(domain.conversation_id(conversation_id))
-        if found is None:
-            raise NotFoundError("no such conversation")
-        return found
-
-    async def changeable(self, user_id: str, conversation_id: str, message_id: str) -> Message:
-        """Return a message that somebody may change.
-
-        Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: no such message in the conversation.
-            ConflictError: it was sent too long ago.
-        """
-        message = await self.messages.get(message_id)
-        if message is None or message.conversation_id != conversation_id:
-            raise NotFoundError("no such message")
-        message.check_changeable(user_id, self.clock())
-        return message
-
-    async def writer(self, user_id: str, conversation_id: str) -> Party:
-        """Return who writes in a conversation.
-
-        Raises:
-            ForbiddenError: somebody else's; or nobody is there to read, or wants to.
-            InvalidError, NotFoundError: as `conversation`.
-        """
-        conversation = await self.conversations.recall(domain.conversation_id(conversation_id))
-        if conversation is None:
-            raise NotFoundError("no such conversation")
-        # Who left is no user any more, whatever the conversation says.
-        sender, recipient = await self.pair(user_id, conversation.partner(user_id))
-        if not recipient.user.role:
-            raise ForbiddenError("nobody reads this conversation any more")
-        return sender
-
-    async def pair(self, user_id: str, other_id: str) -> tuple[Party, Party]:
-        """Return who writes, and whom to, who is nobody where they left or block the sender.
-
-        Raises:
-            InvalidError: the sender is not known (yet).
-            ForbiddenError: the sender blocks them.
-        """
-        parties, blocks = await asyncio.gather(
-            self.parties(user_id, other_id), self.blocks.between(user_id, other_id)
-        )
-        sender, recipient = parties
-        if not sender.user.role:
-            raise InvalidError("userId: no such user", field="userId")
-        blocks = [
-            block
-            for block in blocks
-            if await self._except_buyers(block.blocker_id, {block.blocked_id})
-        ]
-        if any(block.blocker_id == user_id for block in blocks):
-            raise ForbiddenError("you block this user")
-        return sender, Party(other_id) if blocks else recipient
-
-    async def hidden_partners(self, user_id: str) -> Collection[str]:
-        """Return the users whose conversations and messages are hidden by this user's blocks."""
-        blocks = await self.blocks.of(user_id)
-        blocked_ids = {block.blocked_id for block in blocks if block.blocker_id == user_id}
-        return await self._except_buyers(user_id, blocked_ids) if blocked_ids else ()
-
-    async def _except_buyers(self, blocker_id: str, blocked_ids: set[str]) -> set[str]:
-        """Leave out the blocker's buyers, who keep the right to ask about their orders."""
-        contacts = await self.contacts.of_organization(blocker_id, blocked_ids)
-        return blocked_ids - {contact.user_id for contact in contacts if contact.kind == "buyer"}
-
-    async def store_change(self, message: Message) -> None:
-        """Store another version of a message and tell of it; in the caller's transaction."""
-        conversation = await self.conversations.advance(message.conversation_id)
-        await self.messages.replace(message)
-        updated = MessageUpdated(
-            conversation_id=conversation.id,
-            message_id=message.id,
-            sender_id=message.sender_id,
-            receiver_id=conversation.partner(message.sender_id),
-            message=message.content,
-            has_picture=message.has_picture,
-        )
-        await self.outbox.append(updated, key=conversation.id, version=conversation.revision)
-
-    async def tell_of_deletion(self, message: Message) -> None:
-        """Tell that a message goes; in the transaction that removes it."""
-        conversation = await self.conversations.advance(message.conversation_id)
-        deleted = MessageDeleted(
-            conversation_id=conversation.id,
-            message_id=message.id,
-            sender_id=message.sender_id,
-            receiver_id=conversation.partner(message.sender_id),
-        )
-        await self.outbox.append(deleted, key=conversation.id, version=conversation.revision)

@@ -1,30 +1,41 @@
-"""What chat keeps of people: its export, and its erasure."""
+"""Export and erasure of the personal data in the chat service."""
 
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 
-from services.chat.application.ports import Ports
-from services.contracts.messages import Kept
+from services.chat.application.message_changes import MessageChanges
+from services.chat.application.ports import Contacts, Conversations, Messages, Users
+from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.contracts.pictures import NAMES
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
+from services.kit.storage.ports import Blocks
 
 PAGE = 500
-KEPT_REASON = "others wrote to them; these no longer name whom"
+RETENTION_REASON = "others wrote to them; these no longer name whom"
 
 
-class UserData(Ports):
-    """Exports and erases what is kept of a user."""
+@dataclass(frozen=True, kw_only=True)
+class UserData:
+    """Exports and erases a user's personal data."""
+
+    changes: MessageChanges
+    users: Users
+    blocks: Blocks
+    contacts: Contacts
+    conversations: Conversations
+    messages: Messages
 
     async def erase(self, user_id: str) -> Erased:
-        """Remove all that somebody wrote, and their name from what others wrote to them."""
-        pictured = await self.messages.pictured(user_id)
-        for message in pictured:
+        """Delete a user's messages, and anonymize the user in the conversations that remain."""
+        with_picture = await self.messages.with_pictures(user_id)
+        for message in with_picture:
             await self.messages.remove(message)
-            await self.tell_of_deletion(message)  # media deletes the picture then
-        messages = len(pictured) + await self.messages.forget_user(user_id)
-        removed, kept = await self.conversations.forget_user(user_id)
+            await self.changes.publish_deletion(message)  # Makes media delete the picture.
+        messages = len(with_picture) + await self.messages.forget_user(user_id)
+        removed, retained = await self.conversations.forget_user(user_id)
         return Erased(
             removed={
                 "messages": messages,
@@ -33,24 +44,32 @@ class UserData(Ports):
                 "contacts": await self.contacts.forget_user(user_id),
                 "profile copies": await self.users.delete(user_id),
             },
-            kept=[Kept(kind="conversations", count=kept, reason=KEPT_REASON)] if kept else [],
+            kept=[RetainedData(kind="conversations", count=retained, reason=RETENTION_REASON)]
+            if retained
+            else [],
         )
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person."""
+        """Yield the sections and items of a user's personal data export."""
         yield Section(name="conversations", about="With whom you write, the last written first.")
         offset = 0
-        while found := await self.conversations.page(user_id, Window(PAGE, offset)):
+        while page := await self.conversations.page(user_id, Window(PAGE, offset)):
             offset += PAGE
-            for one in found[:PAGE]:
-                since = {"createdAt": instant_text(one.created_at)}
-                yield Item({"conversationId": one.id, "userId": one.partner(user_id), **since})
+            for conversation in page[:PAGE]:
+                since = {"createdAt": instant_text(conversation.created_at)}
+                yield Item(
+                    {
+                        "conversationId": conversation.id,
+                        "userId": conversation.partner(user_id),
+                        **since,
+                    }
+                )
         yield Section(name="messages", about="What you wrote, oldest first.")
         async for message in self.messages.sent(user_id):
-            when = {"createdAt": instant_text(message.created_at)}
-            where = {"messageId": message.id, "conversationId": message.conversation_id}
-            words = {"content": message.content, "eventId": message.event_id}
-            yield Item({**where, **words, **when})
+            sent_at = {"createdAt": instant_text(message.created_at)}
+            ids = {"messageId": message.id, "conversationId": message.conversation_id}
+            body = {"content": message.content, "eventId": message.event_id}
+            yield Item({**ids, **body, **sent_at})
             if message.has_picture:
                 key = f"messages/{message.id}/{NAMES['messages']}.jpg"
                 yield File(key=key, about="a picture that you sent")

@@ -1,1 +1,1 @@
-"""The HTTP side of chat."""
+"""HTTP API of the chat service."""

@@ -1,48 +1,66 @@
-"""The chat API as a whole: its controllers, the form of its errors, and its parameters."""
+"""Routes, error format and parameter descriptions of the chat API."""
 
+from typing import TypedDict
+
+from services.chat.application.conversations import ConversationUseCases
+from services.chat.application.messages import MessageUseCases
+from services.chat.application.pictures import PictureUseCases
 from services.chat.http.controllers import PairController, UserController
-from services.chat.http.parameters import CONVERSATIONS, MAX_LIMIT, MESSAGES
+from services.chat.http.parameters import CONVERSATION_PAGE, MAX_LIMIT, MESSAGE_PAGE
 from services.chat.http.pictures import PictureController
 from services.chat.http.schemas import EXAMPLE_ID
-from services.kit.http.api_docs.openapi import Parameters, described, idempotency_key, whole_number
+from services.kit.http.api_docs.openapi import (
+    Parameters,
+    described,
+    idempotency_key,
+    integer_parameter,
+)
 from services.kit.http.app import Api
 from services.kit.http.error_responses import status_object
 
 PARAMETERS: Parameters = {
-    "user_id": described("The user's id.", EXAMPLE_ID, format="id of a user"),
-    "organization_id": described("The organization's id.", EXAMPLE_ID, format="uuid"),
-    "conversation_id": described("The conversation's id.", EXAMPLE_ID, format="uuid"),
-    "message_id": described("The message's id.", EXAMPLE_ID, format="uuid"),
+    "user_id": described("The user's ID.", EXAMPLE_ID, format="id of a user"),
+    "organization_id": described("The organization's ID.", EXAMPLE_ID, format="uuid"),
+    "conversation_id": described("The conversation's ID.", EXAMPLE_ID, format="uuid"),
+    "message_id": described("The message's ID.", EXAMPLE_ID, format="uuid"),
     "limit": described(
-        f"How many a page has, at most {MAX_LIMIT}; without one {CONVERSATIONS} conversations or "
-        f"{MESSAGES} messages.",
+        f"Page size, at most {MAX_LIMIT}. Defaults to {CONVERSATION_PAGE} conversations or "
+        f"{MESSAGE_PAGE} messages.",
         20,
     )
-    | whole_number(1, MAX_LIMIT),
-    "offset": described("How many to pass over.", 0) | whole_number(0),
+    | integer_parameter(1, MAX_LIMIT),
+    "offset": described("Number of items to skip.", 0) | integer_parameter(0),
     "before": described(
-        "Only messages before the one of this number: goes on where a page ended, whatever was "
-        "written meanwhile.",
+        "Pagination cursor: return only messages with a lower `number`. Unlike `offset`, it is "
+        "not affected by new messages.",
         42,
     )
-    | whole_number(1),
+    | integer_parameter(1),
     "name": described(
-        "A part of the other's name; case and accents do not count.",
+        "Substring of the other participant's name, ignoring case and accents.",
         "cocorico",
         maxLength=255,
         default="",
     ),
     "recipientId": described(
-        "The beginning of the other's id.", EXAMPLE_ID, maxLength=255, default=""
+        "Prefix of the other participant's ID.", EXAMPLE_ID, maxLength=255, default=""
     ),
     "Idempotency-Key": idempotency_key("message"),
 }
 
 API = Api(
-    summary="Conversations between organizations and whoever writes to them.",
+    summary="One-to-one conversations between an organization and another user.",
     routes=[UserController, PairController, PictureController],
     error_format=status_object,
     parameters=PARAMETERS,
     status="ok",
-    signs_health=True,
+    detailed_health=True,
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    messages: MessageUseCases
+    conversations: ConversationUseCases
+    pictures: PictureUseCases

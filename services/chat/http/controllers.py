@@ -1,4 +1,4 @@
-"""Decode, guard, call a use case, encode."""
+"""Routes for conversations and messages."""
 
 from litestar import Controller, delete, get, patch, post, put
 from litestar.di import NamedDependency
@@ -8,13 +8,13 @@ from services.chat.application.conversations import ConversationUseCases
 from services.chat.application.messages import MessageUseCases
 from services.chat.http import schemas
 from services.chat.http.parameters import (
-    CONVERSATIONS,
-    MESSAGES,
+    CONVERSATION_PAGE,
+    MESSAGE_PAGE,
     Limit,
     RecipientId,
     Text,
-    number,
-    window,
+    parse_before,
+    parse_window,
 )
 from services.chat.http.schemas import (
     ConversationDetail,
@@ -29,24 +29,25 @@ from services.chat.http.schemas import (
 )
 from services.contracts import texts
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, IdempotencyKey, check_names
+from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
 
 Conversations = NamedDependency[ConversationUseCases]
 Messages = NamedDependency[MessageUseCases]
 
 
 class UserController(Controller):
-    """What a user reads and writes."""
+    """Routes for one user's conversations and messages."""
 
     path = "/users/{user_id:str}"
     tags = ("conversations",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
 
     @post(
         "/conversations",
         responses=documented(400, 401, 403, 409, 422, 429, 503),
-        summary="Write to somebody for the first time",
+        operation_id="startConversation",
+        summary="Start a conversation",
     )
     async def start(
         self,
@@ -56,13 +57,18 @@ class UserController(Controller):
         messages: Messages,
         key: IdempotencyKey = None,
     ) -> SentMessage:
-        """Start a conversation between an organization and somebody else."""
+        """Send a first message. The sender or the recipient must be an organization."""
         stored = await messages.start(
             caller, user_id, data.recipient_id, data.content, key, event_id=data.event_id
         )
         return schemas.sent(stored)
 
-    @get("/conversations", responses=documented(400, 401, 403, 503), summary="Conversations")
+    @get(
+        "/conversations",
+        responses=documented(400, 401, 403, 503),
+        operation_id="listConversations",
+        summary="List conversations",
+    )
     async def conversations(
         self,
         user_id: FromPath[str],
@@ -71,15 +77,16 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> ConversationPage:
-        """Return those of a user, the last written first."""
-        asked = window(limit, offset, CONVERSATIONS)
-        page = await conversations.page(caller, user_id, asked)
+        """Return the user's conversations, most recently active first."""
+        window = parse_window(limit, offset, CONVERSATION_PAGE)
+        page = await conversations.page(caller, user_id, window)
         return ConversationPage.of(page, schemas.listed)
 
     @get(
         "/conversations/search",
         responses=documented(400, 401, 403, 503),
-        summary="Search for a conversation, or for whom to write to",
+        operation_id="searchConversations",
+        summary="Search conversations and contacts",
     )
     async def search(
         self,
@@ -91,16 +98,20 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> ConversationPage:
-        """Return conversations by the other's name; suggestions fill up the first page."""
-        asked = window(limit, offset, CONVERSATIONS)
-        known = texts.sound("name", name), texts.sound("recipientId", recipient_id)
-        page = await conversations.search(caller, user_id, *known, asked)
+        """Search conversations by partner. Suggested contacts fill the rest of the first page."""
+        window = parse_window(limit, offset, CONVERSATION_PAGE)
+        filters = (
+            texts.without_controls("name", name),
+            texts.without_controls("recipientId", recipient_id),
+        )
+        page = await conversations.search(caller, user_id, *filters, window)
         return ConversationPage.of(page, schemas.listed)
 
     @get(
         "/conversations/{conversation_id:str}",
         responses=documented(400, 401, 403, 404, 503),
-        summary="A conversation",
+        operation_id="getConversation",
+        summary="Get a conversation",
     )
     async def conversation(
         self,
@@ -115,7 +126,8 @@ class UserController(Controller):
     @get(
         "/conversations/{conversation_id:str}/messages",
         responses=documented(400, 401, 403, 404, 503),
-        summary="Messages of a conversation",
+        operation_id="listMessages",
+        summary="List messages",
     )
     async def messages(
         self,
@@ -127,15 +139,16 @@ class UserController(Controller):
         offset: Limit = None,
         before: Limit = None,
     ) -> MessagePage:
-        """Return them newest first, and note that the user has read them."""
-        asked = window(limit, offset, MESSAGES)
-        thread = await messages.page(caller, user_id, conversation_id, asked, number(before))
+        """Return a conversation's messages, newest first, and mark them as read."""
+        window = parse_window(limit, offset, MESSAGE_PAGE)
+        thread = await messages.page(caller, user_id, conversation_id, window, parse_before(before))
         return schemas.messages(thread)
 
     @post(
         "/conversations/{conversation_id:str}/messages",
         responses=documented(400, 401, 403, 404, 409, 422, 429, 503),
-        summary="Write in a conversation",
+        operation_id="sendMessage",
+        summary="Send a message",
     )
     async def send(
         self,
@@ -146,7 +159,7 @@ class UserController(Controller):
         messages: Messages,
         key: IdempotencyKey = None,
     ) -> SentMessage:
-        """Store a message; with an `Idempotency-Key` once, however often it is sent."""
+        """Send a message. Retries with the same `Idempotency-Key` store it only once."""
         stored = await messages.send(
             caller, user_id, conversation_id, data.content, key, event_id=data.event_id
         )
@@ -155,7 +168,8 @@ class UserController(Controller):
     @put(
         "/conversations/{conversation_id:str}/messages/{message_id:str}",
         responses=documented(400, 401, 403, 404, 409, 429, 503),
-        summary="Change a message",
+        operation_id="editMessage",
+        summary="Edit a message",
     )
     async def edit(
         self,
@@ -166,7 +180,7 @@ class UserController(Controller):
         caller: Caller,
         messages: Messages,
     ) -> SentMessage:
-        """Give one's message other words, within 15 minutes."""
+        """Replace the text of the caller's message, within 15 minutes of sending."""
         return schemas.sent(
             await messages.edit(caller, user_id, conversation_id, message_id, data.content)
         )
@@ -174,7 +188,8 @@ class UserController(Controller):
     @delete(
         "/conversations/{conversation_id:str}/messages/{message_id:str}",
         responses=documented(400, 401, 403, 404, 409, 503),
-        summary="Take a message back",
+        operation_id="deleteMessage",
+        summary="Delete a message",
     )
     async def withdraw(
         self,
@@ -184,13 +199,14 @@ class UserController(Controller):
         caller: Caller,
         messages: Messages,
     ) -> None:
-        """Remove one's message for both, within 15 minutes."""
+        """Delete the caller's message for both participants, within 15 minutes of sending."""
         await messages.withdraw(caller, user_id, conversation_id, message_id)
 
     @patch(
         "/conversations/{conversation_id:str}/read",
         status_code=204,
         responses=documented(401, 403, 503),
+        operation_id="markConversationRead",
         summary="Mark a conversation as read",
     )
     async def read(
@@ -200,10 +216,15 @@ class UserController(Controller):
         caller: Caller,
         messages: Messages,
     ) -> None:
-        """Note that the user has read all there is by now."""
+        """Mark all current messages of the conversation as read by the user."""
         await messages.read(caller, user_id, conversation_id)
 
-    @get("/unread/count", responses=documented(401, 403, 503), summary="Unread messages")
+    @get(
+        "/unread/count",
+        responses=documented(401, 403, 503),
+        operation_id="countUnreadMessages",
+        summary="Count unread messages",
+    )
     async def unread(
         self, user_id: FromPath[str], caller: Caller, conversations: Conversations
     ) -> UnreadCount:
@@ -212,14 +233,19 @@ class UserController(Controller):
 
 
 class PairController(Controller):
-    """The conversation of two users, who need not know its id."""
+    """Routes that address a conversation by its two participants instead of its ID."""
 
     path = "/conversations/{organization_id:str}/{user_id:str}"
     tags = ("conversations",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
 
-    @get("/", responses=documented(401, 403, 404, 503), summary="The conversation of two")
+    @get(
+        "/",
+        responses=documented(401, 403, 404, 503),
+        operation_id="getConversationByParticipants",
+        summary="Get a conversation by participants",
+    )
     async def between(
         self,
         organization_id: FromPath[str],
@@ -227,14 +253,15 @@ class PairController(Controller):
         caller: Caller,
         conversations: Conversations,
     ) -> ConversationDetail:
-        """Return it to one of the two."""
-        found, parties = await conversations.between(caller, organization_id, user_id)
-        return schemas.detail(found, *parties)
+        """Return the conversation between two users. The caller must be one of them."""
+        conversation, parties = await conversations.between(caller, organization_id, user_id)
+        return schemas.detail(conversation, *parties)
 
     @get(
         "/messages",
         responses=documented(400, 401, 403, 404, 503),
-        summary="What two wrote to each other",
+        operation_id="listMessagesByParticipants",
+        summary="List messages by participants",
     )
     async def messages(
         self,
@@ -247,8 +274,10 @@ class PairController(Controller):
         offset: Limit = None,
         before: Limit = None,
     ) -> MessagePage:
-        """Return messages newest first to one of the two, and note that they have read them."""
-        asked = window(limit, offset, MESSAGES)
-        found, _ = await conversations.between(caller, organization_id, user_id)
-        thread = await messages.page(caller, caller.as_user(), found.id, asked, number(before))
+        """Return the messages between two users, newest first, and mark them as read."""
+        window = parse_window(limit, offset, MESSAGE_PAGE)
+        conversation, _ = await conversations.between(caller, organization_id, user_id)
+        thread = await messages.page(
+            caller, caller.as_user(), conversation.id, window, parse_before(before)
+        )
         return schemas.messages(thread)

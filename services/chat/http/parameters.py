@@ -1,4 +1,4 @@
-"""What chat reads from a query, checked."""
+"""Parses and validates the query parameters of the chat API."""
 
 from typing import Annotated
 
@@ -7,22 +7,22 @@ from litestar.params import FromQuery, QueryParameter
 from services.kit.http import paging
 
 MAX_LIMIT = 100
-CONVERSATIONS = 20
-MESSAGES = 50
+CONVERSATION_PAGE = 20
+MESSAGE_PAGE = 50
 Limit = FromQuery[str | None]
 Text = Annotated[str, QueryParameter(max_length=255)]
 RecipientId = Annotated[str, QueryParameter(name="recipientId", max_length=255)]
 
 
-def window(limit: str | None, offset: str | None, default: int) -> paging.Window:
-    """Return the part of a list that is asked for; see `paging.exact_window`."""
+def parse_window(limit: str | None, offset: str | None, default: int) -> paging.Window:
+    """Parse the `limit` and `offset` parameters. See `paging.exact_window`."""
     return paging.exact_window(limit, offset, default=default, maximum=MAX_LIMIT)
 
 
-def number(text: str | None) -> int | None:
-    """Return before which message is read, ``None`` for from the newest on.
+def parse_before(text: str | None) -> int | None:
+    """Parse the `before` parameter as a message number. Return None if it is absent.
 
     Raises:
-        InvalidError: it is no number of a message.
+        InvalidError: the value is not a positive integer.
     """
-    return paging.whole("before", text, 0, 1) or None
+    return paging.parse_integer("before", text, 0, 1) or None

@@ -1,4 +1,4 @@
-"""The pictures of messages on the wire."""
+"""Routes for the picture attachments of chat messages."""
 
 from litestar import Controller, Response, get, put
 from litestar.di import NamedDependency
@@ -10,23 +10,23 @@ from services.chat.http import schemas
 from services.chat.http.schemas import PictureForm, SentMessage
 from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, check_names
+from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.multipart import file_limit
 
-# More than a picture, so that one that is too large is refused by its field.
+# The form limit exceeds the picture limit, so that an oversized picture gets a field error.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 CONTENT = {200: ResponseSpec(data_container=bytes, media_type="image/*", generate_examples=False)}
 Pictures = NamedDependency[PictureUseCases]
 
 
 class PictureController(Controller):
-    """The picture of a message."""
+    """Uploads and serves the picture of a message."""
 
     path = (
         "/users/{user_id:str}/conversations/{conversation_id:str}/messages/{message_id:str}/picture"
     )
     tags = ("conversations",)
-    guards = (check_names,)
+    guards = (reject_unknown_parameters,)
     security = BEARER
 
     @put(
@@ -34,7 +34,8 @@ class PictureController(Controller):
         request_max_body_size=FORM_BYTES,
         opt=file_limit(MAX_PICTURE_BYTES),
         responses=documented(400, 401, 403, 404, 409, 413, 503),
-        summary="Add a picture to a message",
+        operation_id="attachMessagePicture",
+        summary="Attach a picture to a message",
     )
     async def attach(
         self,
@@ -45,7 +46,7 @@ class PictureController(Controller):
         pictures: Pictures,
         data: MultipartBody[PictureForm],
     ) -> SentMessage:
-        """Store the form's ``picture`` with one's message, within 15 minutes."""
+        """Add or replace the picture of the caller's message, within 15 minutes of sending."""
         content = await data.picture.read()
         stored = await pictures.attach(caller, user_id, conversation_id, message_id, content)
         return schemas.sent(stored)
@@ -53,7 +54,8 @@ class PictureController(Controller):
     @get(
         "/",
         responses=documented(400, 401, 403, 404, 503) | CONTENT,
-        summary="The picture of a message",
+        operation_id="getMessagePicture",
+        summary="Get a message's picture",
     )
     async def open(
         self,
@@ -63,7 +65,7 @@ class PictureController(Controller):
         caller: Caller,
         pictures: Pictures,
     ) -> Response[bytes]:
-        """Return it to one of the two who write; nobody else sees it anywhere."""
-        found = await pictures.open(caller, user_id, conversation_id, message_id)
+        """Return the picture. Only the conversation's two participants have access."""
+        picture = await pictures.open(caller, user_id, conversation_id, message_id)
         headers = {"Content-Security-Policy": "default-src 'none'"}
-        return Response(found.content, headers=headers, media_type=found.media_type)
+        return Response(picture.content, headers=headers, media_type=picture.media_type)

@@ -1,4 +1,4 @@
-"""Chat on the wire: what clients send and what they read."""
+"""Request and response bodies of the chat API."""
 
 from datetime import UTC, datetime
 from typing import Annotated, Any
@@ -14,34 +14,36 @@ from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
-Content = Annotated[str, about(f"At most {MAX_CONTENT} characters.", "Ci sono ancora tavoli?")]
-AboutEvent = Annotated[str | None, about("The id of the event that it is about.", EXAMPLE_ID)]
+Content = Annotated[
+    str, about(f"Message text, at most {MAX_CONTENT} characters.", "Ci sono ancora tavoli?")
+]
+AboutEvent = Annotated[str | None, about("ID of the event that the message is about.", EXAMPLE_ID)]
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class EditInput(Input, frozen=True, forbid_unknown_fields=True):
-    """Other words for a message."""
+    """The new text of an edited message."""
 
     content: Content
 
 
 class MessageInput(Input, frozen=True, forbid_unknown_fields=True):
-    """A message."""
+    """A message to send in an existing conversation."""
 
     content: Content
     event_id: AboutEvent = None
 
 
 class FirstMessageInput(Input, frozen=True, forbid_unknown_fields=True):
-    """A message to somebody to whom one has not written yet."""
+    """The first message of a new conversation."""
 
-    recipient_id: Annotated[str, about("The id of the other user.", EXAMPLE_ID)]
+    recipient_id: Annotated[str, about("The recipient's user ID.", EXAMPLE_ID)]
     content: Content
     event_id: AboutEvent = None
 
 
 class PartyView(View, frozen=True):
-    """One of the two; without a name if they left."""
+    """A participant of a conversation. The name is empty if the account was deleted."""
 
     id: str
     name: str
@@ -50,7 +52,10 @@ class PartyView(View, frozen=True):
 
 
 class LastMessage(View, frozen=True):
-    """The newest message of a conversation; empty texts and 1970 in a list where there is none."""
+    """The newest message of a conversation.
+
+    In lists, a conversation without messages has empty strings and a timestamp in 1970.
+    """
 
     content: str
     sender_id: str
@@ -58,7 +63,7 @@ class LastMessage(View, frozen=True):
 
 
 class ConversationView(View, frozen=True, kw_only=True):
-    """A conversation; one with `id` null is a suggestion whom to write to."""
+    """A conversation, or a suggested contact if `id` is null."""
 
     id: str | None
     organization: PartyView
@@ -68,13 +73,13 @@ class ConversationView(View, frozen=True, kw_only=True):
 
 
 class ConversationPage(PageView[ConversationView], frozen=True, kw_only=True):
-    """Conversations."""
+    """A page of conversations."""
 
     items: list[ConversationView]
 
 
 class ConversationDetail(View, frozen=True, kw_only=True):
-    """A conversation, since when it is there, and when something was written last."""
+    """A conversation with its creation time and the time of its last message."""
 
     id: str
     organization: PartyView
@@ -84,7 +89,7 @@ class ConversationDetail(View, frozen=True, kw_only=True):
 
 
 class SentMessage(View, frozen=True, kw_only=True):
-    """A message as its sender gets it back; later messages have higher numbers."""
+    """A message as returned to its sender. `number` increases within a conversation."""
 
     id: str
     conversation_id: str
@@ -98,7 +103,7 @@ class SentMessage(View, frozen=True, kw_only=True):
 
 
 class MessageView(View, frozen=True, kw_only=True):
-    """A message as one of the two reads it; later messages have higher numbers."""
+    """A message with its sender and read status. `number` increases within a conversation."""
 
     id: str
     conversation_id: str
@@ -121,63 +126,65 @@ class PictureForm(Input, frozen=True):
 
 
 class MessagePage(PageView[MessageView], frozen=True, kw_only=True):
-    """Messages, newest first."""
+    """A page of messages, newest first."""
 
     items: list[MessageView]
 
 
 class UnreadCount(View, frozen=True):
-    """How many messages somebody has not read."""
+    """The number of a user's unread messages."""
 
     unread_count: int
 
 
-def party(one: Party) -> PartyView:
-    """Return one of the two."""
-    return PartyView(one.id, one.user.name, one.user.avatar, one.user.username)
+def party(participant: Party) -> PartyView:
+    """Build the API representation of a participant."""
+    return PartyView(
+        participant.id, participant.user.name, participant.user.avatar, participant.user.username
+    )
 
 
 def _last(message: Message) -> LastMessage:
     return LastMessage(message.content, message.sender_id, instant_text(message.created_at))
 
 
-def conversation(one: Summary) -> ConversationView:
-    """Return a conversation."""
+def conversation(summary: Summary) -> ConversationView:
+    """Build the API representation of a conversation summary."""
     return ConversationView(
-        id=one.id,
-        organization=party(one.organization),
-        member=party(one.member),
-        last_message=_last(one.newest) if one.newest else None,
-        unread_count=one.unread,
+        id=summary.id,
+        organization=party(summary.organization),
+        member=party(summary.member),
+        last_message=_last(summary.newest) if summary.newest else None,
+        unread_count=summary.unread,
     )
 
 
-def listed(one: Summary) -> ConversationView:
-    """Return a conversation for a list, whose readers expect a last message in all that exist."""
-    view = conversation(one)
+def listed(summary: Summary) -> ConversationView:
+    """Build a list entry. Clients need a last message, so an empty chat gets a placeholder."""
+    view = conversation(summary)
     if view.last_message or view.id is None:
         return view
     return msgspec.structs.replace(view, last_message=LastMessage("", "", instant_text(EPOCH)))
 
 
-def detail(one: Conversation, organization: Party, member: Party) -> ConversationDetail:
-    """Return a conversation with its times."""
+def detail(stored: Conversation, organization: Party, member: Party) -> ConversationDetail:
+    """Build the API representation of a conversation with its timestamps."""
     return ConversationDetail(
-        id=one.id,
+        id=stored.id,
         organization=party(organization),
         member=party(member),
-        created_at=instant_text(one.created_at),
-        updated_at=instant_text(one.updated_at),
+        created_at=instant_text(stored.created_at),
+        updated_at=instant_text(stored.updated_at),
     )
 
 
 def sent(message: Message) -> SentMessage:
-    """Return a message to its sender."""
+    """Build the response to sending or editing a message."""
     return SentMessage(sender_id=message.sender_id, **_fields(message))
 
 
 def messages(thread: Thread) -> MessagePage:
-    """Return a part of a conversation."""
+    """Build the response body for a page of messages."""
 
     def view(message: Message) -> MessageView:
         return MessageView(

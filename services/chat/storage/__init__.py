@@ -1,1 +1,1 @@
-"""The database of chat."""
+"""MongoDB repositories of the chat service."""

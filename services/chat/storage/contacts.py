@@ -1,4 +1,4 @@
-"""The replica of who follows and who has bought from each organization."""
+"""Local copy of each organization's followers and buyers."""
 
 from collections.abc import Collection, Sequence
 
@@ -29,7 +29,7 @@ class MongoContacts(MongoReplica[Contact]):
     async def of_organization(
         self, organization_id: str, among: Collection[str] | None = None
     ) -> Sequence[Contact]:
-        """Return an organization's active contacts, optionally only those with some users."""
+        """Return an organization's active contacts, optionally only for the users in `among`."""
         users = {} if among is None else {"userId": {"$in": list(among)}}
         return await self._find_active({"organizationId": organization_id, **users})
 

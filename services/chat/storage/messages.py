@@ -1,7 +1,7 @@
-"""Messages: a document each.
+"""Stores chat messages, one document each.
 
-``unreadBy`` is in a message until whom it was written to has read it. So what is unread is counted
-where it is, and no counter can differ from it.
+A message has an `unreadBy` field until its recipient reads it. Unread counts are computed from that
+field, so there is no separate counter that could drift.
 """
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
@@ -19,28 +19,26 @@ from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "messages"
 REMOVED = "removed_messages"
-RETRIES = timedelta(days=1)
-# Requests wait while a batch is read; the driver would take 16 MB.
+RETRY_WINDOW = timedelta(days=1)
+# Small cursor batches keep decoding from blocking other requests. The default is up to 16 MB.
 BATCH = 500
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("conversationId", ASCENDING), ("number", DESCENDING)]),
         IndexModel([("senderId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
-        IndexModel("senderId", partialFilterExpression={"hasPicture": True}, name="pictured"),
+        IndexModel("senderId", partialFilterExpression={"hasPicture": True}),
         IndexModel(
             [("unreadBy", ASCENDING), ("conversationId", ASCENDING), ("number", ASCENDING)],
             partialFilterExpression={"unreadBy": {"$exists": True}},
         ),
     ],
-    REMOVED: [
-        IndexModel("removedAt", expireAfterSeconds=int(RETRIES.total_seconds()), name="expiry")
-    ],
+    REMOVED: [IndexModel("removedAt", expireAfterSeconds=int(RETRY_WINDOW.total_seconds()))],
 }
-READ: Document = {"$unset": {"unreadBy": ""}}
+MARK_READ: Document = {"$unset": {"unreadBy": ""}}
 
 
 class MongoMessages:
-    """The stored messages."""
+    """Repository of chat messages."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
@@ -48,7 +46,7 @@ class MongoMessages:
         self._clock = clock
 
     async def get(self, message_id: str) -> Message | None:
-        """Return a message, ``None`` where there is none."""
+        """Return a message, or None if it does not exist."""
         row = await self._rows.find_one({"_id": message_id}, session=mongo.session())
         return None if row is None else from_document(row, Message)
 
@@ -57,40 +55,40 @@ class MongoMessages:
         await mongo.insert(self._rows, [to_document(message)])
 
     async def replace(self, message: Message) -> None:
-        """Store another version of a message."""
+        """Overwrite a stored message."""
         row = to_document(message)
         await self._rows.replace_one({"_id": message.id}, row, session=mongo.session())
 
     async def remove(self, message: Message) -> None:
-        """Remove a message, and remember its id: a late retry must not bring it back."""
+        """Delete a message and record its ID, so that a late retry cannot re-create it."""
         await self._rows.delete_one({"_id": message.id}, session=mongo.session())
         row = {"_id": message.id, "removedAt": self._clock()}
         await self._removed.insert_one(row, session=mongo.session())
 
     async def is_removed(self, message_id: str) -> bool:
-        """Tell whether a message was taken back within the last day."""
+        """Return whether a message was deleted within the last day."""
         row = await self._removed.find_one({"_id": message_id}, session=mongo.session())
         return row is not None
 
     async def page(
-        self, conversation_id: str, asked: Window, before: int | None
+        self, conversation_id: str, window: Window, before: int | None
     ) -> Sequence[Message]:
-        """Return a conversation's, newest first, and one more than asked for."""
+        """Return up to `limit + 1` messages of a conversation, newest first."""
         query: Document = {"conversationId": conversation_id}
         if before is not None:
             query["number"] = {"$lt": before}
-        rows = self._rows.find(query).sort("number", DESCENDING).skip(asked.offset)
-        return [from_document(row, Message) async for row in rows.limit(asked.limit + 1)]
+        rows = self._rows.find(query).sort("number", DESCENDING).skip(window.offset)
+        return [from_document(row, Message) async for row in rows.limit(window.limit + 1)]
 
     async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
-        """Return how many somebody has not read, by conversation, where there are any."""
+        """Count a user's unread messages per conversation, omitting counts of zero."""
         query = {"unreadBy": user_id, "conversationId": {"$in": list(conversation_ids)}}
         count = {"_id": "$conversationId", "unread": {"$sum": 1}}
         rows = await self._rows.aggregate([{"$match": query}, {"$group": count}])
         return {row["_id"]: row["unread"] async for row in rows}
 
     async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
-        """Return how many somebody has not read in all."""
+        """Count a user's unread messages across all conversations."""
         query: Document = {"unreadBy": user_id}
         if hidden_senders:
             query["senderId"] = {"$nin": list(hidden_senders)}
@@ -99,26 +97,26 @@ class MongoMessages:
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None
     ) -> None:
-        """Note that somebody read a conversation, up to the message of a number."""
+        """Mark a conversation as read by a user, optionally only up to a message number."""
         query: Document = {"unreadBy": user_id, "conversationId": conversation_id}
         if newest is not None:
             query["number"] = {"$lte": newest}
-        await self._rows.update_many(query, READ, session=mongo.session())
+        await self._rows.update_many(query, MARK_READ, session=mongo.session())
 
     async def sent(self, user_id: str) -> AsyncIterator[Message]:
-        """Return what somebody wrote, oldest first."""
+        """Yield the messages that a user sent, oldest first."""
         order = [("createdAt", ASCENDING), ("_id", ASCENDING)]
         async for row in self._rows.find({"senderId": user_id}).sort(order).batch_size(BATCH):
             yield from_document(row, Message)
 
-    async def pictured(self, user_id: str) -> Sequence[Message]:
-        """Return what somebody wrote that has a picture, within the `write_budget`."""
+    async def with_pictures(self, user_id: str) -> Sequence[Message]:
+        """Return a user's messages that have a picture, as many as the write budget allows."""
         query = {"senderId": user_id, "hasPicture": True}
-        some = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
-        rows = self._rows.find(some, session=mongo.session())
+        batch = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
+        rows = self._rows.find(batch, session=mongo.session())
         return [from_document(row, Message) async for row in rows]
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove what somebody wrote, and who it is that has not read; return the first number."""
-        await mongo.update_within_budget(self._rows, {"unreadBy": user_id}, READ)
+        """Delete a user's messages and unread markers. Return the number of deleted messages."""
+        await mongo.update_within_budget(self._rows, {"unreadBy": user_id}, MARK_READ)
         return await mongo.delete_within_budget(self._rows, {"senderId": user_id})

@@ -1,4 +1,4 @@
-"""The copies of users, found by name."""
+"""Local copy of user profiles, searchable by name."""
 
 import re
 from collections.abc import Collection, Sequence
@@ -8,15 +8,17 @@ from pymongo import ASCENDING, IndexModel
 from services.chat.domain import Party, User
 from services.contracts import texts
 from services.kit.storage.mongo import Document, Indexes
-from services.kit.storage.replica import PEOPLE, MongoPeople
+from services.kit.storage.replica import USERS_COLLECTION, MongoUserReplica
 
 INDEXES: Indexes = {
-    PEOPLE: [IndexModel([("role", ASCENDING), ("searchName", ASCENDING), ("_id", ASCENDING)])]
+    USERS_COLLECTION: [
+        IndexModel([("role", ASCENDING), ("searchName", ASCENDING), ("_id", ASCENDING)])
+    ]
 }
 
 
-class MongoUsers(MongoPeople[User]):
-    """The copies of users."""
+class MongoUsers(MongoUserReplica[User]):
+    """Local copy of user profiles, searchable by name."""
 
     async def find(
         self,
@@ -24,15 +26,15 @@ class MongoUsers(MongoPeople[User]):
         name: str,
         prefix: str,
         *,
-        besides: Collection[str],
+        exclude: Collection[str],
         limit: int,
         among: Collection[str] | None = None,
     ) -> Sequence[Party]:
-        """Return users of a role by name, besides some."""
+        """Search users by role, name and ID prefix, sorted by name."""
         query: Document = {
             "role": role,
-            "searchName": {"$regex": texts.pattern(name)},
-            "_id": {"$nin": list(besides), "$regex": f"^{re.escape(prefix)}"},
+            "searchName": {"$regex": texts.search_pattern(name)},
+            "_id": {"$nin": list(exclude), "$regex": f"^{re.escape(prefix)}"},
         }
         if among is not None:
             query["_id"]["$in"] = list(among)
@@ -41,4 +43,4 @@ class MongoUsers(MongoPeople[User]):
             row["_id"] async for row in self._rows.find(query, {"_id": 1}).sort(order).limit(limit)
         ]
         users = await self.get_many(ids)
-        return [Party(one, users[one]) for one in ids if one in users]
+        return [Party(user_id, users[user_id]) for user_id in ids if user_id in users]

@@ -1,1 +1,1 @@
-"""Use cases of interactions, and the ports they stand on."""
+"""Use cases of the interactions service and the ports they depend on."""

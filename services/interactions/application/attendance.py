@@ -1,78 +1,94 @@
-"""Who was at an event: a paid order makes a participant."""
+"""Tracks event attendance. A confirmed order makes its buyer a participant."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 import msgspec
 
 from services.contracts.messages import AttendanceCreated
 from services.interactions import domain
-from services.interactions.application.people import People, is_self, known, named
-from services.interactions.application.ports import Ports
-from services.interactions.domain import Event
+from services.interactions.application.ports import (
+    Attendance,
+    Follows,
+    PurchaseTimes,
+    Reviews,
+)
+from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
+from services.interactions.domain import Event, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
+from services.kit.storage.ports import Outbox, Replica
 
-# Whom somebody follows, to find friends among the participants; and nights, to filter them.
+# Limits on the follows used to rank participants, and on the events that a filter searches.
 MAX_FOLLOWED = Window(1_000, 0)
-MAX_NIGHTS = Window(5_000, 0)
+MAX_FILTERED = Window(5_000, 0)
 
 
-class Night(msgspec.Struct, frozen=True):
-    """An event that somebody was at, and whether they reviewed it."""
+class Participation(msgspec.Struct, frozen=True):
+    """An event that a user has a ticket for, and whether the user reviewed it."""
 
     event_id: str
     reviewed: bool
 
 
-class NightFilter(msgspec.Struct, frozen=True, kw_only=True):
-    """Which of somebody's nights are asked for; ``None`` for all."""
+class ParticipationFilter(msgspec.Struct, frozen=True, kw_only=True):
+    """Filter for the events a user attends. A field that is None matches every event."""
 
     organization_id: str | None = None
     reviewed: bool | None = None
     status: str | None = None
     title: str | None = None
 
-    def fits(self, night: Night, event: Event) -> bool:
-        """Tell whether a night is asked for."""
+    def matches(self, participation: Participation, event: Event) -> bool:
+        """Return whether an attended event passes the filter."""
         return (
             (self.organization_id is None or self.organization_id in event.organizations)
-            and (self.reviewed is None or night.reviewed is self.reviewed)
+            and (self.reviewed is None or participation.reviewed is self.reviewed)
             and (self.status is None or event.status == self.status)
             and (self.title is None or domain.contains(event.name, self.title))
         )
 
 
-EVERY_NIGHT = NightFilter()
+NO_FILTER = ParticipationFilter()
 
 
-class AttendanceUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class AttendanceUseCases:
+    """Records attendance from orders and refunds, and lists it subject to privacy settings."""
+
+    events: Replica[Event]
+    users: Replica[User]
+    attendance: Attendance
+    follows: Follows
+    reviews: Reviews
+    purchase_times: PurchaseTimes
+    outbox: Outbox
 
     async def confirmed(self, event_id: str, user_id: str, at: str) -> None:
-        """Note that somebody has a ticket, unless a later refund has overtaken this.
+        """Record a buyer as a participant, unless a later refund was already processed.
 
-        Their second ticket changes nothing.
+        Further orders for the same event have no effect.
         """
         when = parse_instant(at)
         if (
-            await self._is_gone(event_id, user_id)
-            or not await self.purchase_times.note(event_id, user_id, when, refund=False)
+            await self._is_deleted(event_id, user_id)
+            or not await self.purchase_times.record(event_id, user_id, when, refund=False)
             or await self.attendance.exists(event_id, user_id)
         ):
             return
-        # Written, not only read: whoever hides their nights just now would miss this one.
+        # Write to the user's document, so that a concurrent privacy change conflicts and retries.
         await self.follows.touch(user_id)
         user = await self.users.get(user_id)
         hidden = user is not None and user.hides_attendance
         opted_in = user is not None and user.shows_future_attendance
         revision = await self.attendance.add(
-            event_id, user_id, when, hidden=hidden, early=True, opted_in=opted_in
+            event_id, user_id, when, hidden=hidden, create_target=True, opted_in=opted_in
         )
         event = await self.events.get(event_id)
         if user is None or hidden or not opted_in or revision is None:
             return
-        if event is None or event.status != "PUBLISHED":  # others can still go there, too
+        if event is None or event.status != "PUBLISHED":  # Announce only upcoming events.
             return
         message = AttendanceCreated(
             event_id=event_id,
@@ -84,85 +100,97 @@ class AttendanceUseCases(Ports):
         await self.outbox.append(message, key=event_id, version=revision)
 
     async def refunded(self, event_id: str, user_id: str, at: str) -> None:
-        """Note that somebody has no ticket any more, unless a later order has overtaken this."""
-        if await self._is_gone(event_id, user_id):
+        """Remove a refunded buyer's attendance, unless a later order was already processed."""
+        if await self._is_deleted(event_id, user_id):
             return
         event = await self.events.get(event_id)
         if event is not None and event.had_started_by(parse_instant(at)):
             return  # An organizer must not be able to prevent a review with a refund.
-        if not await self.purchase_times.note(event_id, user_id, parse_instant(at), refund=True):
+        if not await self.purchase_times.record(event_id, user_id, parse_instant(at), refund=True):
             await self.attendance.remove(event_id, user_id)
 
-    async def _is_gone(self, event_id: str, user_id: str) -> bool:
+    async def _is_deleted(self, event_id: str, user_id: str) -> bool:
         return await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
 
-    async def of_event(self, visitor: Identity | None, event_id: str, asked: Window) -> People:
-        """Return who was or will be at an event, those whom the visitor follows first.
+    async def of_event(self, visitor: Identity | None, event_id: str, window: Window) -> UserPage:
+        """Return a page of an event's participants, starting with users the visitor follows.
 
         Raises:
-            NotFoundError: no such event.
+            NotFoundError: the event does not exist.
         """
         event = domain.check_visible(await self.events.get(event_id))
         friends: set[str] = set()
         if visitor is not None and visitor.user_id is not None:
-            ties = await self.follows.ties(visitor.user_id, MAX_FOLLOWED)
-            friends = {tie.target for tie in ties}
+            entries = await self.follows.entries(visitor.user_id, MAX_FOLLOWED)
+            friends = {entry.target for entry in entries}
         needs_opt_in = event.status != domain.COMPLETED
-        ids = await self.attendance.users(event_id, asked, first=friends, needs_opt_in=needs_opt_in)
+        ids = await self.attendance.users(
+            event_id, window, first=friends, needs_opt_in=needs_opt_in
+        )
         hidden = await self.attendance.hidden(event_id, needs_opt_in=needs_opt_in)
-        people = People(await named(self.users, ids, friends), event.participants, hidden)
-        return people.without(lambda user: not user.shows_attendance_at(event))
+        page = UserPage(await load_users(self.users, ids, friends), event.participants, hidden)
+        return page.without(lambda user: not user.shows_attendance_at(event))
 
     async def of_user(
         self,
         visitor: Identity | None,
         user_id: str,
-        asked: Window,
-        wanted: NightFilter = EVERY_NIGHT,
+        window: Window,
+        filters: ParticipationFilter = NO_FILTER,
         *,
         oldest: bool = False,
-    ) -> tuple[Sequence[Night], int, int]:
-        """Return the nights of somebody, how many there are, and how many of them are hidden.
+    ) -> tuple[Sequence[Participation], int, int]:
+        """Return a page of the events a user attends, the total count and the hidden count.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         if user.hides_attendance and not is_self(visitor, user_id):
             total = await self.attendance.count(user_id)
             return [], total, total
         sees_all = is_self(visitor, user_id) or user.shows_future_attendance
-        if wanted == EVERY_NIGHT and sees_all:
-            ties = await self.attendance.ties(user_id, asked, oldest=oldest)
+        if filters == NO_FILTER and sees_all:
+            entries = await self.attendance.entries(user_id, window, oldest=oldest)
             total = await self.attendance.count(user_id)
-            nights = await self._nights(user_id, [tie.target for tie in ties])
-            return nights, total, 0
-        ties = await self.attendance.ties(user_id, MAX_NIGHTS, oldest=oldest)
-        nights = await self._nights(user_id, [tie.target for tie in ties])
-        events = await self.events.get_many([night.event_id for night in nights])
-        found = [n for n in nights if n.event_id in events and wanted.fits(n, events[n.event_id])]
+            participations = await self._participations(
+                user_id, [entry.target for entry in entries]
+            )
+            return participations, total, 0
+        entries = await self.attendance.entries(user_id, MAX_FILTERED, oldest=oldest)
+        participations = await self._participations(user_id, [entry.target for entry in entries])
+        events = await self.events.get_many(
+            [participation.event_id for participation in participations]
+        )
+        matching = [
+            item
+            for item in participations
+            if item.event_id in events and filters.matches(item, events[item.event_id])
+        ]
         visible = [
-            night for night in found if sees_all or user.shows_attendance_at(events[night.event_id])
+            participation
+            for participation in matching
+            if sees_all or user.shows_attendance_at(events[participation.event_id])
         ]
         # With a filter, even the number of hidden events would reveal where the user is going.
-        hidden = len(nights) - len(visible) if wanted == EVERY_NIGHT else 0
-        return visible[asked.offset : asked.offset + asked.limit], len(visible) + hidden, hidden
+        hidden = len(participations) - len(visible) if filters == NO_FILTER else 0
+        return visible[window.offset : window.offset + window.limit], len(visible) + hidden, hidden
 
-    async def _nights(self, user_id: str, event_ids: Sequence[str]) -> list[Night]:
+    async def _participations(self, user_id: str, event_ids: Sequence[str]) -> list[Participation]:
         reviewed = await self.reviews.reviewed(event_ids, user_id)
-        return [Night(one, one in reviewed) for one in event_ids]
+        return [Participation(event_id, event_id in reviewed) for event_id in event_ids]
 
-    async def took_part(
+    async def participation_status(
         self, visitor: Identity | None, user_id: str, event_id: str
     ) -> tuple[bool, bool]:
-        """Tell whether somebody has a ticket, and has reviewed, as far as the visitor may know.
+        """Return whether a user has a ticket for an event, and whether they reviewed it.
 
-        A review stays when its ticket is paid back.
+        Both are False if the attendance is hidden from the visitor. A review outlives a refund.
 
         Raises:
-            NotFoundError: user or event are not known (yet).
+            NotFoundError: the user or event is unknown.
         """
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         event = domain.check_visible(await self.events.get(event_id))
         if not user.shows_attendance_at(event) and not is_self(visitor, user_id):
             return False, False

@@ -1,34 +1,50 @@
-"""Following users, and blocking them: never both at once.
+"""Use cases for following and blocking users. A block excludes follows in both directions.
 
-Each change of either raises the revisions of both users, so that a follow and a block at the same
-moment are done one after the other.
+A block increments both users' revisions, so a concurrent follow conflicts with it and retries.
 """
+
+from dataclasses import dataclass
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import BlockCreated, BlockDeleted, FollowCreated, FollowDeleted
-from services.interactions.application.people import People, known, named
-from services.interactions.application.ports import Ports
+from services.interactions.application.ports import (
+    Blocks,
+    Follows,
+)
+from services.interactions.application.transactions import Transactions
+from services.interactions.application.user_lists import UserPage, load_users, require_user
+from services.interactions.domain import User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Replica
 
 BATCH = Window(100, 0)
 
 
-class FollowUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class FollowUseCases:
+    """Creates, deletes and lists follows and blocks."""
+
+    users: Replica[User]
+    follows: Follows
+    blocks: Blocks
+    outbox: Outbox
+    transactions: Transactions
+    clock: Clock = utc_now
 
     async def follow(self, caller: Identity, user_id: str, followed_id: str) -> None:
-        """Follow somebody and tell of it.
+        """Follow a user and publish `FollowCreated`.
 
         Raises:
-            ForbiddenError: for somebody else.
-            NotFoundError: one of the two is not known (yet), or the other blocks them.
-            ConflictError: oneself, somebody followed already, or somebody whom they block.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: either user is unknown, or the other user blocks the caller.
+            ConflictError: the other user is the caller, is already followed, or is blocked.
         """
         caller.check_self(user_id)
         if user_id == followed_id:
             raise ConflictError("nobody follows themselves")
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         followed = FollowCreated(
             followed_id=followed_id,
             follower_id=user_id,
@@ -44,87 +60,89 @@ class FollowUseCases(Ports):
                 raise NotFoundError("no such user")
             await self.outbox.append(followed, key=followed_id, version=revision)
 
-        if not await self.add_once(self.follows, followed_id, user_id, work):
+        if not await self.transactions.add_once(self.follows, followed_id, user_id, work):
             raise ConflictError("you follow this user already", code="no-change")
 
     async def unfollow(self, caller: Identity, user_id: str, followed_id: str) -> None:
-        """Follow somebody no longer and tell of it.
+        """Unfollow a user and publish `FollowDeleted`.
 
         Raises:
-            ForbiddenError: for somebody else.
-            NotFoundError: they are not followed.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the caller does not follow the user.
         """
         caller.check_self(user_id)
-        if not await self.group_commit(lambda: self._end(followed_id, user_id)):
+        if not await self.transactions.grouped(lambda: self._remove_follow(followed_id, user_id)):
             raise NotFoundError("you do not follow this user", code="no-change")
 
-    async def _end(self, followed_id: str, follower_id: str) -> bool:
+    async def _remove_follow(self, followed_id: str, follower_id: str) -> bool:
         revision = await self.follows.remove(followed_id, follower_id)
         if revision is None:
             return False
-        gone = FollowDeleted(followed_id=followed_id, follower_id=follower_id)
-        await self.outbox.append(gone, key=followed_id, version=revision)
+        deleted = FollowDeleted(followed_id=followed_id, follower_id=follower_id)
+        await self.outbox.append(deleted, key=followed_id, version=revision)
         return True
 
-    async def leave_all(self, caller: Identity, user_id: str) -> None:
-        """End all follows of somebody, those by others too, some at a time.
+    async def remove_all_follows(self, caller: Identity, user_id: str) -> None:
+        """Delete all follows from and to a user, in batches.
 
         Raises:
-            ForbiddenError: for somebody else.
-            NotFoundError: not known (yet).
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is unknown.
         """
         caller.check_self(user_id)
-        await known(self.users, user_id)
+        await require_user(self.users, user_id)
 
-        async def some() -> bool:
+        async def remove_batch() -> bool:
             followers = await self.follows.users(user_id, BATCH)
-            followed = [tie.target for tie in await self.follows.ties(user_id, BATCH)]
-            pairs = [(user_id, one) for one in followers] + [(one, user_id) for one in followed]
-            return any([await self._end(*pair) for pair in pairs])
+            followed = [entry.target for entry in await self.follows.entries(user_id, BATCH)]
+            pairs = [(user_id, other_id) for other_id in followers] + [
+                (other_id, user_id) for other_id in followed
+            ]
+            return any([await self._remove_follow(*pair) for pair in pairs])
 
-        while await self.transaction(some):
+        while await self.transactions.single(remove_batch):
             pass
 
-    async def followers(self, user_id: str, asked: Window) -> People:
-        """Return who follows somebody.
+    async def followers(self, user_id: str, window: Window) -> UserPage:
+        """Return a page of a user's followers.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        user = await known(self.users, user_id)
-        return People(
-            await named(self.users, await self.follows.users(user_id, asked)), user.followers
+        user = await require_user(self.users, user_id)
+        return UserPage(
+            await load_users(self.users, await self.follows.users(user_id, window)), user.followers
         )
 
-    async def following(self, user_id: str, asked: Window) -> People:
-        """Return whom somebody follows.
+    async def following(self, user_id: str, window: Window) -> UserPage:
+        """Return a page of the accounts that a user follows.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        await known(self.users, user_id)
-        ids = [tie.target for tie in await self.follows.ties(user_id, asked)]
-        return People(await named(self.users, ids), await self.follows.count(user_id))
+        await require_user(self.users, user_id)
+        ids = [entry.target for entry in await self.follows.entries(user_id, window)]
+        return UserPage(await load_users(self.users, ids), await self.follows.count(user_id))
 
     async def is_following(self, user_id: str, followed_id: str) -> bool:
-        """Tell whether somebody follows somebody.
+        """Return whether one user follows another.
 
         Raises:
-            NotFoundError: one of them is not known (yet).
+            NotFoundError: either user is unknown.
         """
-        for one in (user_id, followed_id):
-            await known(self.users, one)
+        for other_id in (user_id, followed_id):
+            await require_user(self.users, other_id)
         return await self.follows.exists(followed_id, user_id)
 
     async def block(self, caller: Identity, user_id: str, blocked_id: str) -> None:
-        """Block somebody: follows end both ways, and neither they nor likes can be made.
+        """Block a user, which deletes follows both ways and prevents new follows and likes.
 
-        Blocking twice is the same as once.
+        Blocking an already blocked user has no effect.
 
         Raises:
-            ForbiddenError: for somebody else.
-            NotFoundError: not known (yet).
-            ConflictError: oneself.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is unknown.
+            ConflictError: the caller tries to block their own account.
         """
         caller.check_self(user_id)
         if user_id == blocked_id:
@@ -139,17 +157,17 @@ class FollowUseCases(Ports):
                 raise NotFoundError("no such user")
             blocked = BlockCreated(blocker_id=user_id, blocked_id=blocked_id)
             await self.outbox.append(blocked, key=user_id, version=revision)
-            await self._end(blocked_id, user_id)
-            await self._end(user_id, blocked_id)
+            await self._remove_follow(blocked_id, user_id)
+            await self._remove_follow(user_id, blocked_id)
 
-        await self.transaction(work)
+        await self.transactions.single(work)
 
     async def unblock(self, caller: Identity, user_id: str, blocked_id: str) -> None:
-        """Block somebody no longer; what the block ended does not come back.
+        """Unblock a user. Follows that the block deleted are not restored.
 
         Raises:
-            ForbiddenError: for somebody else.
-            NotFoundError: they are not blocked.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is not blocked.
         """
         caller.check_self(user_id)
 
@@ -161,33 +179,33 @@ class FollowUseCases(Ports):
             await self.outbox.append(unblocked, key=user_id, version=revision or 0)
             return True
 
-        # Raised after the commit, which waits until an earlier removal is replicated.
-        if not await self.transaction(work):
+        # Raise only after the commit, which waits until an earlier unblock is replicated.
+        if not await self.transactions.single(work):
             raise NotFoundError("you do not block this user", code="no-change")
 
-    async def blocked(self, caller: Identity, user_id: str, asked: Window) -> People:
-        """Return whom somebody blocks.
+    async def blocked(self, caller: Identity, user_id: str, window: Window) -> UserPage:
+        """Return a page of the accounts that a user blocks.
 
         Raises:
-            ForbiddenError: for somebody else.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        ids = [tie.target for tie in await self.blocks.ties(user_id, asked)]
-        return People(await named(self.users, ids), await self.blocks.count(user_id))
+        ids = [entry.target for entry in await self.blocks.entries(user_id, window)]
+        return UserPage(await load_users(self.users, ids), await self.blocks.count(user_id))
 
     async def is_blocking(self, caller: Identity, user_id: str, blocked_id: str) -> bool:
-        """Tell whether somebody blocks somebody.
+        """Return whether one user blocks another.
 
         Raises:
-            ForbiddenError: for somebody else.
+            ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
         return await self.blocks.exists(blocked_id, user_id)
 
-    async def everybody(self, user_id: str) -> tuple[People, People]:
-        """Return the newest followers and followed of somebody.
+    async def overview(self, user_id: str) -> tuple[UserPage, UserPage]:
+        """Return a user's 100 newest followers and 100 newest followed accounts.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
         return await self.followers(user_id, BATCH), await self.following(user_id, BATCH)

@@ -1,48 +1,60 @@
-"""Insights: what an organization alone sees of its days and events."""
+"""Insights: an organization's private statistics per day and per event."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import date
 
 from msgspec.structs import replace
 
-from services.contracts.messages import NOBODY
-from services.interactions.application.people import known
-from services.interactions.application.ports import Ports
-from services.interactions.domain import Day, Event
+from services.contracts.messages import DELETED_USER_ID
+from services.interactions.application.ports import (
+    Insights,
+)
+from services.interactions.application.user_lists import require_user
+from services.interactions.domain import Day, Event, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Replica
 
-NOTHING = Day()
+EMPTY_DAY = Day()
 
 
-class InsightUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class InsightUseCases:
+    """Maintains the local copy of events and serves organizations' statistics."""
+
+    events: Replica[Event]
+    users: Replica[User]
+    insights: Insights
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Store a copy of an event; its tickets may have been told of before its creator was."""
-        helpers = event.collaborator_ids
-        # A late message names who has left since.
-        gone = await self.users.deleted(event.creator_id or NOBODY, *helpers or ())
+        """Update the local copy of an event, and credit earlier activity to its creator."""
+        collaborator_ids = event.collaborator_ids
+        # A delayed message may refer to accounts that have since been deleted.
+        deleted_ids = await self.users.deleted(
+            event.creator_id or DELETED_USER_ID, *collaborator_ids or ()
+        )
         event = replace(
             event,
-            creator_id=NOBODY if event.creator_id in gone else event.creator_id,
-            collaborator_ids=helpers and tuple(one for one in helpers if one not in gone),
+            creator_id=DELETED_USER_ID if event.creator_id in deleted_ids else event.creator_id,
+            collaborator_ids=collaborator_ids
+            and tuple(user_id for user_id in collaborator_ids if user_id not in deleted_ids),
         )
         if event.creator_id:
-            await self.insights.adopt_event(event_id, event.creator_id)
+            await self.insights.credit_creator(event_id, event.creator_id)
         await self.events.put(event_id, event, version)
 
     async def of_organization(
-        self, caller: Identity, organization_id: str, days: Sequence[date], asked: Window
+        self, caller: Identity, organization_id: str, days: Sequence[date], window: Window
     ) -> tuple[Sequence[tuple[date, Day]], Sequence[tuple[str, Event]], int]:
-        """Return each of these successive days, a part of its own events, and how many there are.
+        """Return an organization's counts per day, a page of its events, and the event total.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: not known (yet).
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is unknown.
         """
         caller.check_self(organization_id)
-        await known(self.users, organization_id)
-        found = await self.insights.days(organization_id, days[0], days[-1])
-        events, total = await self.insights.events(organization_id, asked)
-        return [(day, found.get(day, NOTHING)) for day in days], events, total
+        await require_user(self.users, organization_id)
+        counts = await self.insights.days(organization_id, days[0], days[-1])
+        events, total = await self.insights.events(organization_id, window)
+        return [(day, counts.get(day, EMPTY_DAY)) for day in days], events, total

@@ -1,30 +1,47 @@
-"""Liking events."""
+"""Use cases for liking events."""
 
 import hashlib
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import LikeCreated, LikeDeleted
 from services.interactions import domain
-from services.interactions.application.people import People, is_self, known, named
-from services.interactions.application.ports import Ports
+from services.interactions.application.ports import (
+    Blocks,
+    Likes,
+)
+from services.interactions.application.transactions import Transactions
+from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
+from services.interactions.domain import Event, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Replica
 
 
-class LikeUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class LikeUseCases:
+    """Creates, deletes and lists likes."""
+
+    events: Replica[Event]
+    users: Replica[User]
+    likes: Likes
+    blocks: Blocks
+    outbox: Outbox
+    transactions: Transactions
+    clock: Clock = utc_now
 
     async def like(self, caller: Identity, event_id: str) -> None:
-        """Like an event and tell of it.
+        """Like an event and publish `LikeCreated`.
 
         Raises:
-            NotFoundError: the event or the caller is not known (yet), or its creator blocked them.
-            ConflictError: it is liked already.
+            NotFoundError: the event or caller is unknown, or the creator blocks the caller.
+            ConflictError: the caller already likes the event.
         """
         event = domain.check_visible(await self.events.get(event_id))
         user_id = caller.as_user()
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         creator_id = event.creator_id or ""
         if await self.blocks.exists(user_id, creator_id):
             raise NotFoundError("no such event")
@@ -43,17 +60,17 @@ class LikeUseCases(Ports):
             revision = await self.likes.add(event_id, user_id, at, hidden=user.hides_likes)
             if revision is None:
                 raise NotFoundError("no such event")
-            await self.outbox.append(liked, key=_key(event_id, user_id), version=revision)
+            await self.outbox.append(liked, key=_ordering_key(event_id, user_id), version=revision)
 
-        if not await self.add_once(self.likes, event_id, user_id, work):
+        if not await self.transactions.add_once(self.likes, event_id, user_id, work):
             raise ConflictError("you like this event already", code="no-change")
 
     async def unlike(self, caller: Identity, event_id: str, user_id: str) -> None:
-        """Take a like back and tell of it.
+        """Remove a like and publish `LikeDeleted`.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: there is none.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user does not like the event.
         """
         caller.check_self(user_id)
 
@@ -61,50 +78,52 @@ class LikeUseCases(Ports):
             revision = await self.likes.remove(event_id, user_id)
             if revision is None:
                 return False
-            gone = LikeDeleted(event_id=event_id, user_id=user_id)
-            await self.outbox.append(gone, key=_key(event_id, user_id), version=revision)
+            deleted = LikeDeleted(event_id=event_id, user_id=user_id)
+            await self.outbox.append(
+                deleted, key=_ordering_key(event_id, user_id), version=revision
+            )
             return True
 
-        if not await self.group_commit(work):
+        if not await self.transactions.grouped(work):
             raise NotFoundError("you do not like this event", code="no-change")
 
-    async def of_event(self, event_id: str, asked: Window) -> People:
-        """Return who likes an event.
+    async def of_event(self, event_id: str, window: Window) -> UserPage:
+        """Return a page of the users who like an event.
 
         Raises:
-            NotFoundError: no such event.
+            NotFoundError: the event does not exist.
         """
         event = domain.check_visible(await self.events.get(event_id))
-        items = await named(self.users, await self.likes.users(event_id, asked))
-        found = People(items, event.likes, await self.likes.hidden(event_id))
-        return found.without(lambda user: user.hides_likes)
+        items = await load_users(self.users, await self.likes.users(event_id, window))
+        page = UserPage(items, event.likes, await self.likes.hidden(event_id))
+        return page.without(lambda user: user.hides_likes)
 
     async def of_user(
-        self, visitor: Identity | None, user_id: str, asked: Window
+        self, visitor: Identity | None, user_id: str, window: Window
     ) -> tuple[Sequence[str], int, int]:
-        """Return the ids of the events that somebody likes, how many there are, and are hidden.
+        """Return a page of a user's liked event IDs, the total count and the hidden count.
 
         Raises:
-            NotFoundError: no such user.
+            NotFoundError: the user does not exist.
         """
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         total = await self.likes.count(user_id)
         if user.hides_likes and not is_self(visitor, user_id):
             return [], total, total
-        return [tie.target for tie in await self.likes.ties(user_id, asked)], total, 0
+        return [entry.target for entry in await self.likes.entries(user_id, window)], total, 0
 
     async def has_liked(self, visitor: Identity | None, event_id: str, user_id: str) -> bool:
-        """Tell whether somebody likes an event, as far as the visitor may know."""
+        """Return whether a user likes an event. A like hidden from the visitor gives False."""
         user = await self.users.get(user_id)
         if user is None or (user.hides_likes and not is_self(visitor, user_id)):
             return False
         return await self.likes.exists(event_id, user_id)
 
 
-def _key(event_id: str, user_id: str) -> str:
-    """Return what the messages about one like keep their order by.
+def _ordering_key(event_id: str, user_id: str) -> str:
+    """Return the outbox ordering key for one user's like of one event.
 
-    Under the event's id, each like of a rush would wait for the broker to confirm the one before.
-    It is hashed, as the outbox keeps keys for a week, whoever leaves meanwhile.
+    With the event ID as key, each like would wait for the broker to confirm the previous one. The
+    key is hashed because the outbox retains it for a week, even if the account is deleted.
     """
     return hashlib.sha256(f"{event_id}:{user_id}".encode()).hexdigest()[:32]

@@ -1,29 +1,26 @@
-"""What the use cases need from outside."""
+"""Interfaces to the repositories of the interactions service."""
 
-from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
 from datetime import date, datetime
-from typing import NamedTuple, Protocol
+from typing import Literal, Protocol, TypeVar
 
-from services.contracts.errors import ConflictError
-from services.interactions.domain import Day, Event, Ratings, Review, User
+from services.interactions.domain import Day, Event, Ratings, RelationEntry, Review, ReviewFilter
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Replica, Transaction
+
+Name_co = TypeVar("Name_co", bound=str, covariant=True)
 
 
-class Tie(NamedTuple):
-    """One of somebody's likes, nights, or people they follow: its id, and since when."""
+class Relation(Protocol[Name_co]):
+    """A set of unique (target, user) pairs, such as the likes of events.
 
-    target: str
-    created_at: datetime
-
-
-class Relation(Protocol):
-    """Who likes an event, was at it, follows or blocks a user: each pair once.
-
-    The event or user is the target. It counts its pairs, and its revision grows with each change.
+    The target is the liked or attended event, or the followed or blocked user. Every change updates
+    the target's counter and increments its revision.
     """
+
+    @property
+    def name(self) -> Name_co:
+        """The relation's name. Its literal type lets mypy detect swapped relations."""
+        ...
 
     async def exists(self, target: str, user_id: str) -> bool: ...
     async def add(
@@ -33,69 +30,80 @@ class Relation(Protocol):
         at: datetime,
         *,
         hidden: bool = False,
-        early: bool = False,
+        create_target: bool = False,
         opted_in: bool = False,
     ) -> int | None:
-        """Store a pair and return the target's revision, ``None`` where there is no target.
+        """Store a pair, and return the target's new revision or None if it does not exist.
 
-        `early`: the pair may be told of before its target is.
-        `opted_in`: the user agreed to appear in lists that need an opt-in.
+        Set `create_target` if the pair can arrive before its target. Set `opted_in` if the user
+        agreed to appear in lists that require an opt-in.
         """
         ...
 
     async def touch(self, target: str) -> int | None:
-        """Raise a target's revision and return it: whatever else changes it meanwhile waits."""
+        """Increment and return a target's revision, so that concurrent changes conflict."""
         ...
 
     async def remove(self, target: str, user_id: str) -> int | None:
-        """Remove a pair and return the target's revision, ``None`` where there was none."""
+        """Delete a pair, and return the target's new revision or None if there was no pair."""
         ...
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
+        self,
+        target: str,
+        window: Window,
+        *,
+        first: Collection[str] = (),
+        needs_opt_in: bool = False,
     ) -> Sequence[str]:
-        """Return who does not hide it, newest first, but some before all others."""
+        """Return the user IDs of a target's visible pairs, newest first.
+
+        Users in `first` are listed before all others.
+        """
         ...
 
     async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
-        """Return how many hide it."""
+        """Count the pairs of a target that are hidden by privacy settings."""
         ...
 
-    async def ties(self, user_id: str, asked: Window, *, oldest: bool = False) -> Sequence[Tie]:
-        """Return somebody's, newest first."""
+    async def entries(
+        self, user_id: str, window: Window, *, oldest: bool = False
+    ) -> Sequence[RelationEntry]:
+        """Return a page of a user's likes, attendance, follows or blocks.
+
+        The newest entry comes first, unless `oldest` is set.
+        """
         ...
 
     async def count(self, user_id: str) -> int:
-        """Return how many somebody has."""
+        """Count a user's entries in this relation."""
         ...
 
     async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
-        """Hide or show all of somebody's."""
+        """Set the visibility of all of a user's entries in this relation."""
         ...
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove all of somebody's and return how many there were."""
+        """Delete a user's entries in this relation, and return the count."""
         ...
 
     async def forget_target(self, target: str) -> int:
-        """Remove all pairs of a target and return how many there were."""
+        """Delete the entries that point to an event or user, and return the count."""
         ...
 
 
-class Scope(NamedTuple):
-    """Whose reviews are meant: ``field`` names one of a review, ``rating`` only those of one."""
-
-    field: str
-    value: str
-    rating: int | None = None
+Likes = Relation[Literal["likes"]]
+Attendance = Relation[Literal["attendance"]]
+Follows = Relation[Literal["follows"]]
+Blocks = Relation[Literal["blocks"]]
 
 
 class Reviews(Protocol):
-    """The stored reviews, and their ratings counted for the event and for who made it."""
+    """Repository of reviews. It also maintains the rating counts of events and organizers."""
 
     async def get(self, event_id: str, user_id: str) -> Review | None: ...
     async def insert(self, review: Review) -> int | None:
-        """Store a review and return the event's revision, ``None`` where there is one already."""
+        """Store a review, and return the event's new revision or None for a duplicate."""
         ...
 
     async def replace(self, old: Review, new: Review) -> int: ...
@@ -103,49 +111,49 @@ class Reviews(Protocol):
         """Remove a review and return the event's revision."""
         ...
 
-    async def page(self, scope: Scope, asked: Window) -> Sequence[Review]: ...
-    async def ratings(self, scope: Scope) -> Ratings: ...
+    async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]: ...
+    async def ratings(self, review_filter: ReviewFilter) -> Ratings: ...
     async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]: ...
     async def forget_event(self, event_id: str) -> None: ...
     async def forget_user(self, user_id: str) -> int: ...
     async def forget_answers(self, user_id: str) -> int: ...
-    async def clear_maker(self, user_id: str) -> int:
-        """Take somebody's name off reviews of their events; return how many."""
+    async def anonymize_organizer(self, user_id: str) -> int:
+        """Remove an organizer's ID from events and reviews. Return the number of reviews."""
         ...
 
 
 class Insights(Protocol):
-    """What is counted for organizations, a day and an event each, together with what it counts.
+    """Repository of an organization's statistics per day and per event.
 
-    A change is counted on the day of what it is about: a like that is taken back is missing from
-    the day when it was made. So all days together equal the present counters.
+    Undoing an action decrements the day of the original action, so the daily counts always add up
+    to the current totals.
     """
 
     async def days(self, organization_id: str, first: date, last: date) -> Mapping[date, Day]: ...
     async def events(
-        self, organization_id: str, asked: Window
+        self, organization_id: str, window: Window
     ) -> tuple[Sequence[tuple[str, Event]], int]:
-        """Return events that an organization published, by participants, and how many there are."""
+        """Return a page of an organization's non-draft events by attendance, and their total."""
         ...
 
-    async def adopt_event(self, event_id: str, creator_id: str) -> None:
-        """Count what was done about an event before its creator was known, if it was not."""
+    async def credit_creator(self, event_id: str, creator_id: str) -> None:
+        """Credit an event's earlier activity to its creator when the creator becomes known."""
         ...
 
     async def forget_event(self, event_id: str) -> None:
-        """Take what was done about an event off the days; to be called before it is removed."""
+        """Subtract an event's activity from the daily counts. Call this before deleting it."""
         ...
 
     async def forget_organization(self, organization_id: str) -> int:
-        """Delete all days of an organization; return how many."""
+        """Delete an organization's daily counts, and return the number of days."""
         ...
 
 
 class PurchaseTimes(Protocol):
-    """When each buyer's last order for an event was confirmed, and when their last ticket went."""
+    """Stores the latest order confirmation and full refund time per buyer and event."""
 
-    async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
-        """Store the time of a confirmation or refund; tell whether the newest is a confirmation."""
+    async def record(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
+        """Record a confirmation or refund time. Return whether the buyer still has tickets."""
         ...
 
     async def forget_user(self, user_id: str) -> None: ...
@@ -153,57 +161,10 @@ class PurchaseTimes(Protocol):
 
 
 class Privacy(Protocol):
-    """What users hide."""
+    """Repository of users' privacy settings."""
 
     async def hide(
         self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
     ) -> bool:
-        """Store what somebody hides; ``False`` where they are not known."""
+        """Store a user's privacy settings. Return False if the user is unknown."""
         ...
-
-
-@dataclass(frozen=True, kw_only=True)
-class Ports:
-    """What all use cases stand on; each class of them extends it.
-
-    `group_commit` is for the short work that many do at once about the same event or organization:
-    what one of them stores, the others do not read before the commit.
-    """
-
-    events: Replica[Event]
-    users: Replica[User]
-    reviews: Reviews
-    insights: Insights
-    privacy: Privacy
-    likes: Relation
-    attendance: Relation
-    purchase_times: PurchaseTimes
-    follows: Relation
-    blocks: Relation
-    outbox: Outbox
-    transaction: Transaction
-    group_commit: Transaction
-    clock: Clock = utc_now
-
-    async def add_once(
-        self, relation: Relation, target: str, user_id: str, add: Callable[[], Awaitable[None]]
-    ) -> bool:
-        """Commit work that adds a pair; ``False`` if a majority has that pair already."""
-        if await relation.exists(target, user_id):
-            return False
-        try:
-            await self.group_commit(add)
-        except ConflictError as error:
-            if error.code != "no-change":
-                raise
-        else:
-            return True
-
-        # It met a pair that a failover may still undo. A commit waits until what it read is safe.
-        async def unless_there() -> bool:
-            if await relation.exists(target, user_id):
-                return False
-            await add()
-            return True
-
-        return await self.transaction(unless_there)

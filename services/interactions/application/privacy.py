@@ -1,24 +1,43 @@
-"""What users hide of what they like, and of where they were and will be."""
+"""Use cases for the privacy settings that hide a user's likes and attendance."""
+
+from dataclasses import dataclass
 
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import PrivacyUpdated
-from services.interactions.application.people import known
-from services.interactions.application.ports import Ports
+from services.interactions.application.ports import (
+    Attendance,
+    Follows,
+    Likes,
+    Privacy,
+)
+from services.interactions.application.transactions import Transactions
+from services.interactions.application.user_lists import require_user
+from services.interactions.domain import User
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Outbox, Replica
 
 
-class PrivacyUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class PrivacyUseCases:
+    """Reads and updates a user's privacy settings."""
+
+    users: Replica[User]
+    likes: Likes
+    attendance: Attendance
+    follows: Follows
+    privacy: Privacy
+    outbox: Outbox
+    transactions: Transactions
 
     async def get(self, caller: Identity, user_id: str) -> tuple[bool, bool, bool]:
         """Return whether a user hides likes, hides attendance, and shows future attendance.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: not known (yet).
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is unknown.
         """
         caller.check_self(user_id)
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         return user.hides_likes, user.hides_attendance, user.shows_future_attendance
 
     async def change(
@@ -33,8 +52,8 @@ class PrivacyUseCases(Ports):
         """Replace a user's privacy settings. They also apply to existing likes and tickets.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: not known (yet).
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the user is unknown.
         """
         caller.check_self(user_id)
         changed = PrivacyUpdated(
@@ -54,4 +73,4 @@ class PrivacyUseCases(Ports):
             revision = await self.follows.touch(user_id)
             await self.outbox.append(changed, key=user_id, version=revision or 0)
 
-        await self.transaction(work)
+        await self.transactions.single(work)

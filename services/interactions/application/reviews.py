@@ -1,6 +1,7 @@
-"""Reviews of events that are over, by who was there, and the organizations' answers."""
+"""Use cases for attendees' reviews of past events and for organizers' replies."""
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 import msgspec
 
@@ -12,17 +13,24 @@ from services.contracts.messages import (
     ReviewDeleted,
 )
 from services.interactions import domain
-from services.interactions.application.people import known
-from services.interactions.application.ports import Ports, Scope
-from services.interactions.domain import Event, Ratings, Review
+from services.interactions.application.ports import (
+    Attendance,
+    Blocks,
+    Reviews,
+)
+from services.interactions.application.transactions import Transactions
+from services.interactions.application.user_lists import require_user
+from services.interactions.domain import Event, Ratings, Review, ReviewFilter, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Replica
 
 MAX_REVIEWS = Window(5_000, 0)
 
 
-class Words(msgspec.Struct, frozen=True):
-    """What somebody gives and writes in a review."""
+class ReviewContent(msgspec.Struct, frozen=True):
+    """The rating, title and comment submitted for a review."""
 
     rating: int
     title: str | None
@@ -30,40 +38,52 @@ class Words(msgspec.Struct, frozen=True):
 
 
 class ReviewPage(msgspec.Struct, frozen=True):
-    """A part of a list of reviews, and how many gave each rating in all of it."""
+    """A page of reviews, with the rating distribution of all matching reviews."""
 
     items: Sequence[Review]
     window: Window
     ratings: Ratings
 
 
-class ReviewUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class ReviewUseCases:
+    """Creates, edits, deletes and lists reviews and replies."""
 
-    async def create(self, caller: Identity, event_id: str, user_id: str, words: Words) -> None:
-        """Store a review and tell of it.
+    events: Replica[Event]
+    users: Replica[User]
+    attendance: Attendance
+    blocks: Blocks
+    reviews: Reviews
+    outbox: Outbox
+    transactions: Transactions
+    clock: Clock = utc_now
+
+    async def create(
+        self, caller: Identity, event_id: str, user_id: str, content: ReviewContent
+    ) -> None:
+        """Create a review and publish `ReviewCreated`.
 
         Raises:
-            ForbiddenError: for somebody else.
-            InvalidError: a bad value, one's own event, or one that is not over.
-            NotFoundError: not known (yet), or they were not there.
-            ConflictError: reviewed already.
+            ForbiddenError: the caller is not the given user.
+            InvalidError: a field is invalid, or the event is the user's own or not completed.
+            NotFoundError: the user or event is unknown, or the user did not attend.
+            ConflictError: the user has already reviewed the event.
         """
         caller.check_self(user_id)
         event = domain.check_reviewable(await self.events.get(event_id), user_id)
-        user = await known(self.users, user_id)
+        user = await require_user(self.users, user_id)
         creator_id = event.organizations[0]
         if not await self.attendance.exists(event_id, user_id):
             raise NotFoundError("only who was at an event reviews it")
         if await self.reviews.get(event_id, user_id) is not None:
             raise ConflictError("you reviewed this event already")
-        review = self._new(event, event_id, user_id, words)
+        review = self._new(event, event_id, user_id, content)
 
         async def work() -> None:
             revision = await self.reviews.insert(review)
             if revision is None:
                 raise ConflictError("you reviewed this event already")
-            if not revision:  # deleted since it was read
+            if not revision:  # The event was deleted concurrently.
                 raise NotFoundError("no such event")
             reviewed = ReviewCreated(
                 creator_id=creator_id,
@@ -74,9 +94,9 @@ class ReviewUseCases(Ports):
             )
             await self.outbox.append(reviewed, key=event_id, version=revision)
 
-        await self.group_commit(work)
+        await self.transactions.grouped(work)
 
-    def _new(self, event: Event, event_id: str, user_id: str, words: Words) -> Review:
+    def _new(self, event: Event, event_id: str, user_id: str, content: ReviewContent) -> Review:
         now = self.clock()
         return Review(
             id=f"{event_id}:{user_id}",
@@ -84,36 +104,38 @@ class ReviewUseCases(Ports):
             user_id=user_id,
             creator_id=event.organizations[0],
             collaborator_ids=event.organizations[1:],
-            rating=domain.rating(words.rating),
-            title=domain.title(words.title or ""),
-            comment=domain.comment(words.comment),
+            rating=domain.rating(content.rating),
+            title=domain.title(content.title or ""),
+            comment=domain.comment(content.comment),
             created_at=now,
             updated_at=now,
         )
 
     async def get(self, event_id: str, user_id: str) -> Review:
-        """Return a review.
+        """Return a user's review of an event.
 
         Raises:
-            NotFoundError: there is none.
+            NotFoundError: the review does not exist.
         """
         review = await self.reviews.get(event_id, user_id)
         if review is None:
             raise NotFoundError("no such review")
         return review
 
-    async def edit(self, caller: Identity, event_id: str, user_id: str, words: Words) -> None:
-        """Change a review; without a title it keeps its own.
+    async def edit(
+        self, caller: Identity, event_id: str, user_id: str, content: ReviewContent
+    ) -> None:
+        """Update a review. If no title is given, the current title is retained.
 
         Raises:
-            ForbiddenError: somebody else's.
-            InvalidError: a bad value.
-            NotFoundError: there is none.
+            ForbiddenError: the caller is not the given user.
+            InvalidError: a field is invalid.
+            NotFoundError: the review does not exist.
         """
         caller.check_self(user_id)
-        rating = domain.rating(words.rating)
-        comment = domain.comment(words.comment)
-        title = None if words.title is None else domain.title(words.title)
+        rating = domain.rating(content.rating)
+        comment = domain.comment(content.comment)
+        title = None if content.title is None else domain.title(content.title)
         now = self.clock()
         await self._change(event_id, user_id, lambda old: old.edited(rating, title, comment, now))
 
@@ -124,38 +146,40 @@ class ReviewUseCases(Ports):
             old = await self.get(event_id, user_id)
             await self.reviews.replace(old, change(old))
 
-        await self.group_commit(work)
+        await self.transactions.grouped(work)
 
     async def remove(self, caller: Identity, event_id: str, user_id: str) -> None:
-        """Remove a review and tell of it.
+        """Delete a review and publish `ReviewDeleted`.
 
         Raises:
-            ForbiddenError: somebody else's.
-            NotFoundError: there is none.
+            ForbiddenError: the caller is not the given user.
+            NotFoundError: the review does not exist.
         """
         caller.check_self(user_id)
 
         async def work() -> None:
             review = await self.get(event_id, user_id)
             revision = await self.reviews.remove(review)
-            gone = ReviewDeleted(creator_id=review.creator_id, event_id=event_id, user_id=user_id)
-            await self.outbox.append(gone, key=event_id, version=revision)
+            deleted = ReviewDeleted(
+                creator_id=review.creator_id, event_id=event_id, user_id=user_id
+            )
+            await self.outbox.append(deleted, key=event_id, version=revision)
 
-        await self.group_commit(work)
+        await self.transactions.grouped(work)
 
     async def answer(self, caller: Identity, event_id: str, user_id: str, text: str) -> None:
-        """Answer a review, or change the answer; who wrote the review is told of the first.
+        """Create or update the reply to a review. Only a new reply notifies the reviewer.
 
         Raises:
-            ForbiddenError: neither the event's creator nor a collaborator.
-            InvalidError: a bad text.
-            NotFoundError: no such review, or who wrote it blocks the organization.
+            ForbiddenError: the caller is neither the event's creator nor a collaborator.
+            InvalidError: the text is blank or too long.
+            NotFoundError: the review does not exist, or its author blocks the organization.
         """
         answer = domain.answer(text)
         organization_id = caller.as_user()
         if await self.blocks.exists(organization_id, user_id):
             raise NotFoundError("no such review")
-        organization = await known(self.users, organization_id)
+        organization = await require_user(self.users, organization_id)
 
         async def work() -> None:
             old = await self.get(event_id, user_id)
@@ -173,14 +197,14 @@ class ReviewUseCases(Ports):
                 )
                 await self.outbox.append(answered, key=event_id, version=revision)
 
-        await self.group_commit(work)
+        await self.transactions.grouped(work)
 
     async def withdraw_answer(self, caller: Identity, event_id: str, user_id: str) -> None:
-        """Take an answer back and tell of it.
+        """Delete the reply to a review and publish `ReviewAnswerDeleted`.
 
         Raises:
-            ForbiddenError: neither the event's creator nor a collaborator.
-            NotFoundError: no such review, or no answer to it.
+            ForbiddenError: the caller is neither the event's creator nor a collaborator.
+            NotFoundError: the review or its reply does not exist.
         """
 
         async def work() -> None:
@@ -190,74 +214,80 @@ class ReviewUseCases(Ports):
                 raise NotFoundError("no such answer")
             new = msgspec.structs.replace(old, answer=None)
             revision = await self.reviews.replace(old, new)
-            gone = ReviewAnswerDeleted(event_id=event_id, user_id=user_id)
-            await self.outbox.append(gone, key=event_id, version=revision)
+            deleted = ReviewAnswerDeleted(event_id=event_id, user_id=user_id)
+            await self.outbox.append(deleted, key=event_id, version=revision)
 
-        await self.group_commit(work)
+        await self.transactions.grouped(work)
 
-    async def of_event(self, event_id: str, rating: int | None, asked: Window) -> ReviewPage:
+    async def of_event(self, event_id: str, rating: int | None, window: Window) -> ReviewPage:
         """Return the reviews of an event, newest first.
 
         Raises:
-            NotFoundError: no such event.
+            NotFoundError: the event does not exist.
         """
         domain.check_visible(await self.events.get(event_id))
-        return await self._page(Scope("eventId", event_id, rating), asked)
+        return await self._page(ReviewFilter("eventId", event_id, rating), window)
 
     async def of_organization(
-        self, user_id: str, role: str | None, rating: int | None, asked: Window
+        self, user_id: str, role: str | None, rating: int | None, window: Window
     ) -> ReviewPage:
-        """Return the reviews of events that an organization made or collaborated on.
+        """Return the reviews of events that an organization created or collaborated on.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        await known(self.users, user_id)
-        return await self._page(Scope(ROLES[role or "all"], user_id, rating), asked)
+        await require_user(self.users, user_id)
+        return await self._page(ReviewFilter(ROLES[role or "all"], user_id, rating), window)
 
     async def statistics(self, user_id: str) -> Ratings:
-        """Return how many gave each rating to the events of an organization.
+        """Return the rating distribution over all events of an organization.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        await known(self.users, user_id)
-        return await self.reviews.ratings(Scope(ROLES["all"], user_id))
+        await require_user(self.users, user_id)
+        return await self.reviews.ratings(ReviewFilter(ROLES["all"], user_id))
 
     async def of_user(
-        self, user_id: str, search: str, rating: int | None, asked: Window
+        self, user_id: str, search: str, rating: int | None, window: Window
     ) -> ReviewPage:
-        """Return the reviews that somebody wrote, of events or organizations whose name has a text.
+        """Return a user's reviews, optionally filtered by event or organizer name.
 
         Raises:
-            NotFoundError: not known (yet).
+            NotFoundError: the user is unknown.
         """
-        await known(self.users, user_id)
-        scope = Scope("userId", user_id, rating)
+        await require_user(self.users, user_id)
+        review_filter = ReviewFilter("userId", user_id, rating)
         if not search.strip():
-            return await self._page(scope, asked)
-        reviews = await self.reviews.page(scope, MAX_REVIEWS)
-        events = await self.events.get_many([one.event_id for one in reviews])
-        makers = {user_id for one in reviews for user_id in (one.creator_id, *one.collaborator_ids)}
-        users = await self.users.get_many(sorted(makers))
+            return await self._page(review_filter, window)
+        reviews = await self.reviews.page(review_filter, MAX_REVIEWS)
+        events = await self.events.get_many([item.event_id for item in reviews])
+        organizer_ids = {
+            user_id for item in reviews for user_id in (item.creator_id, *item.collaborator_ids)
+        }
+        users = await self.users.get_many(sorted(organizer_ids))
 
         def names(review: Review) -> list[str]:
             event = events.get(review.event_id)
-            found = [users[i] for i in (review.creator_id, *review.collaborator_ids) if i in users]
+            organizers = [
+                users[organizer_id]
+                for organizer_id in (review.creator_id, *review.collaborator_ids)
+                if organizer_id in users
+            ]
             return [
                 event.name or "" if event else "",
-                *(name for user in found for name in (user.name, user.username)),
+                *(name for user in organizers for name in (user.name, user.username)),
             ]
 
-        fitting = [
-            one for one in reviews if any(domain.contains(name, search) for name in names(one))
+        matches = [
+            item for item in reviews if any(domain.contains(name, search) for name in names(item))
         ]
-        shown = fitting[asked.offset : asked.offset + asked.limit]
-        return ReviewPage(shown, asked, domain.counted(one.rating for one in fitting))
+        shown = matches[window.offset : window.offset + window.limit]
+        return ReviewPage(shown, window, domain.count_ratings(item.rating for item in matches))
 
-    async def _page(self, scope: Scope, asked: Window) -> ReviewPage:
-        items = await self.reviews.page(scope, asked)
-        return ReviewPage(items, asked, await self.reviews.ratings(scope))
+    async def _page(self, review_filter: ReviewFilter, window: Window) -> ReviewPage:
+        items = await self.reviews.page(review_filter, window)
+        return ReviewPage(items, window, await self.reviews.ratings(review_filter))
 
 
 ROLES = {"creator": "creatorId", "collaborator": "collaboratorIds", "all": "organizations"}

@@ -1,33 +1,56 @@
-"""What interactions keep of people and events: its export, and its erasure."""
+"""Export and erasure of user and event data in the interactions service."""
 
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 from datetime import date
 
 import msgspec
 
-from services.contracts.messages import Kept
+from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, Item, Section
-from services.interactions.application.ports import Ports, Relation, Scope
-from services.interactions.domain import Review
+from services.interactions.application.ports import (
+    Attendance,
+    Blocks,
+    Follows,
+    Insights,
+    Likes,
+    PurchaseTimes,
+    Relation,
+    Reviews,
+)
+from services.interactions.domain import Event, Review, ReviewFilter, User
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
+from services.kit.storage.ports import Replica
 
 PAGE = 500
-KEPT_REASON = "others wrote them about events; they no longer name who made these"
-ABOUT = {
-    "likes": ("likes", "eventId", "Events that you like."),
-    "attendance": ("attendance", "eventId", "Events that you have or had a ticket for."),
-    "follows": ("follows", "userId", "People and organizations that you follow."),
-    "blocks": ("blocks", "userId", "People whom you block."),
+RETENTION_REASON = "others wrote them about events; they no longer name who made these"
+# The ID field and the description of each relation's export section.
+SECTIONS = {
+    "likes": ("eventId", "Events that you like."),
+    "attendance": ("eventId", "Events that you have or had a ticket for."),
+    "follows": ("userId", "People and organizations that you follow."),
+    "blocks": ("userId", "People whom you block."),
 }
 
 
-class UserData(Ports):
-    """Exports what is kept of a user, and erases what is kept of a user or an event."""
+@dataclass(frozen=True, kw_only=True)
+class UserData:
+    """Exports a user's personal data, and erases the data of deleted users and events."""
+
+    events: Replica[Event]
+    users: Replica[User]
+    likes: Likes
+    attendance: Attendance
+    follows: Follows
+    blocks: Blocks
+    reviews: Reviews
+    insights: Insights
+    purchase_times: PurchaseTimes
 
     async def erase(self, user_id: str) -> Erased:
-        """Remove all that somebody did, and their name from what others wrote of their events."""
+        """Delete a user's activity, and remove the user's ID from reviews of their events."""
         removed = {
             "likes": await self.likes.forget_user(user_id),
             "attendance": await self.attendance.forget_user(user_id),
@@ -40,15 +63,20 @@ class UserData(Ports):
             "days": await self.insights.forget_organization(user_id),
         }
         await self.purchase_times.forget_user(user_id)
-        kept = await self.reviews.clear_maker(user_id)
+        retained = await self.reviews.anonymize_organizer(user_id)
         removed["profile copies"] = await self.users.delete(user_id)
         return Erased(
             removed=removed,
-            kept=[Kept(kind="reviews", count=kept, reason=KEPT_REASON)] if kept else [],
+            kept=[RetainedData(kind="reviews", count=retained, reason=RETENTION_REASON)]
+            if retained
+            else [],
         )
 
     async def erase_event(self, event_id: str) -> None:
-        """Remove all that was done about an event; only the first pass finds it, and counts."""
+        """Delete an event and its activity. Large events need several calls.
+
+        Only the first call finds the event document, so daily counts are not decremented twice.
+        """
         await self.insights.forget_event(event_id)
         await self.reviews.forget_event(event_id)
         await self.likes.forget_target(event_id)
@@ -57,26 +85,30 @@ class UserData(Ports):
         await self.events.delete(event_id)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person."""
-        for name, (relation, target, about) in ABOUT.items():
-            yield Section(name=name, about=about)
-            async for line in self._ties(getattr(self, relation), target, user_id):
+        """Yield the sections and items of a user's personal data export."""
+        for relation in (self.likes, self.attendance, self.follows, self.blocks):
+            id_field, about = SECTIONS[relation.name]
+            yield Section(name=relation.name, about=about)
+            async for line in self._export_relation(relation, id_field, user_id):
                 yield line
         yield Section(name="reviews", about="Reviews that you wrote, with their answers.")
-        async for one in self._reviews(Scope("userId", user_id)):
-            answer = None if one.answer is None else one.answer.text
-            words = {"rating": one.rating, "title": one.title, "comment": one.comment}
-            written = {"createdAt": instant_text(one.created_at), "answer": answer}
-            yield Item({"eventId": one.event_id, **words, **written})
+        async for review in self._reviews(ReviewFilter("userId", user_id)):
+            answer = None if review.answer is None else review.answer.text
+            content = {"rating": review.rating, "title": review.title, "comment": review.comment}
+            written = {"createdAt": instant_text(review.created_at), "answer": answer}
+            yield Item({"eventId": review.event_id, **content, **written})
         yield Section(name="answers", about="Your answers to reviews of your events.")
-        async for one in self._reviews(Scope("answer.userId", user_id)):
-            if one.answer is not None:
-                given = {"text": one.answer.text, "createdAt": instant_text(one.answer.created_at)}
-                yield Item({"eventId": one.event_id, "userId": one.user_id, **given})
+        async for review in self._reviews(ReviewFilter("answer.userId", user_id)):
+            if review.answer is not None:
+                reply = {
+                    "text": review.answer.text,
+                    "createdAt": instant_text(review.answer.created_at),
+                }
+                yield Item({"eventId": review.event_id, "userId": review.user_id, **reply})
         yield Section(name="days", about="How much was done for you and your events on each day.")
         days = await self.insights.days(user_id, date.min, date.max)
-        for day, counted in days.items():
-            yield Item({"date": day.isoformat(), **msgspec.to_builtins(counted)})
+        for day, counts in days.items():
+            yield Item({"date": day.isoformat(), **msgspec.to_builtins(counts)})
         yield Section(name="profile copies", about="Your name as lists show it, and what you hide.")
         user = await self.users.get(user_id)
         if user is not None:
@@ -87,16 +119,18 @@ class UserData(Ports):
             }
             yield Item({"userId": user_id, "name": user.name, "username": user.username, **hidden})
 
-    async def _reviews(self, scope: Scope) -> AsyncIterator[Review]:
+    async def _reviews(self, review_filter: ReviewFilter) -> AsyncIterator[Review]:
         offset = 0
-        while found := await self.reviews.page(scope, Window(PAGE, offset)):
-            offset += len(found)
-            for one in found:
-                yield one
+        while page := await self.reviews.page(review_filter, Window(PAGE, offset)):
+            offset += len(page)
+            for review in page:
+                yield review
 
-    async def _ties(self, relation: Relation, target: str, user_id: str) -> AsyncIterator[Item]:
+    async def _export_relation(
+        self, relation: Relation[str], id_field: str, user_id: str
+    ) -> AsyncIterator[Item]:
         offset = 0
-        while found := await relation.ties(user_id, Window(PAGE, offset)):
-            offset += len(found)
-            for tie in found:
-                yield Item({target: tie.target, "createdAt": instant_text(tie.created_at)})
+        while page := await relation.entries(user_id, Window(PAGE, offset)):
+            offset += len(page)
+            for entry in page:
+                yield Item({id_field: entry.target, "createdAt": instant_text(entry.created_at)})

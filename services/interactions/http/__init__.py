@@ -1,1 +1,1 @@
-"""The HTTP side of interactions."""
+"""HTTP API of the interactions service."""

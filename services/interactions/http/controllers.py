@@ -1,4 +1,4 @@
-"""Decode, guard, call a use case, encode."""
+"""Routes under `/events` and `/organizations`."""
 
 from typing import Annotated
 
@@ -9,9 +9,9 @@ from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
-from services.interactions.application.reviews import ROLES, ReviewUseCases, Words
+from services.interactions.application.reviews import ROLES, ReviewContent, ReviewUseCases
 from services.interactions.http import schemas
-from services.interactions.http.parameters import Limit, choice, days, rating_of, window
+from services.interactions.http.parameters import Limit, choice, days, parse_rating, parse_window
 from services.interactions.http.schemas import (
     AnswerInput,
     Done,
@@ -29,12 +29,18 @@ from services.kit.http.app import BEARER, Caller, Visitor
 
 
 class EventController(Controller):
-    """What is done about events."""
+    """Routes for an event's likes, participants and reviews."""
 
     path = "/events/{event_id:str}"
     tags = ("events",)
 
-    @post("/likes", security=BEARER, responses=documented(400, 401, 404, 409, 503), summary="Like")
+    @post(
+        "/likes",
+        security=BEARER,
+        responses=documented(400, 401, 404, 409, 503),
+        operation_id="likeEvent",
+        summary="Like an event",
+    )
     async def like(
         self, event_id: FromPath[str], caller: Caller, likes: NamedDependency[LikeUseCases]
     ) -> Done:
@@ -47,7 +53,8 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Take a like back",
+        operation_id="unlikeEvent",
+        summary="Unlike an event",
     )
     async def unlike(
         self,
@@ -56,7 +63,7 @@ class EventController(Controller):
         caller: Caller,
         likes: NamedDependency[LikeUseCases],
     ) -> Done:
-        """Take one's own like back."""
+        """Remove the caller's like from an event."""
         await likes.unlike(caller, event_id, user_id)
         return Done(message="Like removed", status_code=200)
 
@@ -64,7 +71,8 @@ class EventController(Controller):
         "/likes",
         middleware=[cacheable_for_guests],
         responses=documented(400, 404, 503),
-        summary="Who likes an event",
+        operation_id="listEventLikes",
+        summary="List an event's likes",
     )
     async def likers(
         self,
@@ -73,14 +81,19 @@ class EventController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
-        """Return them newest first."""
-        asked = window(limit, offset)
-        found = await likes.of_event(event_id, asked)
-        # Any user may change it, also one who is not on the page: by hiding, or ceasing to.
-        mark_public(Public(made_from=None, is_writer=lambda _: True))
-        return schemas.people(found, asked, limit)
+        """Return the users who like the event, newest like first."""
+        window = parse_window(limit, offset)
+        page = await likes.of_event(event_id, window)
+        # Any user's privacy change can alter this response, even if the user is not listed.
+        mark_public(Public(source_ids=None, is_writer=lambda _: True))
+        return schemas.people(page, window, limit)
 
-    @get("/participants", responses=documented(400, 404, 503), summary="Who has a ticket")
+    @get(
+        "/participants",
+        responses=documented(400, 404, 503),
+        operation_id="listEventParticipants",
+        summary="List an event's participants",
+    )
     async def participants(
         self,
         event_id: FromPath[str],
@@ -89,14 +102,15 @@ class EventController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
-        """Return those whom the caller follows first, then the newest."""
-        asked = window(limit, offset)
-        return schemas.people(await attendance.of_event(visitor, event_id, asked), asked, limit)
+        """Return the ticket holders, newest first, starting with users the caller follows."""
+        window = parse_window(limit, offset)
+        return schemas.people(await attendance.of_event(visitor, event_id, window), window, limit)
 
     @post(
         "/reviews",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 409, 503),
+        operation_id="createReview",
         summary="Review an event",
     )
     async def review(
@@ -106,16 +120,17 @@ class EventController(Controller):
         caller: Caller,
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
-        """Review an event that has begun and that one has a ticket for."""
-        words = Words(data.rating, data.title, data.comment)
-        await reviews.create(caller, event_id, data.user_id, words)
+        """Create a review. The event must have ended, and the caller must have a ticket."""
+        content = ReviewContent(data.rating, data.title, data.comment)
+        await reviews.create(caller, event_id, data.user_id, content)
         return Done(message="Review created", status_code=201)
 
     @put(
         "/reviews/{user_id:str}",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Change a review",
+        operation_id="updateReview",
+        summary="Update a review",
     )
     async def edit_review(
         self,
@@ -125,9 +140,9 @@ class EventController(Controller):
         caller: Caller,
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
-        """Replace rating and comment; an absent title stays."""
-        words = Words(data.rating, data.title, data.comment)
-        await reviews.edit(caller, event_id, user_id, words)
+        """Replace a review's rating and comment. The title changes only if one is given."""
+        content = ReviewContent(data.rating, data.title, data.comment)
+        await reviews.edit(caller, event_id, user_id, content)
         return Done(message="Review updated", status_code=200)
 
     @delete(
@@ -135,7 +150,8 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Remove a review",
+        operation_id="deleteReview",
+        summary="Delete a review",
     )
     async def remove_review(
         self,
@@ -144,7 +160,7 @@ class EventController(Controller):
         caller: Caller,
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
-        """Remove one's own review, its answer with it."""
+        """Delete the caller's review, including the organizer's reply."""
         await reviews.remove(caller, event_id, user_id)
         return Done(message="Review deleted", status_code=200)
 
@@ -152,7 +168,8 @@ class EventController(Controller):
         "/reviews/{user_id:str}/answer",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Answer a review",
+        operation_id="replyToReview",
+        summary="Reply to a review",
     )
     async def answer(
         self,
@@ -162,7 +179,7 @@ class EventController(Controller):
         caller: Caller,
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
-        """Answer it, or change the answer, as who made the event or collaborated on it."""
+        """Create or update the reply. Only the event's creator and collaborators may reply."""
         await reviews.answer(caller, event_id, user_id, data.text)
         return Done(message="Answer saved", status_code=200)
 
@@ -171,7 +188,8 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Withdraw an answer",
+        operation_id="deleteReviewReply",
+        summary="Delete a review's reply",
     )
     async def withdraw_answer(
         self,
@@ -180,11 +198,16 @@ class EventController(Controller):
         caller: Caller,
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
-        """Take the answer back."""
+        """Delete the reply. Only the event's creator and collaborators may do so."""
         await reviews.withdraw_answer(caller, event_id, user_id)
         return Done(message="Answer deleted", status_code=200)
 
-    @get("/reviews", responses=documented(400, 404, 503), summary="Reviews of an event")
+    @get(
+        "/reviews",
+        responses=documented(400, 404, 503),
+        operation_id="listEventReviews",
+        summary="List an event's reviews",
+    )
     async def reviews(
         self,
         event_id: FromPath[str],
@@ -193,13 +216,13 @@ class EventController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> ReviewList:
-        """Return them newest first, with what all of them gave."""
-        page = await reviews.of_event(event_id, rating_of(rating), window(limit, offset))
+        """Return the event's reviews, newest first, with rating statistics."""
+        page = await reviews.of_event(event_id, parse_rating(rating), parse_window(limit, offset))
         return schemas.reviews(page, limit)
 
 
 class OrganizationController(Controller):
-    """What is said of organizations, and what they alone see of it."""
+    """Routes for an organization's reviews and private statistics."""
 
     path = "/organizations/{organization_id:str}"
     tags = ("organizations",)
@@ -207,7 +230,8 @@ class OrganizationController(Controller):
     @get(
         "/reviews",
         responses=documented(400, 404, 503),
-        summary="Reviews of an organization's events",
+        operation_id="listOrganizationReviews",
+        summary="List an organization's reviews",
     )
     async def reviews(
         self,
@@ -218,9 +242,12 @@ class OrganizationController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> ReviewList:
-        """Return them newest first, of events that it made, collaborated on, or both."""
+        """Return reviews of events the organization created or collaborated on, newest first."""
         page = await reviews.of_organization(
-            organization_id, choice("role", role, ROLES), rating_of(rating), window(limit, offset)
+            organization_id,
+            choice("role", role, ROLES),
+            parse_rating(rating),
+            parse_window(limit, offset),
         )
         return schemas.reviews(page, limit)
 
@@ -228,22 +255,24 @@ class OrganizationController(Controller):
         "/reviews/statistics",
         middleware=[cacheable_for_guests],
         responses=documented(404, 503),
-        summary="How an organization is rated",
+        operation_id="getOrganizationRatings",
+        summary="Get an organization's rating statistics",
     )
     async def statistics(
         self, organization_id: FromPath[str], reviews: NamedDependency[ReviewUseCases]
     ) -> Statistics:
-        """Return the average, and how many gave each rating."""
+        """Return the average rating and the number of reviews per rating."""
         ratings = await reviews.statistics(organization_id)
-        # Whoever is signed in may have written a review just now.
-        mark_public(Public(made_from=(organization_id,), is_writer=lambda _: True))
+        # Signed-in users bypass the cache, because they may have just written a review.
+        mark_public(Public(source_ids=(organization_id,), is_writer=lambda _: True))
         return Statistics(**schemas.statistics(ratings))
 
     @get(
         "/insights",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Insights of an organization",
+        operation_id="getOrganizationInsights",
+        summary="Get an organization's insights",
     )
     async def insights(
         self,
@@ -255,12 +284,14 @@ class OrganizationController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> InsightsView:
-        """Return each day of at most two years, and a page of its own events, to itself alone."""
-        asked = window(limit, offset)
-        counted, events, total = await insights.of_organization(
-            caller, organization_id, days(first, last), asked
+        """Return daily and per-event statistics. Only the organization itself has access."""
+        window = parse_window(limit, offset)
+        daily_counts, events, total = await insights.of_organization(
+            caller, organization_id, days(first, last), window
         )
         return InsightsView(
-            days=[schemas.day(*one) for one in counted],
-            events=EventCountsList(**schemas.part(events, schemas.event, asked, limit, total)),
+            days=[schemas.day(*day) for day in daily_counts],
+            events=EventCountsList(
+                **schemas.page_fields(events, schemas.event, window, limit, total)
+            ),
         )

@@ -1,4 +1,4 @@
-"""What interactions read from a query, checked."""
+"""Parses and validates the query parameters of the interactions API."""
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
@@ -20,16 +20,16 @@ Limit = FromQuery[str | None]
 Text = Annotated[str, QueryParameter(max_length=255)]
 
 
-def window(limit: str | None, offset: str | None) -> paging.Window:
-    """Return the part of a list that is asked for; see `paging.exact_window`."""
+def parse_window(limit: str | None, offset: str | None) -> paging.Window:
+    """Parse the `limit` and `offset` parameters. See `paging.exact_window`."""
     return paging.exact_window(limit, offset, maximum=MAX_LIMIT)
 
 
-def rating_of(text: str | None) -> int | None:
-    """Return the rating that is asked for, ``None`` for any.
+def parse_rating(text: str | None) -> int | None:
+    """Parse the `rating` filter. Return None if it is absent or empty.
 
     Raises:
-        InvalidError: it is none.
+        InvalidError: the value is not an integer from 1 to 5.
     """
     if not text:
         return None
@@ -39,10 +39,10 @@ def rating_of(text: str | None) -> int | None:
 
 
 def days(first: str, last: str) -> Sequence[date]:
-    """Return the days from one to another, both included.
+    """Parse the `from` and `to` parameters into a list of days that includes both.
 
     Raises:
-        InvalidError: no date, the last before the first, or more than two years after it.
+        InvalidError: a date is malformed, or the period is negative or longer than two years.
     """
     start = _day("from", first)
     end = _day("to", last)
@@ -54,20 +54,21 @@ def days(first: str, last: str) -> Sequence[date]:
 def _day(name: str, text: str) -> date:
     with suppress(ValueError):
         day = date.fromisoformat(text)
-        # Other forms of ISO 8601 are read, too: 20260501, 2026-W18-5.
+        # `fromisoformat` also accepts forms such as 20260501 and 2026-W18-5, which the API does
+        # not.
         if day.isoformat() == text:
             return day
     raise InvalidError(f"{name}: expected a date as YYYY-MM-DD", field=name)
 
 
-def choice(name: str, text: str | None, known: Collection[str]) -> str | None:
-    """Return a parameter's value, ``None`` where it has none.
+def choice(name: str, text: str | None, allowed: Collection[str]) -> str | None:
+    """Parse a parameter with a fixed set of values. Return None if it is absent or empty.
 
     Raises:
-        InvalidError: it is not among the known ones.
+        InvalidError: the value is not in `allowed`.
     """
     if not text:
         return None
-    if text not in known:
-        raise InvalidError(f"{name}: expected one of {', '.join(known)}", field=name)
+    if text not in allowed:
+        raise InvalidError(f"{name}: expected one of {', '.join(allowed)}", field=name)
     return text

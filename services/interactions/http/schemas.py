@@ -1,4 +1,4 @@
-"""Interactions on the wire: what clients send and what they read."""
+"""Request and response bodies of the interactions API."""
 
 from collections.abc import Callable, Sequence
 from datetime import date
@@ -7,9 +7,9 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 
 from services.interactions import domain
-from services.interactions.application.attendance import Night
-from services.interactions.application.people import People, Person
+from services.interactions.application.attendance import Participation
 from services.interactions.application.reviews import ReviewPage
+from services.interactions.application.user_lists import ListedUser, UserPage
 from services.interactions.domain import (
     MAX_ANSWER,
     MAX_COMMENT,
@@ -28,22 +28,22 @@ T = TypeVar("T")
 
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
-RATING = about("From 1 to 5.", 5)
-TITLE = about(f"At most {MAX_TITLE} characters.", "Che notte!")
-COMMENT = about(f"At most {MAX_COMMENT} characters.", "Suono perfetto, poca coda.")
+RATING = about("Rating from 1 to 5.", 5)
+TITLE = about(f"Review title, at most {MAX_TITLE} characters.", "Che notte!")
+COMMENT = about(f"Review text, at most {MAX_COMMENT} characters.", "Suono perfetto, poca coda.")
 
 
 class ReviewInput(Input, frozen=True, kw_only=True):
-    """A review."""
+    """A new review."""
 
-    user_id: Annotated[str, about("Your own id.", EXAMPLE_ID)]
+    user_id: Annotated[str, about("The caller's user ID.", EXAMPLE_ID)]
     rating: Annotated[int, RATING]
     title: Annotated[str, TITLE]
     comment: Annotated[str | None, COMMENT] = None
 
 
 class ReviewChange(Input, frozen=True, kw_only=True):
-    """Another rating and other words; without a title the review keeps its own."""
+    """An update of a review. If `title` is omitted, the current title is retained."""
 
     rating: Annotated[int, RATING]
     title: Annotated[str | None, TITLE] = None
@@ -51,36 +51,38 @@ class ReviewChange(Input, frozen=True, kw_only=True):
 
 
 class AnswerInput(Input, frozen=True):
-    """An answer."""
+    """An organizer's reply to a review."""
 
-    text: Annotated[str, about(f"At most {MAX_ANSWER} characters.", "Grazie, a presto!")]
+    text: Annotated[
+        str, about(f"Reply text, at most {MAX_ANSWER} characters.", "Grazie, a presto!")
+    ]
 
 
 class FollowInput(Input, frozen=True):
-    """Whom to follow."""
+    """Request to follow an account."""
 
-    followed_id: Annotated[str, about("The id of a person or organization.", EXAMPLE_ID)]
+    followed_id: Annotated[str, about("ID of the member or organization to follow.", EXAMPLE_ID)]
 
 
 class Privacy(Input, frozen=True):
-    """What others do not see of somebody: what they like, where they were and will be."""
+    """Settings that hide a user's likes and event attendance from other users."""
 
     hides_likes: Annotated[bool, about("Whether likes are hidden.", example=True)]
-    hides_attendance: Annotated[bool, about("Whether nights are hidden.", example=False)]
+    hides_attendance: Annotated[bool, about("Whether attended events are hidden.", example=False)]
     shows_future_attendance: Annotated[
-        bool, about("Whether others also see events that have not ended yet.", example=False)
+        bool, about("Whether other users can see attendance at upcoming events.", example=False)
     ] = False
 
 
 class Done(View, frozen=True, kw_only=True):
-    """What was done."""
+    """Confirmation that the request succeeded."""
 
     message: str
     status_code: int
 
 
 class PersonView(View, frozen=True, kw_only=True):
-    """A user in a list; ``followed`` is there, and true, for whom the caller follows."""
+    """A user in a list. In participant lists, `followed` marks users the caller follows."""
 
     user_id: str
     avatar: str
@@ -89,15 +91,15 @@ class PersonView(View, frozen=True, kw_only=True):
     followed: bool = False
 
 
-class NightView(View, frozen=True, kw_only=True):
-    """An event that somebody was at."""
+class ParticipationView(View, frozen=True, kw_only=True):
+    """An event that a user has a ticket for, and whether the user reviewed it."""
 
     event_id: str
     reviewed: bool
 
 
 class AnswerView(View, frozen=True, kw_only=True):
-    """What an organization answered."""
+    """An organizer's reply to a review."""
 
     user_id: str
     text: str
@@ -106,7 +108,7 @@ class AnswerView(View, frozen=True, kw_only=True):
 
 
 class ReviewView(View, frozen=True, kw_only=True):
-    """A review."""
+    """A review of an event, with the organizer's reply if there is one."""
 
     id: str
     event_id: str
@@ -122,7 +124,7 @@ class ReviewView(View, frozen=True, kw_only=True):
 
 
 class Statistics(View, frozen=True, kw_only=True):
-    """How reviews rated: the average to two places, and how many gave each rating."""
+    """The average rating, rounded to two decimals, and the number of reviews per rating."""
 
     average_rating: float
     rating_distribution: dict[str, int]
@@ -130,7 +132,7 @@ class Statistics(View, frozen=True, kw_only=True):
 
 
 class ListView(View, frozen=True, kw_only=True):
-    """A part of a list; of ``totalItems``, ``hidden`` are not shown to the caller."""
+    """A page of a list. `hidden` counts the items in `totalItems` that the caller cannot see."""
 
     total_items: int
     limit: int
@@ -140,25 +142,25 @@ class ListView(View, frozen=True, kw_only=True):
 
 
 class PersonList(ListView, frozen=True, kw_only=True):
-    """Users."""
+    """A page of users."""
 
     items: list[PersonView]
 
 
 class EventList(ListView, frozen=True, kw_only=True):
-    """Ids of events."""
+    """A page of event IDs."""
 
     items: list[str]
 
 
-class NightList(ListView, frozen=True, kw_only=True):
-    """Events that somebody was at."""
+class ParticipationList(ListView, frozen=True, kw_only=True):
+    """A page of the events that a user has tickets for."""
 
-    items: list[NightView]
+    items: list[ParticipationView]
 
 
 class ReviewList(ListView, frozen=True, kw_only=True):
-    """Reviews, and what all of them together gave, as `Statistics`."""
+    """A page of reviews, with rating statistics over all matching reviews."""
 
     items: list[ReviewView]
     average_rating: float
@@ -167,41 +169,41 @@ class ReviewList(ListView, frozen=True, kw_only=True):
 
 
 class Counts(Statistics, frozen=True, kw_only=True):
-    """What was done and not undone since; reviews as `Statistics`."""
+    """Numbers of likes and participants, with rating statistics."""
 
     likes: int
     participants: int
 
 
 class DayCounts(Counts, frozen=True, kw_only=True):
-    """What was done for an organization on a UTC day."""
+    """An organization's new followers, likes, participants and reviews on one UTC day."""
 
     day: str
     followers: int
 
 
 class EventCounts(Counts, frozen=True, kw_only=True):
-    """What was done about an event until now."""
+    """The current totals of likes, participants and reviews for an event."""
 
     event_id: str
     name: str
 
 
 class EventCountsList(ListView, frozen=True, kw_only=True):
-    """Events with what is counted about them."""
+    """A page of events with their totals."""
 
     items: list[EventCounts]
 
 
 class InsightsView(View, frozen=True, kw_only=True):
-    """Each day of a period, and events with most participants first."""
+    """An organization's statistics per day, and per event with the best attended first."""
 
     days: list[DayCounts]
     events: EventCountsList
 
 
-class Everybody(View, frozen=True, kw_only=True):
-    """Who follows somebody, and whom they follow."""
+class FollowOverview(View, frozen=True, kw_only=True):
+    """A user's followers and followed accounts."""
 
     followers: list[PersonView]
     total_followers: int
@@ -210,113 +212,113 @@ class Everybody(View, frozen=True, kw_only=True):
 
 
 class IsFollowing(View, frozen=True):
-    """Whether somebody follows somebody."""
+    """Whether one user follows another."""
 
     is_following: bool
 
 
 class IsBlocking(View, frozen=True):
-    """Whether somebody blocks somebody."""
+    """Whether one user blocks another."""
 
     is_blocking: bool
 
 
 class HasLiked(View, frozen=True):
-    """Whether somebody likes an event."""
+    """Whether a user likes an event."""
 
     has_liked: bool
 
 
 class HasParticipated(View, frozen=True):
-    """Whether somebody was at an event, and reviewed it."""
+    """Whether a user has a ticket for an event, and whether they reviewed it."""
 
     has_participated: bool
     has_reviewed: bool
 
 
-def part(
+def page_fields(
     items: Sequence[T],
     view: Callable[[T], Any],
-    asked: Window,
+    window: Window,
     limit: str | None,
     total: int,
     hidden: int = 0,
 ) -> dict[str, Any]:
-    """Return the fields of a list; where no limit was given, it is how many items there are."""
+    """Build the fields of a paginated response. Without a limit, `limit` is the item count."""
     return {
         "items": [view(item) for item in items],
         "total_items": total,
-        "limit": asked.limit if limit else len(items),
-        "offset": asked.offset,
-        "has_more": asked.offset + len(items) < total - hidden,
+        "limit": window.limit if limit else len(items),
+        "offset": window.offset,
+        "has_more": window.offset + len(items) < total - hidden,
         "hidden": hidden,
     }
 
 
-def person(one: Person) -> PersonView:
-    """Return a user for a list."""
-    user = one.user
+def person(item: ListedUser) -> PersonView:
+    """Build the API representation of a listed user."""
+    user = item.user
     return PersonView(
-        user_id=one.id,
+        user_id=item.id,
         avatar=user.avatar,
         name=user.name,
         username=user.username,
-        followed=one.followed,
+        followed=item.followed,
     )
 
 
-def people(found: People, asked: Window, limit: str | None) -> PersonList:
-    """Return a list of users."""
-    return PersonList(**part(found.items, person, asked, limit, found.total, found.hidden))
+def people(page: UserPage, window: Window, limit: str | None) -> PersonList:
+    """Build the response body for a page of users."""
+    return PersonList(**page_fields(page.items, person, window, limit, page.total, page.hidden))
 
 
-def night(one: Night) -> NightView:
-    """Return somebody's night for a list."""
-    return NightView(event_id=one.event_id, reviewed=one.reviewed)
+def participation(item: Participation) -> ParticipationView:
+    """Build the API representation of an attended event."""
+    return ParticipationView(event_id=item.event_id, reviewed=item.reviewed)
 
 
-def review(one: Review) -> ReviewView:
-    """Return a review."""
-    fields = msgspec.structs.asdict(one)
+def review(item: Review) -> ReviewView:
+    """Build the API representation of a review."""
+    fields = msgspec.structs.asdict(item)
     answer = fields.pop("answer")
     return ReviewView(
-        **_with_texts(fields),
-        answer=answer and AnswerView(**_with_texts(msgspec.structs.asdict(answer))),
+        **_with_formatted_times(fields),
+        answer=answer and AnswerView(**_with_formatted_times(msgspec.structs.asdict(answer))),
     )
 
 
-def _with_texts(fields: dict[str, Any]) -> dict[str, Any]:
+def _with_formatted_times(fields: dict[str, Any]) -> dict[str, Any]:
     moments = {name: instant_text(fields[name]) for name in ("created_at", "updated_at")}
     return {**fields, **moments}
 
 
 def statistics(ratings: Ratings) -> dict[str, Any]:
-    """Return the fields that tell how reviews rated."""
+    """Build the rating statistics fields of a response."""
     return {
         "average_rating": domain.average(ratings),
-        "rating_distribution": {one: ratings.get(one, 0) for one in RATINGS},
+        "rating_distribution": {rating: ratings.get(rating, 0) for rating in RATINGS},
         "total_reviews": sum(ratings.values()),
     }
 
 
 def reviews(page: ReviewPage, limit: str | None) -> ReviewList:
-    """Return a list of reviews."""
+    """Build the response body for a page of reviews."""
     fields = statistics(page.ratings)
     total = fields["total_reviews"]
-    return ReviewList(**part(page.items, review, page.window, limit, total), **fields)
+    return ReviewList(**page_fields(page.items, review, page.window, limit, total), **fields)
 
 
-def day(on: date, counted: Day) -> DayCounts:
-    """Return what was done on a day."""
-    return DayCounts(day=on.isoformat(), followers=counted.followers, **_counts(counted))
+def day(on: date, counts: Day) -> DayCounts:
+    """Build the API representation of one day's counts."""
+    return DayCounts(day=on.isoformat(), followers=counts.followers, **_counts(counts))
 
 
-def event(one: tuple[str, Event]) -> EventCounts:
-    """Return what was done about an event."""
-    event_id, counted = one
-    return EventCounts(event_id=event_id, name=counted.name or "", **_counts(counted))
+def event(item: tuple[str, Event]) -> EventCounts:
+    """Build the API representation of an event's totals."""
+    event_id, counts = item
+    return EventCounts(event_id=event_id, name=counts.name or "", **_counts(counts))
 
 
-def _counts(counted: Day | Event) -> dict[str, Any]:
-    numbers = {"likes": counted.likes, "participants": counted.participants}
-    return {**numbers, **statistics(counted.ratings)}
+def _counts(counts: Day | Event) -> dict[str, Any]:
+    numbers = {"likes": counts.likes, "participants": counts.participants}
+    return {**numbers, **statistics(counts.ratings)}

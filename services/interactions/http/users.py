@@ -1,4 +1,4 @@
-"""What is asked about one user: follows, blocks, likes, reviews, attendance."""
+"""Routes under `/users`."""
 
 from typing import Annotated
 
@@ -6,7 +6,7 @@ from litestar import Controller, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
 
-from services.interactions.application.attendance import AttendanceUseCases, NightFilter
+from services.interactions.application.attendance import AttendanceUseCases, ParticipationFilter
 from services.interactions.application.follows import FollowUseCases
 from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.privacy import PrivacyUseCases
@@ -17,19 +17,19 @@ from services.interactions.http.parameters import (
     Limit,
     Text,
     choice,
-    rating_of,
-    window,
+    parse_rating,
+    parse_window,
 )
 from services.interactions.http.schemas import (
     Done,
     EventList,
-    Everybody,
     FollowInput,
+    FollowOverview,
     HasLiked,
     HasParticipated,
     IsBlocking,
     IsFollowing,
-    NightList,
+    ParticipationList,
     PersonList,
     Privacy,
     ReviewList,
@@ -40,21 +40,26 @@ from services.kit.http.app import BEARER, Caller, Visitor
 
 
 class UserController(Controller):
-    """What users do, and who follows whom."""
+    """Routes for a user's follows, blocks, privacy settings, likes, reviews and attendance."""
 
     path = "/users/{user_id:str}"
     tags = ("users",)
 
-    @get("/", responses=documented(404, 503), summary="Followers and followed of a user")
-    async def everybody(
+    @get(
+        "/",
+        responses=documented(404, 503),
+        operation_id="getFollowOverview",
+        summary="Get a user's follow overview",
+    )
+    async def overview(
         self, user_id: FromPath[str], follows: NamedDependency[FollowUseCases]
-    ) -> Everybody:
-        """Return the newest hundred of each, and how many there are."""
-        followers, following = await follows.everybody(user_id)
-        return Everybody(
-            followers=[schemas.person(one) for one in followers.items],
+    ) -> FollowOverview:
+        """Return the 100 newest followers and followed accounts, with both totals."""
+        followers, following = await follows.overview(user_id)
+        return FollowOverview(
+            followers=[schemas.person(user) for user in followers.items],
             total_followers=followers.total,
-            following=[schemas.person(one) for one in following.items],
+            following=[schemas.person(user) for user in following.items],
             total_following=following.total,
         )
 
@@ -63,20 +68,22 @@ class UserController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="End all follows of a user",
+        operation_id="deleteAllFollows",
+        summary="Delete all follows of a user",
     )
-    async def leave_all(
+    async def remove_all_follows(
         self, user_id: FromPath[str], caller: Caller, follows: NamedDependency[FollowUseCases]
     ) -> Done:
-        """End one's own follows, and those by others."""
-        await follows.leave_all(caller, user_id)
+        """Unfollow all accounts and remove all of the caller's followers."""
+        await follows.remove_all_follows(caller, user_id)
         return Done(message="Follows removed", status_code=200)
 
     @post(
         "/following",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 409, 503),
-        summary="Follow somebody",
+        operation_id="followUser",
+        summary="Follow a user",
     )
     async def follow(
         self,
@@ -89,7 +96,12 @@ class UserController(Controller):
         await follows.follow(caller, user_id, data.followed_id)
         return Done(message="User followed", status_code=201)
 
-    @get("/following", responses=documented(400, 404, 503), summary="Whom a user follows")
+    @get(
+        "/following",
+        responses=documented(400, 404, 503),
+        operation_id="listFollowing",
+        summary="List followed users",
+    )
     async def following(
         self,
         user_id: FromPath[str],
@@ -97,11 +109,16 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
-        """Return them newest first."""
-        asked = window(limit, offset)
-        return schemas.people(await follows.following(user_id, asked), asked, limit)
+        """Return the accounts that the user follows, newest follow first."""
+        window = parse_window(limit, offset)
+        return schemas.people(await follows.following(user_id, window), window, limit)
 
-    @get("/followers", responses=documented(400, 404, 503), summary="Who follows a user")
+    @get(
+        "/followers",
+        responses=documented(400, 404, 503),
+        operation_id="listFollowers",
+        summary="List followers",
+    )
     async def followers(
         self,
         user_id: FromPath[str],
@@ -109,18 +126,23 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
-        """Return them newest first."""
-        asked = window(limit, offset)
-        return schemas.people(await follows.followers(user_id, asked), asked, limit)
+        """Return the user's followers, newest first."""
+        window = parse_window(limit, offset)
+        return schemas.people(await follows.followers(user_id, window), window, limit)
 
-    @get("/following/{other_id:str}", responses=documented(404, 503), summary="Whether they follow")
+    @get(
+        "/following/{other_id:str}",
+        responses=documented(404, 503),
+        operation_id="getFollowStatus",
+        summary="Check whether a user follows another",
+    )
     async def is_following(
         self,
         user_id: FromPath[str],
         other_id: FromPath[str],
         follows: NamedDependency[FollowUseCases],
     ) -> IsFollowing:
-        """Tell whether the user follows the other."""
+        """Return whether the user follows the other user."""
         return IsFollowing(await follows.is_following(user_id, other_id))
 
     @delete(
@@ -128,7 +150,8 @@ class UserController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Unfollow somebody",
+        operation_id="unfollowUser",
+        summary="Unfollow a user",
     )
     async def unfollow(
         self,
@@ -137,7 +160,7 @@ class UserController(Controller):
         caller: Caller,
         follows: NamedDependency[FollowUseCases],
     ) -> Done:
-        """Follow them no longer."""
+        """Stop following a member or an organization."""
         await follows.unfollow(caller, user_id, other_id)
         return Done(message="User unfollowed", status_code=200)
 
@@ -145,7 +168,8 @@ class UserController(Controller):
         "/blocks",
         security=BEARER,
         responses=documented(400, 401, 403, 503),
-        summary="Whom a user blocks",
+        operation_id="listBlockedUsers",
+        summary="List blocked users",
     )
     async def blocked(
         self,
@@ -155,15 +179,16 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
-        """Return them newest first, to the user alone."""
-        asked = window(limit, offset)
-        return schemas.people(await follows.blocked(caller, user_id, asked), asked, limit)
+        """Return the accounts that the caller blocks, newest block first."""
+        window = parse_window(limit, offset)
+        return schemas.people(await follows.blocked(caller, user_id, window), window, limit)
 
     @get(
         "/blocks/{other_id:str}",
         security=BEARER,
         responses=documented(401, 403, 503),
-        summary="Whether somebody is blocked",
+        operation_id="getBlockStatus",
+        summary="Check whether a user is blocked",
     )
     async def is_blocking(
         self,
@@ -172,14 +197,15 @@ class UserController(Controller):
         caller: Caller,
         follows: NamedDependency[FollowUseCases],
     ) -> IsBlocking:
-        """Tell it to the user alone."""
+        """Return whether the caller blocks the other user."""
         return IsBlocking(await follows.is_blocking(caller, user_id, other_id))
 
     @put(
         "/blocks/{other_id:str}",
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
-        summary="Block somebody",
+        operation_id="blockUser",
+        summary="Block a user",
     )
     async def block(
         self,
@@ -197,7 +223,8 @@ class UserController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Unblock somebody",
+        operation_id="unblockUser",
+        summary="Unblock a user",
     )
     async def unblock(
         self,
@@ -206,7 +233,7 @@ class UserController(Controller):
         caller: Caller,
         follows: NamedDependency[FollowUseCases],
     ) -> Done:
-        """Follows that the block ended do not come back."""
+        """Remove a block. Follows that the block deleted are not restored."""
         await follows.unblock(caller, user_id, other_id)
         return Done(message="User unblocked", status_code=200)
 
@@ -214,19 +241,21 @@ class UserController(Controller):
         "/privacy",
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="What a user hides",
+        operation_id="getPrivacySettings",
+        summary="Get privacy settings",
     )
     async def privacy(
         self, user_id: FromPath[str], caller: Caller, privacy: NamedDependency[PrivacyUseCases]
     ) -> Privacy:
-        """Tell it to the user alone."""
+        """Return whether the caller hides their likes and attendance."""
         return Privacy(*await privacy.get(caller, user_id))
 
     @put(
         "/privacy",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Hide or show likes and attendance",
+        operation_id="updatePrivacySettings",
+        summary="Update privacy settings",
     )
     async def change_privacy(
         self,
@@ -235,7 +264,7 @@ class UserController(Controller):
         caller: Caller,
         privacy: NamedDependency[PrivacyUseCases],
     ) -> Done:
-        """What is hidden still counts, but names nobody."""
+        """Hide or show likes and attendance. Hidden ones still count anonymously in totals."""
         await privacy.change(
             caller,
             user_id,
@@ -245,7 +274,12 @@ class UserController(Controller):
         )
         return Done(message="Privacy updated", status_code=200)
 
-    @get("/likes", responses=documented(400, 404, 503), summary="What a user likes")
+    @get(
+        "/likes",
+        responses=documented(400, 404, 503),
+        operation_id="listUserLikes",
+        summary="List a user's liked events",
+    )
     async def likes(
         self,
         user_id: FromPath[str],
@@ -254,13 +288,16 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> EventList:
-        """Return ids of events, newest like first."""
-        asked = window(limit, offset)
-        found, total, hidden = await likes.of_user(visitor, user_id, asked)
-        return EventList(**schemas.part(found, str, asked, limit, total, hidden))
+        """Return the IDs of the events that the user likes, newest like first."""
+        window = parse_window(limit, offset)
+        items, total, hidden = await likes.of_user(visitor, user_id, window)
+        return EventList(**schemas.page_fields(items, str, window, limit, total, hidden))
 
     @get(
-        "/likes/{event_id:str}", responses=documented(503), summary="Whether a user likes an event"
+        "/likes/{event_id:str}",
+        responses=documented(503),
+        operation_id="getLikeStatus",
+        summary="Check whether a user likes an event",
     )
     async def has_liked(
         self,
@@ -269,10 +306,15 @@ class UserController(Controller):
         visitor: Visitor,
         likes: NamedDependency[LikeUseCases],
     ) -> HasLiked:
-        """Return false where user or event are not known (yet), too."""
+        """Return whether the user likes the event. An unknown user or event gives false."""
         return HasLiked(await likes.has_liked(visitor, event_id, user_id))
 
-    @get("/reviews", responses=documented(400, 404, 503), summary="Reviews that a user wrote")
+    @get(
+        "/reviews",
+        responses=documented(400, 404, 503),
+        operation_id="listUserReviews",
+        summary="List a user's reviews",
+    )
     async def reviews(
         self,
         user_id: FromPath[str],
@@ -282,23 +324,33 @@ class UserController(Controller):
         limit: Limit = None,
         offset: Limit = None,
     ) -> ReviewList:
-        """Return them newest first."""
-        asked = window(limit, offset)
-        page = await reviews.of_user(user_id, search, rating_of(rating), asked)
+        """Return the reviews that the user wrote, newest first."""
+        window = parse_window(limit, offset)
+        page = await reviews.of_user(user_id, search, parse_rating(rating), window)
         return schemas.reviews(page, limit)
 
-    @get("/reviews/{event_id:str}", responses=documented(404, 503), summary="A user's review")
+    @get(
+        "/reviews/{event_id:str}",
+        responses=documented(404, 503),
+        operation_id="getUserReview",
+        summary="Get a user's review",
+    )
     async def review(
         self,
         user_id: FromPath[str],
         event_id: FromPath[str],
         reviews: NamedDependency[ReviewUseCases],
     ) -> ReviewView:
-        """Return what a user wrote of an event."""
+        """Return the user's review of an event."""
         return schemas.review(await reviews.get(event_id, user_id))
 
-    @get("/participations", responses=documented(400, 404, 503), summary="Where a user was")
-    async def participations(  # noqa: PLR0913, PLR0917 - the contract's filters
+    @get(
+        "/participations",
+        responses=documented(400, 404, 503),
+        operation_id="listParticipations",
+        summary="List a user's attended events",
+    )
+    async def participations(  # noqa: PLR0913, PLR0917 - one argument per query filter
         self,
         user_id: FromPath[str],
         visitor: Visitor,
@@ -310,26 +362,29 @@ class UserController(Controller):
         order: FromQuery[str | None] = None,
         limit: Limit = None,
         offset: Limit = None,
-    ) -> NightList:
+    ) -> ParticipationList:
         """Return events that a user has or had a ticket for, newest ticket first."""
-        asked = window(limit, offset)
+        window = parse_window(limit, offset)
         flag = choice("reviewed", reviewed, ("true", "false"))
-        wanted = NightFilter(
+        filters = ParticipationFilter(
             organization_id=organization_id or None,
             reviewed=None if flag is None else flag == "true",
             status=choice("eventStatus", event_status, STATUSES),
             title=title.strip() or None,
         )
         oldest = choice("order", order, ("asc", "desc")) == "asc"
-        found, total, hidden = await attendance.of_user(
-            visitor, user_id, asked, wanted, oldest=oldest
+        items, total, hidden = await attendance.of_user(
+            visitor, user_id, window, filters, oldest=oldest
         )
-        return NightList(**schemas.part(found, schemas.night, asked, limit, total, hidden))
+        return ParticipationList(
+            **schemas.page_fields(items, schemas.participation, window, limit, total, hidden)
+        )
 
     @get(
         "/participations/{event_id:str}",
         responses=documented(404, 503),
-        summary="Whether a user was at an event",
+        operation_id="getParticipationStatus",
+        summary="Check whether a user attends an event",
     )
     async def has_participated(
         self,
@@ -338,5 +393,5 @@ class UserController(Controller):
         visitor: Visitor,
         attendance: NamedDependency[AttendanceUseCases],
     ) -> HasParticipated:
-        """Tell whether they have a ticket, and whether they reviewed it."""
-        return HasParticipated(*await attendance.took_part(visitor, user_id, event_id))
+        """Return whether the user has a ticket for the event, and whether they reviewed it."""
+        return HasParticipated(*await attendance.participation_status(visitor, user_id, event_id))

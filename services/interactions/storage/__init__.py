@@ -1,1 +1,1 @@
-"""The database of interactions."""
+"""MongoDB repositories of the interactions service."""

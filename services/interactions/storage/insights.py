@@ -1,4 +1,4 @@
-"""Insights: the days of an organization and the counters of its events, read by their indexes."""
+"""Queries and maintains an organization's statistics per day and per event."""
 
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -7,27 +7,27 @@ import msgspec
 from pymongo import DESCENDING
 
 from services.interactions.domain import DRAFT, Day, Event
-from services.interactions.storage import days
-from services.interactions.storage.days import DAYS, Change, day_id
+from services.interactions.storage import daily_counts
+from services.interactions.storage.daily_counts import DAILY_COUNTS, Change, day_id
 from services.interactions.storage.relations import EVENTS
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 
-# The counters of the collections whose rows name only the event; a review names its creator, too.
+# The daily counter of each relation collection. The reviews repository maintains rating counts.
 COUNTERS = {"likes": "likes", "attendance": "participants"}
 
 
 class MongoInsights:
-    """What is counted for organizations."""
+    """MongoDB repository of organizations' statistics."""
 
     def __init__(self, database: Mongo) -> None:
         self._database = database
-        self._days = database[DAYS]
+        self._days = database[DAILY_COUNTS]
         self._events = database[EVENTS]
 
     async def days(self, organization_id: str, first: date, last: date) -> Mapping[date, Day]:
-        """Return the days from one to another on which something was done."""
+        """Return an organization's counts for the days in a range that had activity."""
         rows = self._days.find(_between(organization_id, first, last))
         return {
             date.fromisoformat(row["_id"].rpartition(":")[2]): msgspec.convert(row, Day)
@@ -35,30 +35,30 @@ class MongoInsights:
         }
 
     async def events(
-        self, organization_id: str, asked: Window
+        self, organization_id: str, window: Window
     ) -> tuple[Sequence[tuple[str, Event]], int]:
-        """Return events that an organization published, by participants, and how many there are."""
+        """Return a page of an organization's non-draft events by attendance, and their total."""
         query = {"creatorId": organization_id, "status": {"$nin": [None, DRAFT]}}
         rows = self._events.find(query).sort([("participants", DESCENDING), ("_id", DESCENDING)])
-        rows = rows.skip(asked.offset).limit(asked.limit)
-        found = [(row["_id"], msgspec.convert(row, Event)) async for row in rows]
-        return found, await self._events.count_documents(query)
+        rows = rows.skip(window.offset).limit(window.limit)
+        events = [(row["_id"], msgspec.convert(row, Event)) async for row in rows]
+        return events, await self._events.count_documents(query)
 
-    async def adopt_event(self, event_id: str, creator_id: str) -> None:
-        """Count what was done about an event before its creator was known, if it was not."""
+    async def credit_creator(self, event_id: str, creator_id: str) -> None:
+        """Credit an event's earlier activity to its creator when the creator becomes known."""
         query = {"_id": event_id, "creatorId": None}
         if await self._events.find_one(query, {"_id": 1}, session=mongo.session()):
             await self._count_event(event_id, creator_id, 1)
 
     async def forget_event(self, event_id: str) -> None:
-        """Take an event's likes and guests off the days; to be called before it is removed."""
+        """Subtract an event's likes and participants from the daily counts, before its deletion."""
         row = await self._events.find_one({"_id": event_id}, session=mongo.session())
         if row is not None:
             await self._lock_last_day(row.get("creatorId") or "")
             await self._count_event(event_id, row.get("creatorId"), -1)
 
     async def _lock_last_day(self, organization_id: str) -> None:
-        """Write the day that others write all the time: after a long count it would be too late."""
+        """Lock the busy latest day first, so that a conflict cannot abort a long aggregation."""
         await self._days.find_one_and_update(
             _between(organization_id, date.min, date.max),
             mongo.LOCK,
@@ -76,12 +76,12 @@ class MongoInsights:
             changes = [
                 Change(creator_id, row["_id"], counter, by * row["number"]) async for row in rows
             ]
-            await days.count(self._days, changes)
+            await daily_counts.count(self._days, changes)
 
     async def forget_organization(self, organization_id: str) -> int:
-        """Delete all days of an organization; return how many."""
-        every = _between(organization_id, date.min, date.max)
-        return (await self._days.delete_many(every, session=mongo.session())).deleted_count
+        """Delete an organization's daily counts, and return the number of days."""
+        all_days = _between(organization_id, date.min, date.max)
+        return (await self._days.delete_many(all_days, session=mongo.session())).deleted_count
 
 
 def _between(organization_id: str, first: date, last: date) -> Document:

@@ -1,4 +1,4 @@
-"""What users hide, in the database."""
+"""Stores users' privacy settings."""
 
 from services.interactions.storage.relations import USERS
 from services.kit.storage import mongo
@@ -6,7 +6,7 @@ from services.kit.storage.mongo import Mongo
 
 
 class MongoPrivacy:
-    """What users hide, with what else is known of them."""
+    """Stores privacy settings in the local copy of each user's profile."""
 
     def __init__(self, database: Mongo) -> None:
         self._users = database[USERS]
@@ -14,7 +14,7 @@ class MongoPrivacy:
     async def hide(
         self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
     ) -> bool:
-        """Store what somebody hides; ``False`` where they are not known."""
+        """Store a user's privacy settings. Return False if the user is unknown."""
         change = {
             "$set": {
                 "hidesLikes": likes,
@@ -22,5 +22,5 @@ class MongoPrivacy:
                 "showsFutureAttendance": shows_future,
             }
         }
-        done = await self._users.update_one({"_id": user_id}, change, session=mongo.session())
-        return done.matched_count == 1
+        result = await self._users.update_one({"_id": user_id}, change, session=mongo.session())
+        return result.matched_count == 1

@@ -1,7 +1,7 @@
-"""When each buyer's last order for an event was confirmed, and when their last ticket went.
+"""Stores the latest order confirmation and full refund time per buyer and event.
 
-The messages of two orders may overtake each other. Both kinds write the same document, so that
-of two transactions at once one sees the other.
+Messages about different orders can arrive out of order, and these times decide which one wins.
+Confirmations and refunds write the same document, so concurrent transactions conflict and retry.
 """
 
 from datetime import datetime
@@ -11,21 +11,18 @@ from pymongo import IndexModel, ReturnDocument
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
-# Named before its module; what installations have stored stays where it is.
-COLLECTION = "orders"
-INDEXES: mongo.Indexes = {
-    COLLECTION: [IndexModel("userId", name="of_user"), IndexModel("eventId", name="of_event")]
-}
+COLLECTION = "purchase_times"
+INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("userId"), IndexModel("eventId")]}
 
 
 class MongoPurchaseTimes:
-    """A document for each buyer and event."""
+    """Repository of purchase times, with one document per buyer and event."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
 
-    async def note(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
-        """Store the time of a confirmation or refund; tell whether the newest is a confirmation."""
+    async def record(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
+        """Record a confirmation or refund time. Return whether the buyer still has tickets."""
         row = await self._rows.find_one_and_update(
             {"_id": f"{event_id}:{user_id}"},
             {
@@ -42,9 +39,9 @@ class MongoPurchaseTimes:
         return confirmed is not None and (refunded is None or confirmed > refunded)
 
     async def forget_user(self, user_id: str) -> None:
-        """Remove all of somebody's."""
+        """Delete a user's purchase times."""
         await mongo.delete_within_budget(self._rows, {"userId": user_id})
 
     async def forget_event(self, event_id: str) -> None:
-        """Remove all of an event's."""
+        """Delete the purchase times of an event."""
         await mongo.delete_within_budget(self._rows, {"eventId": event_id})

@@ -1,62 +1,66 @@
-"""Pairs of a user and what they like, were at, follow or block: a document each.
+"""Stores likes, attendance, follows and blocks, with one document per (target, user) pair.
 
-The event or user that a pair is about is its target. The document of a target counts its pairs, so
-that a total is read and not counted: see `targets.py`. `days.py` counts them once more, by day.
+The target is the event or user that the pair points to. Totals are stored on the target's document
+(`target_counters.py`) and per day (`daily_counts.py`).
 """
 
 from collections.abc import Collection, Sequence
 from datetime import datetime
+from typing import Generic, TypeVar
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.interactions.application.ports import Tie
-from services.interactions.storage import days, targets
-from services.interactions.storage.days import DAYS, Change
+from services.interactions.domain import RelationEntry
+from services.interactions.storage import daily_counts, target_counters
+from services.interactions.storage.daily_counts import DAILY_COUNTS, Change
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 
 EVENTS = "events"
 USERS = "users"
-# The field of a target that names whose days have a counter; blocks are on nobody's.
+# Per counter, the target's field that names the organization credited in the daily counts.
 OWNERS = {"likes": "creatorId", "participants": "creatorId", "followers": "_id"}
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 _INDEXES = [
-    IndexModel([("target", ASCENDING), ("hidden", ASCENDING), *NEWEST], name="of_target"),
-    IndexModel([("userId", ASCENDING), *NEWEST], name="of_user"),
+    IndexModel([("target", ASCENDING), ("hidden", ASCENDING), *NEWEST]),
+    IndexModel([("userId", ASCENDING), *NEWEST]),
 ]
 INDEXES: mongo.Indexes = dict.fromkeys(("likes", "attendance", "follows", "blocks"), _INDEXES)
 
+Name = TypeVar("Name", bound=str)
 
-class MongoRelation:
-    """The pairs of one kind.
+
+class MongoRelation(Generic[Name]):
+    """MongoDB repository of one relation, such as likes or follows.
 
     Args:
-        database: the service's own.
-        name: of their collection.
-        of: the collection of their targets.
-        counter: the field there that counts them.
+        database: the service's database.
+        name: the collection that holds the pairs.
+        of: the collection that holds the targets.
+        counter: the target's field that counts its pairs.
     """
 
-    def __init__(self, database: Mongo, name: str, *, of: str, counter: str) -> None:
+    def __init__(self, database: Mongo, name: Name, *, of: str, counter: str) -> None:
+        self.name = name
         self._rows = database[name]
         self._targets = database[of]
         self._counter = counter
         self._owner = OWNERS.get(counter, "")
-        self._days = database[DAYS]
+        self._days = database[DAILY_COUNTS]
         self._exists = mongo.SharedRead(self._exist)
 
     async def exists(self, target: str, user_id: str) -> bool:
-        """Tell whether there is a pair; outside a transaction for many callers at once."""
+        """Return whether a pair exists. Concurrent calls outside a transaction share one query."""
         return await self._exists(_id(target, user_id))
 
     async def _exist(self, pairs: Sequence[str]) -> Sequence[bool]:
         query = {"_id": {"$in": list(set(pairs))}}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session())
-        found = {row["_id"] async for row in rows}
-        return [pair in found for pair in pairs]
+        existing = {row["_id"] async for row in rows}
+        return [pair in existing for pair in pairs]
 
     async def add(
         self,
@@ -65,15 +69,15 @@ class MongoRelation:
         at: datetime,
         *,
         hidden: bool = False,
-        early: bool = False,
+        create_target: bool = False,
         opted_in: bool = False,
     ) -> int | None:
-        """Store a pair and return the target's revision, ``None`` where there is no target.
+        """Store a pair, and return the target's new revision or None if it does not exist.
 
         Raises:
-            ConflictError: there is such a pair; in a group commit it runs again alone to hear that.
+            ConflictError: the pair exists. A group commit reruns the call alone to raise this.
         """
-        revision = await self._count(target, 1, at, upsert=early)
+        revision = await self._count(target, 1, at, upsert=create_target)
         if revision is not None:
             row = {"target": target, "userId": user_id, "createdAt": at, "hidden": hidden}
             if opted_in:
@@ -85,89 +89,106 @@ class MongoRelation:
         return revision
 
     async def remove(self, target: str, user_id: str) -> int | None:
-        """Remove a pair and return the target's revision, ``None`` where there was none."""
+        """Delete a pair, and return the target's new revision or None if there was no pair."""
         query = {"_id": _id(target, user_id)}
         row = await self._rows.find_one_and_delete(query, session=mongo.session())
         return None if row is None else await self._count(target, -1, row["createdAt"])
 
     async def touch(self, target: str) -> int | None:
-        """Raise a target's revision and return it."""
+        """Increment and return a target's revision."""
         return await self._count(target, 0)
 
     async def _count(
         self, target: str, by: int, at: datetime | None = None, *, upsert: bool = False
     ) -> int | None:
-        row = await targets.count(self._targets, target, {self._counter: by}, upsert=upsert)
+        row = await target_counters.count(self._targets, target, {self._counter: by}, upsert=upsert)
         if row is None:
             return None
         if at is not None:
-            await days.count(self._days, [Change(row.get(self._owner), at, self._counter, by)])
+            await daily_counts.count(
+                self._days, [Change(row.get(self._owner), at, self._counter, by)]
+            )
         return int(row["revision"])
 
     async def users(
-        self, target: str, asked: Window, *, first: Collection[str] = (), needs_opt_in: bool = False
+        self,
+        target: str,
+        window: Window,
+        *,
+        first: Collection[str] = (),
+        needs_opt_in: bool = False,
     ) -> Sequence[str]:
-        """Return who does not hide it, newest first, but some before all others."""
+        """Return the user IDs of a target's visible pairs, newest first.
+
+        Users in `first` are listed before all others.
+        """
         shown: Document = {"target": target, "hidden": False}
         if needs_opt_in:
             shown["optedIn"] = True
         ids = [_id(target, user_id) for user_id in first]
-        near = await self._find({**shown, "_id": {"$in": ids}}, Window(len(ids), 0)) if ids else []
-        found = near[asked.offset : asked.offset + asked.limit]
-        left = Window(asked.limit - len(found), max(asked.offset - len(near), 0))
-        if left.limit:
-            others = {**shown, "userId": {"$nin": near}} if near else shown
-            found += await self._find(others, left)
-        return found
+        prioritized = (
+            await self._find({**shown, "_id": {"$in": ids}}, Window(len(ids), 0)) if ids else []
+        )
+        user_ids = prioritized[window.offset : window.offset + window.limit]
+        remaining = Window(window.limit - len(user_ids), max(window.offset - len(prioritized), 0))
+        if remaining.limit:
+            others = {**shown, "userId": {"$nin": prioritized}} if prioritized else shown
+            user_ids += await self._find(others, remaining)
+        return user_ids
 
-    async def _find(self, query: Document, asked: Window) -> list[str]:
+    async def _find(self, query: Document, window: Window) -> list[str]:
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session()).sort(NEWEST)
-        return [row["userId"] async for row in rows.skip(asked.offset).limit(asked.limit)]
+        return [row["userId"] async for row in rows.skip(window.offset).limit(window.limit)]
 
     async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
-        """Return how many hide it."""
+        """Count the pairs of a target that are hidden by privacy settings."""
         query: Document = {"hidden": True}
         if needs_opt_in:
             query = {"$or": [query, {"optedIn": {"$ne": True}}]}
         return await self._rows.count_documents({"target": target, **query})
 
-    async def ties(self, user_id: str, asked: Window, *, oldest: bool = False) -> Sequence[Tie]:
-        """Return somebody's, newest first."""
+    async def entries(
+        self, user_id: str, window: Window, *, oldest: bool = False
+    ) -> Sequence[RelationEntry]:
+        """Return a page of a user's likes, attendance, follows or blocks.
+
+        The newest entry comes first, unless `oldest` is set.
+        """
         order = [(field, ASCENDING if oldest else DESCENDING) for field, _ in NEWEST]
         rows = self._rows.find({"userId": user_id}, session=mongo.session()).sort(order)
-        rows = rows.skip(asked.offset).limit(asked.limit)
-        return [Tie(row["target"], row["createdAt"]) async for row in rows]
+        rows = rows.skip(window.offset).limit(window.limit)
+        return [RelationEntry(row["target"], row["createdAt"]) async for row in rows]
 
     async def count(self, user_id: str) -> int:
-        """Return how many somebody has."""
+        """Count a user's entries in this relation."""
         return await self._rows.count_documents({"userId": user_id}, session=mongo.session())
 
     async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
-        """Hide or show all of somebody's."""
+        """Set the visibility of all of a user's entries in this relation."""
         change = {"$set": {"hidden": hidden, "optedIn": opted_in}}
         await self._rows.update_many({"userId": user_id}, change, session=mongo.session())
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove all of somebody's and return how many there were."""
+        """Delete a user's entries in this relation, and return the count."""
         session = mongo.session()
-        theirs = await mongo.within_budget(self._rows, {"userId": user_id})
-        rows = await self._rows.find(theirs, session=session).to_list()
+        batch = await mongo.within_budget(self._rows, {"userId": user_id})
+        rows = await self._rows.find(batch, session=session).to_list()
         if not rows:
             return 0
-        await self._rows.delete_many(theirs, session=session)
-        targets = {"_id": {"$in": [row["target"] for row in rows]}}
+        await self._rows.delete_many(batch, session=session)
+        target_query = {"_id": {"$in": [row["target"] for row in rows]}}
         change = {"$inc": {self._counter: -1, "revision": 1}}
-        await self._targets.update_many(targets, change, session=session)
-        found = self._targets.find(targets, {"creatorId": 1}, session=session)
-        owners = {row["_id"]: row.get(self._owner) async for row in found}
+        await self._targets.update_many(target_query, change, session=session)
+        target_rows = self._targets.find(target_query, {"creatorId": 1}, session=session)
+        owners = {row["_id"]: row.get(self._owner) async for row in target_rows}
         changes = [
             Change(owners.get(row["target"]), row["createdAt"], self._counter, -1) for row in rows
         ]
-        await days.count(self._days, changes)
+        await daily_counts.count(self._days, changes)
         return len(rows)
 
     async def forget_target(self, target: str) -> int:
-        """Remove all pairs of a target and return how many there were."""
+        """Delete the entries that point to an event or user, and return the count."""
         return await mongo.delete_within_budget(self._rows, {"target": target})
 
 

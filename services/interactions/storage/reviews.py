@@ -1,4 +1,4 @@
-"""Reviews, and how many gave each rating, counted where it is read: at the event and its makers."""
+"""Stores reviews, and maintains rating counts on the event and organizer documents."""
 
 from collections import Counter
 from collections.abc import Collection, Sequence
@@ -7,11 +7,10 @@ from typing import Any
 from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
-from services.contracts.messages import NOBODY
-from services.interactions.application.ports import Scope
-from services.interactions.domain import RATINGS, Ratings, Review, counted
-from services.interactions.storage import days, targets
-from services.interactions.storage.days import DAYS, Change
+from services.contracts.messages import DELETED_USER_ID
+from services.interactions.domain import RATINGS, Ratings, Review, ReviewFilter, count_ratings
+from services.interactions.storage import daily_counts, target_counters
+from services.interactions.storage.daily_counts import DAILY_COUNTS, Change
 from services.interactions.storage.relations import EVENTS, NEWEST, USERS
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
@@ -20,9 +19,9 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "reviews"
-ANSWERED = "answer.userId"
-# Where the ratings of a scope are counted; those of one person are few.
-COUNTED = {
+REPLY_AUTHOR = "answer.userId"
+# Where each filter's rating counts are stored. An author's few reviews are counted on demand.
+RATING_COUNTERS = {
     "eventId": (EVENTS, ["ratings"]),
     "creatorId": (USERS, ["ratings"]),
     "collaboratorIds": (USERS, ["assistedRatings"]),
@@ -30,14 +29,13 @@ COUNTED = {
 }
 INDEXES: mongo.Indexes = {
     COLLECTION: [
-        IndexModel([(field, ASCENDING), ("rating", ASCENDING), *NEWEST], name=f"by_{field}")
-        for field in (*COUNTED, "userId")
+        IndexModel([(field, ASCENDING), ("rating", ASCENDING), *NEWEST])
+        for field in (*RATING_COUNTERS, "userId")
     ]
     + [
         IndexModel(
-            [(ANSWERED, ASCENDING), ("rating", ASCENDING), *NEWEST],
-            name="by_answer",
-            partialFilterExpression={ANSWERED: {"$exists": True}},
+            [(REPLY_AUTHOR, ASCENDING), ("rating", ASCENDING), *NEWEST],
+            partialFilterExpression={REPLY_AUTHOR: {"$exists": True}},
         )
     ],
     EVENTS: [
@@ -48,20 +46,20 @@ INDEXES: mongo.Indexes = {
 
 
 class MongoReviews:
-    """The stored reviews."""
+    """MongoDB repository of reviews."""
 
     def __init__(self, database: Mongo) -> None:
         self._database = database
         self._rows = database[COLLECTION]
 
     async def get(self, event_id: str, user_id: str) -> Review | None:
-        """Return a review, ``None`` where there is none."""
+        """Return a user's review of an event, or None if there is none."""
         query = {"_id": f"{event_id}:{user_id}"}
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, Review)
 
     async def insert(self, review: Review) -> int | None:
-        """Store a review and return the event's revision, ``None`` where there is one already."""
+        """Store a review, and return the event's new revision or None for a duplicate."""
         try:
             await mongo.insert(self._rows, [_document(review)])
         except DuplicateKeyError:
@@ -69,7 +67,7 @@ class MongoReviews:
         return await self._count_daily(review, {review.rating: 1})
 
     async def replace(self, old: Review, new: Review) -> int:
-        """Store another version of a review and return the event's revision."""
+        """Overwrite a review, update the rating counts, and return the event's new revision."""
         change = {"$set": _document(new)}
         await self._rows.update_one({"_id": old.id}, change, session=mongo.session())
         same = old.rating == new.rating
@@ -81,60 +79,64 @@ class MongoReviews:
         return await self._count_daily(review, {review.rating: -1})
 
     async def _count_daily(self, review: Review, by: dict[int, int]) -> int:
-        """Count ratings on the day of the review, too; return the event's revision."""
+        """Update the daily and total rating counts, and return the event's new revision."""
         changes = [_daily(review, rating, number) for rating, number in by.items()]
-        await days.count(self._database[DAYS], changes)
+        await daily_counts.count(self._database[DAILY_COUNTS], changes)
         return await self._count(review, by)
 
     async def _count(self, review: Review, by: dict[int, int]) -> int:
-        """Count ratings at the event and who made it; return the event's revision."""
+        """Update the rating counts of the event and its organizers. Return the event's revision."""
         own = {f"ratings.{rating}": number for rating, number in by.items()}
         assisted = {f"assistedRatings.{rating}": number for rating, number in by.items()}
         if by:
             users = self._database[USERS]
-            await targets.count(users, review.creator_id, own)
-            for helper in review.collaborator_ids:
-                await targets.count(users, helper, assisted)
-        row = await targets.count(self._database[EVENTS], review.event_id, own)
+            await target_counters.count(users, review.creator_id, own)
+            for collaborator_id in review.collaborator_ids:
+                await target_counters.count(users, collaborator_id, assisted)
+        row = await target_counters.count(self._database[EVENTS], review.event_id, own)
         return 0 if row is None else int(row["revision"])
 
-    async def page(self, scope: Scope, asked: Window) -> Sequence[Review]:
+    async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]:
         """Return reviews, newest first."""
-        rows = self._rows.find(_query(scope), session=mongo.session()).sort(NEWEST)
-        found = await rows.skip(asked.offset).limit(asked.limit).to_list()
-        return [from_document(row, Review) for row in found]
+        rows = self._rows.find(_query(review_filter), session=mongo.session()).sort(NEWEST)
+        documents = await rows.skip(window.offset).limit(window.limit).to_list()
+        return [from_document(row, Review) for row in documents]
 
-    async def ratings(self, scope: Scope) -> Ratings:
+    async def ratings(self, review_filter: ReviewFilter) -> Ratings:
         """Return how many reviews gave each rating."""
-        if scope.field not in COUNTED:
-            rows = self._rows.find(_query(scope), {"rating": 1})
-            return counted([row["rating"] async for row in rows])
-        collection, fields = COUNTED[scope.field]
-        row: Document = await self._database[collection].find_one({"_id": scope.value}) or {}
-        wanted = RATINGS if scope.rating is None else [str(scope.rating)]
+        if review_filter.field not in RATING_COUNTERS:
+            rows = self._rows.find(_query(review_filter), {"rating": 1})
+            return count_ratings([row["rating"] async for row in rows])
+        collection, fields = RATING_COUNTERS[review_filter.field]
+        row: Document = (
+            await self._database[collection].find_one({"_id": review_filter.value}) or {}
+        )
+        wanted = RATINGS if review_filter.rating is None else [str(review_filter.rating)]
         return {
             rating: sum(row.get(field, {}).get(rating, 0) for field in fields) for rating in wanted
         }
 
     async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
-        """Return which of these events somebody reviewed."""
+        """Return the given event IDs that the user has reviewed."""
         query = {"_id": {"$in": [f"{event_id}:{user_id}" for event_id in event_ids]}}
         return {row["eventId"] async for row in self._rows.find(query, {"eventId": 1})}
 
     async def forget_event(self, event_id: str) -> None:
-        """Remove reviews of an event `within_budget`, and take their ratings off who made it."""
-        some = await mongo.within_budget(self._rows, {"eventId": event_id})
-        rows = self._rows.find(some, session=mongo.session())
-        found = [from_document(row, Review) async for row in rows]
-        if not found:
+        """Delete an event's reviews within the write budget, and subtract their ratings."""
+        batch = await mongo.within_budget(self._rows, {"eventId": event_id})
+        rows = self._rows.find(batch, session=mongo.session())
+        reviews = [from_document(row, Review) async for row in rows]
+        if not reviews:
             return
-        await days.count(self._database[DAYS], [_daily(one, one.rating, -1) for one in found])
-        given = Counter(one.rating for one in found)
-        await self._count(found[0], {rating: -number for rating, number in given.items()})
-        await self._rows.delete_many(some, session=mongo.session())
+        await daily_counts.count(
+            self._database[DAILY_COUNTS], [_daily(review, review.rating, -1) for review in reviews]
+        )
+        ratings = Counter(review.rating for review in reviews)
+        await self._count(reviews[0], {rating: -number for rating, number in ratings.items()})
+        await self._rows.delete_many(batch, session=mongo.session())
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove the reviews that somebody wrote and return how many there were."""
+        """Delete the reviews that a user wrote, and return the count."""
         own = await mongo.within_budget(self._rows, {"userId": user_id}, write_budget.ROUND_TRIPS)
         rows = await self._rows.find(own, session=mongo.session()).to_list()
         for row in rows:
@@ -142,22 +144,26 @@ class MongoReviews:
         return len(rows)
 
     async def forget_answers(self, user_id: str) -> int:
-        """Remove the answers that somebody gave and return how many there were."""
-        query = {ANSWERED: user_id}
+        """Delete an organizer's replies to reviews, and return the count."""
+        query = {REPLY_AUTHOR: user_id}
         change = {"$set": {"answer": None}}
         return await mongo.update_within_budget(self._rows, query, change)
 
-    async def clear_maker(self, user_id: str) -> int:
-        """Take somebody's name off reviews of their events; return how many."""
-        made: Document = {"$set": {"creatorId": NOBODY}}
+    async def anonymize_organizer(self, user_id: str) -> int:
+        """Remove an organizer's ID from events and reviews. Return the number of reviews."""
+        clear_creator: Document = {"$set": {"creatorId": DELETED_USER_ID}}
         events = self._database[EVENTS]
-        helped = {"collaboratorIds": user_id}
+        as_collaborator = {"collaboratorIds": user_id}
         update = mongo.update_within_budget
-        named = {"organizations": user_id}
-        await update(events, {"creatorId": user_id}, made)
-        await update(events, helped, {"$pull": helped})
-        own = await update(self._rows, {"creatorId": user_id}, made | {"$pull": named})
-        return own + await update(self._rows, helped, {"$pull": helped | named})
+        as_organizer = {"organizations": user_id}
+        await update(events, {"creatorId": user_id}, clear_creator)
+        await update(events, as_collaborator, {"$pull": as_collaborator})
+        own = await update(
+            self._rows, {"creatorId": user_id}, clear_creator | {"$pull": as_organizer}
+        )
+        return own + await update(
+            self._rows, as_collaborator, {"$pull": as_collaborator | as_organizer}
+        )
 
 
 def _daily(review: Review, rating: int, by: int) -> Change:
@@ -168,7 +174,11 @@ def _document(review: Review) -> Document:
     return {**to_document(review), "organizations": [review.creator_id, *review.collaborator_ids]}
 
 
-def _query(scope: Scope) -> dict[str, Any]:
-    """Return the query of a scope; all ratings are named, so that one index has them in order."""
-    rating: Any = {"$in": [int(one) for one in RATINGS]} if scope.rating is None else scope.rating
-    return {scope.field: scope.value, "rating": rating}
+def _query(review_filter: ReviewFilter) -> dict[str, Any]:
+    """Build a review query. Listing all ratings lets MongoDB sort with the compound index."""
+    rating: Any = (
+        {"$in": [int(value) for value in RATINGS]}
+        if review_filter.rating is None
+        else review_filter.rating
+    )
+    return {review_filter.field: review_filter.value, "rating": rating}

@@ -1,1 +1,1 @@
-"""Use cases of notifications, and the ports they stand on."""
+"""Use cases of the notifications service and the ports they depend on."""

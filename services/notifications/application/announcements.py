@@ -1,20 +1,27 @@
-"""Telling everybody with an interest in something, however many they are.
+"""Fans out a notification to all followers of an account or all users interested in an event.
 
-It is done in batches, each a transaction with the place where the next one begins. So a process
-that dies repeats nothing, and two announcements take turns.
+Each batch of users is one transaction that also saves where the next batch starts, so a crash
+causes no duplicates. Pending announcements are processed round-robin.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, Final
 
-from msgspec.structs import replace
-
 from services.kit.runtime import write_budget
-from services.kit.runtime.clock import local_text
-from services.notifications.application.ports import Ports
+from services.kit.runtime.clock import Clock, local_text, utc_now
+from services.kit.storage.ports import Blocks, Transaction
+from services.notifications.application.notifier import Notifier
+from services.notifications.application.ports import (
+    Announcements,
+    EmailQueue,
+    Events,
+    Interests,
+    Notifications,
+)
 from services.notifications.domain import (
-    REMINDER,
+    REMINDER_LEAD_TIME,
     TRANSACTIONAL_FOR_BUYERS,
     Announcement,
     Event,
@@ -29,14 +36,19 @@ POLL_SECONDS = 0.5
 REMIND_SECONDS = 60.0
 
 
-class AnnouncementUseCases(Ports):
-    """Announces what happens to events, and reminds of them."""
+@dataclass(frozen=True, kw_only=True)
+class AnnouncementUseCases:
+    """Announces new, changed and cancelled events, and sends event reminders."""
 
-    @property
-    def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
-        """What has to run in the background, by name."""
-        removals = self.notifications.remove_rest
-        return {"announcements": self.run, "reminders": self.remind, "removals": removals}
+    announcements: Announcements
+    notifications: Notifications
+    interests: Interests
+    events: Events
+    blocks: Blocks
+    email_queue: EmailQueue
+    notifier: Notifier
+    transaction: Transaction
+    clock: Clock = utc_now
 
     async def announce(
         self,
@@ -46,7 +58,10 @@ class AnnouncementUseCases(Ports):
         *about: str,
         key: str = "",
     ) -> None:
-        """Have everybody told who follows an organization or likes an event; once for each key."""
+        """Queue a notification for all users interested in an account or event.
+
+        A repeated call with the same `kind`, `about` and `key` has no effect.
+        """
         if about and await self.interests.deleted(*about):
             return
         announcement = Announcement(
@@ -60,40 +75,47 @@ class AnnouncementUseCases(Ports):
         await self.announcements.insert(announcement)
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Keep what is known of an event, and announce another time or place of a public one."""
+        """Update the local copy of an event, and announce a new time or place if it is public."""
         before = await self.events.get(event_id)
         after = await self.events.put(event_id, event, version)
         if before is None or after is None or not (before.is_public and after.is_public):
             return
-        if before.date is None:  # nobody had been told one
+        if before.date is None:  # The event had no date, so no change needs announcing.
             return
-        if before.location_address is None:  # copied before addresses were
-            before = replace(before, location_address=after.location_address)
         if before.when_and_where() != after.when_and_where():
             change = {**after.when_and_where(), "before": before.when_and_where()}
             metadata = {"eventId": event_id, "eventName": after.name, **change}
             await self.announce("event-changed", event_id, metadata, event_id, key=str(version))
 
     async def event_cancelled(self, event_id: str, version: int) -> None:
-        """Announce that an event does not take place."""
+        """Mark an event as cancelled and announce the cancellation."""
         after = await self.events.put(event_id, Event(status="CANCELLED"), version)
         if after is not None:
-            # About nothing that could be deleted: who counted on the night may read it later.
-            await self.announce(CANCELLED, event_id, _cancellation(event_id, after), key=event_id)
+            # `about` is left empty so that the notification survives the event's deletion.
+            await self.announce(
+                CANCELLED, event_id, _cancellation_metadata(event_id, after), key=event_id
+            )
 
-    async def tell_if_cancelled(self, event_id: str, user_id: str) -> None:
-        """Tell a buyer whom the announcement may miss: the order came after it, or ended before."""
+    async def notify_if_cancelled(self, event_id: str, user_id: str) -> None:
+        """Notify a buyer directly if the event is cancelled.
+
+        The announcement misses buyers whose order is confirmed after it or refunded before it.
+        """
         event = await self.events.get(event_id)
         if event is not None and event.status == "CANCELLED":
-            # With the announcement's id as its key, so that nobody is told twice.
+            # Reuse the announcement's ID as the key, so the buyer is not notified twice.
             key = f"{CANCELLED}:{event_id}"
-            await self.tell(
-                CANCELLED, [user_id], _cancellation(event_id, event), key=key, always_email=True
+            await self.notifier.notify(
+                CANCELLED,
+                [user_id],
+                _cancellation_metadata(event_id, event),
+                key=key,
+                always_email=True,
             )
 
     async def event_deleted(self, event_id: str) -> None:
-        """Forget an event: nobody is told of it any more, but that it was cancelled."""
-        # A batch of likes that is under way would not see that it is gone.
+        """Delete an event's data and notifications, except for cancellation notices."""
+        # Force a concurrent batch of likes to retry, so that it sees the deletion.
         await self.notifications.lock("like")
         await self.events.delete(event_id)
         await self.announcements.remove(event_id)
@@ -102,62 +124,84 @@ class AnnouncementUseCases(Ports):
             await self.interests.forget(event_id)
 
     async def remind(self) -> None:
-        """Remind of nights that begin soon, until cancelled."""
+        """Queue event reminders every minute, until cancelled."""
         while True:
             await self.remind_once()
             await asyncio.sleep(REMIND_SECONDS)
 
     async def remind_once(self) -> None:
-        """Remind of nights that begin soon; of each once, unless its date changes."""
+        """Queue a reminder for each event that starts within six hours, once per event date."""
         now = self.clock()
-        soon = await self.events.starting(local_text(now), local_text(now + REMINDER))
-        for event_id, event in soon.items():
+        upcoming = await self.events.starting(local_text(now), local_text(now + REMINDER_LEAD_TIME))
+        for event_id, event in upcoming.items():
             metadata = {"eventId": event_id, "eventName": event.name, **event.when_and_where()}
             await self.announce("reminder", event_id, metadata, event_id, key=str(event.date))
 
     async def run(self) -> None:
-        """Tell whoever is to be told, until cancelled."""
+        """Deliver pending announcements until cancelled."""
         while True:
-            if not await self.transaction(self.tell_some):
+            if not await self.transaction(self.deliver_batch):
                 await asyncio.sleep(POLL_SECONDS)
 
-    async def tell_some(self) -> bool:
-        """Tell the next ones of one announcement, and return whether there was any."""
-        one = await self.announcements.claim()
-        if one is None:
+    async def deliver_batch(self) -> bool:
+        """Notify the next batch of users of one announcement. Return False if none is pending."""
+        announcement = await self.announcements.claim()
+        if announcement is None:
             return False
-        user_ids = await self.interests.users(one.subject_id, one.position, BATCH)
-        at = self.clock()
-        # Who likes an event and has tickets for it, too, is told once.
-        news = [
-            notification(one.type, user_id, one.metadata, one.about, at, one.id)
+        user_ids = await self.interests.users(announcement.subject_id, announcement.position, BATCH)
+        now = self.clock()
+        # A user with both a like and an order appears twice but is notified once.
+        notifications = [
+            notification(
+                announcement.type,
+                user_id,
+                announcement.metadata,
+                announcement.about,
+                now,
+                announcement.id,
+            )
             for user_id in dict.fromkeys(user_ids)
         ]
-        if one.type in TRANSACTIONAL_FOR_BUYERS:
-            buyer_ids = await self.interests.buyers(one.subject_id, user_ids)
-            await self.email_queue.add([item for item in news if item.user_id in buyer_ids])
-        if news and one.type == "friend-goes":
-            await self._deliver_unless_blocked(news, one.subject_id)
+        if announcement.type in TRANSACTIONAL_FOR_BUYERS:
+            buyer_ids = await self.interests.buyers(announcement.subject_id, user_ids)
+            await self.email_queue.add(
+                [item for item in notifications if item.user_id in buyer_ids]
+            )
+        if notifications and announcement.type == "friend-goes":
+            await self._deliver_unless_blocked(notifications, announcement.subject_id)
         else:
-            await self.deliver(news)
+            await self.notifier.deliver(notifications)
         is_last = len(user_ids) < BATCH
-        if is_last and one.type == CANCELLED and await self.events.get(one.subject_id) is None:
+        if (
+            is_last
+            and announcement.type == CANCELLED
+            and await self.events.get(announcement.subject_id) is None
+        ):
             with write_budget.limited() as budget:
-                await self.interests.forget(one.subject_id)
+                await self.interests.forget(announcement.subject_id)
             is_last = not budget.is_exceeded
-        position = user_ids[-1] if user_ids else one.position
-        await self.announcements.advance(one, None if is_last else position)
+        position = user_ids[-1] if user_ids else announcement.position
+        await self.announcements.advance(announcement, None if is_last else position)
         return True
 
-    async def _deliver_unless_blocked(self, news: Sequence[Notification], friend_id: str) -> None:
-        """Tell followers of a friend; a block ends their follow only by a later message."""
-        blocks = await self.blocks.among([(one.user_id, friend_id) for one in news])
-        apart = {user_id for one in blocks for user_id in (one.blocker_id, one.blocked_id)}
-        await self.deliver([one for one in news if one.user_id not in apart])
+    async def _deliver_unless_blocked(
+        self, notifications: Sequence[Notification], friend_id: str
+    ) -> None:
+        """Deliver a friend's attendance to followers, except where either blocks the other.
+
+        The follow may still be stored, because its deletion arrives after the block.
+        """
+        blocks = await self.blocks.among([(item.user_id, friend_id) for item in notifications])
+        blocked_ids = {
+            user_id for block in blocks for user_id in (block.blocker_id, block.blocked_id)
+        }
+        await self.notifier.deliver(
+            [item for item in notifications if item.user_id not in blocked_ids]
+        )
         await self.notifications.lock("friend-goes")
 
 
-def _cancellation(event_id: str, event: Event) -> Mapping[str, Any]:
+def _cancellation_metadata(event_id: str, event: Event) -> Mapping[str, Any]:
     return {
         "eventId": event_id,
         "eventName": event.name,

@@ -1,34 +1,41 @@
-"""Sending what users were told and have not read by a channel apart from the app.
+"""Delivers unread notifications by email and web push.
 
-Whom news is due to is claimed by one replica at a time. What fails is tried again every quarter of
-an hour, and given up after a night.
+A worker leases one recipient at a time. A failed delivery is retried every 15 minutes and abandoned
+after 40 attempts.
 """
 
-from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import ClassVar
 
 from prometheus_client import Counter
 
 from services.contracts.errors import UnavailableError
 from services.kit import worker_pool
 from services.kit.runtime import logs
-from services.notifications.application.ports import Ports, Recipient, Recipients
-from services.notifications.application.wording import Item
-from services.notifications.domain import GROUPED, Channel, Event, Notification, PushedKind
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Blocks
+from services.notifications.application.ports import (
+    ChannelSender,
+    Events,
+    Interests,
+    Notifications,
+    Recipients,
+)
+from services.notifications.application.templates import Item
+from services.notifications.domain import GROUPED, Event, Notification, PushedKind, Recipient
 
 POLL_SECONDS = 2.0
-# Mail servers allow a sender few connections.
+# Email gets fewer workers because SMTP servers limit the connections per sender.
 WORKERS = {"mail": 4, "push": 16}
 MAX_ITEMS = 500
 MAX_TRIES = 40
-# News only while the reader likes the night or has tickets. A cancellation ends the tickets itself.
-FOR_THE_INTERESTED = frozenset({"reminder", "event-changed"})
+# These kinds are delivered only while the user still likes the event or has tickets. Cancellations
+# are not listed, because cancelling an event refunds its tickets.
+KINDS_REQUIRING_INTEREST = frozenset({"reminder", "event-changed"})
 OUTCOMES = ("sent", "needless", "postponed", "given_up")
 
-NEWS = Counter(
+DELIVERIES = Counter(
     "eventonight_news_total",
     "Notification deliveries: sent, needless (already read or outdated), postponed, given_up.",
     ["channel", "outcome"],
@@ -38,119 +45,156 @@ log = logs.get(__name__)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Deliveries(Ports, ABC):
-    """The use cases of one channel, on ports."""
+class DeliveryWorker:
+    """Claims the due deliveries of one channel, sends them and schedules retries."""
 
-    channel: ClassVar[Channel]
     recipients: Recipients
+    sender: ChannelSender
+    clock: Clock = utc_now
 
     async def run(self) -> None:
-        """Send what is due, until cancelled."""
+        """Process due deliveries until cancelled."""
         for outcome in OUTCOMES:
-            # Counters that begin with the first news do not tell of it.
-            NEWS.labels(self.channel, outcome)
-        await worker_pool.run(self.send_next, size=WORKERS[self.channel], poll_seconds=POLL_SECONDS)
+            # Initialize each series at zero, or Prometheus misses its first increase.
+            DELIVERIES.labels(self.sender.channel, outcome)
+        await worker_pool.run(
+            self.send_next, size=WORKERS[self.sender.channel], poll_seconds=POLL_SECONDS
+        )
 
     async def send_next(self) -> bool:
-        """Send news to somebody, and return whether it was due to anybody."""
+        """Process one due delivery. Return False if none was due."""
         recipient = await self.recipients.claim()
         if recipient is None:
             return False
         now = self.clock()
-        if await self.has_heard(recipient):
+        if await self.sender.should_skip(recipient):
             outcome = "needless"
-        elif (awake := recipient.preferences.awake(now)) > now:
-            await self.recipients.postpone(recipient, awake)
+        elif (send_at := recipient.preferences.after_quiet_hours(now)) > now:
+            await self.recipients.postpone(recipient, send_at)
             return True
         else:
-            outcome = await self._try(recipient)
+            outcome = await self._attempt(recipient)
         if outcome == "postponed":
             await self.recipients.release(recipient)
         else:
             await self.recipients.finish(recipient, is_sent=outcome == "sent")
-        NEWS.labels(self.channel, outcome).inc()
+        DELIVERIES.labels(self.sender.channel, outcome).inc()
         return True
 
-    async def _try(self, recipient: Recipient) -> str:
-        """Send, and return one of `OUTCOMES`."""
-        if recipient.tries > MAX_TRIES:  # the process died during the last try
+    async def _attempt(self, recipient: Recipient) -> str:
+        """Attempt a delivery, and return one of `OUTCOMES`."""
+        if recipient.tries > MAX_TRIES:  # The process crashed during the final attempt.
             return "given_up"
         try:
-            return "sent" if await self.send(recipient) else "needless"
+            return "sent" if await self.sender.send(recipient) else "needless"
         except UnavailableError as error:
-            log.info("news waits", user_id=recipient.user_id, error=error.message)
-        except Exception:  # one reader's news must not hold up that of the others
-            log.exception("news cannot be sent", user_id=recipient.user_id)
+            log.info(
+                "notification delivery postponed", user_id=recipient.user_id, error=error.message
+            )
+        except Exception:  # One recipient's failure must not stop the worker.
+            log.exception("notification delivery failed", user_id=recipient.user_id)
         return "postponed" if recipient.tries < MAX_TRIES else "given_up"
 
-    async def has_heard(self, _: Recipient, /) -> bool:
-        """Tell whether somebody needs nothing by this channel now, read or not."""
-        return False
 
-    @abstractmethod
-    async def send(self, recipient: Recipient) -> bool:
-        """Send somebody what is still news, and return whether there was any.
+@dataclass(frozen=True, kw_only=True)
+class PendingNotifications:
+    """Selects the notifications to include in an email or a web push message."""
 
-        Raises:
-            UnavailableError: it may go later.
-        """
+    notifications: Notifications
+    interests: Interests
+    events: Events
+    blocks: Blocks
 
-    async def news(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
-        """Return what somebody has not read and is still true, the newest first."""
-        found = await self._unread(recipient, frozenset(kinds))
-        nights = {
-            one.id: one.metadata["eventId"] for one in found if one.type in FOR_THE_INTERESTED
+    async def load(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
+        """Return a recipient's unread notifications that are not outdated, newest first."""
+        unread = await self._unread(recipient, frozenset(kinds))
+        event_ids = {
+            notification.id: notification.metadata["eventId"]
+            for notification in unread
+            if notification.type in KINDS_REQUIRING_INTEREST
         }
-        lapsed = await self.interests.lapsed(recipient.user_id, set(nights.values()))
-        found = [one for one in found if nights.get(one.id) not in lapsed]
-        ids = sorted({one.metadata["eventId"] for one in found if "eventId" in one.metadata})
+        lapsed = await self.interests.lapsed(recipient.user_id, set(event_ids.values()))
+        unread = [
+            notification for notification in unread if event_ids.get(notification.id) not in lapsed
+        ]
+        ids = sorted(
+            {
+                notification.metadata["eventId"]
+                for notification in unread
+                if "eventId" in notification.metadata
+            }
+        )
         events = await self.events.get_many(ids)
-        interests = await self.interests.get_many([*filter(None, map(_interest, found))])
+        interests = await self.interests.get_many([*filter(None, map(_interest_id, unread))])
         ended = {key for key, interest in interests.items() if not interest.active}
-        blocks = await self.blocks.of(recipient.user_id) if found else ()
-        apart = {block.other(recipient.user_id) for block in blocks}
-        news: dict[tuple[str, ...], Item] = {}
-        for one in found:
-            event = events.get(one.metadata.get("eventId", ""))
-            if _interest(one) not in ended and apart.isdisjoint(one.about) and _is_news(one, event):
-                news.setdefault(_topic(one), Item(one.id, one.type, one.metadata, event))
-        return list(news.values())
+        blocks = await self.blocks.of(recipient.user_id) if unread else ()
+        blocked_ids = {block.other(recipient.user_id) for block in blocks}
+        items: dict[tuple[str, ...], Item] = {}
+        for notification in unread:
+            event = events.get(notification.metadata.get("eventId", ""))
+            if (
+                _interest_id(notification) not in ended
+                and blocked_ids.isdisjoint(notification.about)
+                and _is_relevant(notification, event)
+            ):
+                items.setdefault(
+                    _deduplication_key(notification),
+                    Item(notification.id, notification.type, notification.metadata, event),
+                )
+        return list(items.values())
 
     async def _unread(
         self, recipient: Recipient, kinds: frozenset[PushedKind]
     ) -> Sequence[Notification]:
-        """Return the newest that are due; a crowd of likes or sales hides no other kind."""
-        read = partial(self.notifications.unread_after, recipient.user_id, recipient.told)
+        """Load undelivered notifications without letting likes or sales crowd out other kinds."""
+        read = partial(
+            self.notifications.unread_after, recipient.user_id, recipient.delivered_up_to
+        )
         unread = [*await read(kinds, MAX_ITEMS)]
         if len(unread) == MAX_ITEMS:
             others = await read(kinds - GROUPED, MAX_ITEMS)
-            unread += [one for one in others if one.number < unread[-1].number]
-        # What came after the claim is due by itself, and would go twice.
-        return [one for one in unread if one.number <= recipient.number]
+            unread += [
+                notification for notification in others if notification.number < unread[-1].number
+            ]
+        # Notifications stored after the claim have their own delivery scheduled.
+        return [notification for notification in unread if notification.number <= recipient.number]
 
 
-def _topic(one: Notification) -> tuple[str, ...]:
-    """Return what is the same for notifications of which the last one says it all."""
-    if one.type == "payment-disputed":
-        return (one.type, *one.about, one.metadata.get("disputeId", ""))
-    return (one.type, *one.about) if one.type == "event-changed" else (one.id,)
+def _deduplication_key(notification: Notification) -> tuple[str, ...]:
+    """Return a deduplication key. Only the newest notification per key is delivered."""
+    if notification.type == "payment-disputed":
+        return (notification.type, *notification.about, notification.metadata.get("disputeId", ""))
+    return (
+        (notification.type, *notification.about)
+        if notification.type == "event-changed"
+        else (notification.id,)
+    )
 
 
-def _interest(one: Notification) -> str | None:
-    """Return the id of the interest that a notification tells of, which may have ended since."""
-    if one.type == "order-confirmed":
-        return f"{one.user_id}:{one.metadata.get('eventId')}:{one.metadata.get('orderId')}"
-    if one.type == "like":
-        return f"{one.metadata.get('userId')}:{one.metadata.get('eventId')}"
-    return f"{one.metadata.get('followerId')}:{one.user_id}" if one.type == "follow" else None
+def _interest_id(notification: Notification) -> str | None:
+    """Return the ID of the like, follow or order that caused a notification, if any."""
+    if notification.type == "order-confirmed":
+        metadata = notification.metadata
+        return f"{notification.user_id}:{metadata.get('eventId')}:{metadata.get('orderId')}"
+    if notification.type == "like":
+        return f"{notification.metadata.get('userId')}:{notification.metadata.get('eventId')}"
+    return (
+        f"{notification.metadata.get('followerId')}:{notification.user_id}"
+        if notification.type == "follow"
+        else None
+    )
 
 
-def _is_news(one: Notification, event: Event | None) -> bool:
-    """Tell whether something is still as it was told, and somebody else's doing."""
-    if one.type == "reminder" and event is not None and one.metadata["date"] != event.date:
-        return False  # another one comes before the new date
-    if one.type in {"reminder", "event-changed", "new_event", "friend-goes"}:
+def _is_relevant(notification: Notification, event: Event | None) -> bool:
+    """Return whether a notification is still accurate and not the user's own chat message."""
+    if (
+        notification.type == "reminder"
+        and event is not None
+        and notification.metadata["date"] != event.date
+    ):
+        return False  # The event was rescheduled and will get a new reminder.
+    if notification.type in {"reminder", "event-changed", "new_event", "friend-goes"}:
         return event is not None and event.is_public
-    if one.type == "order-confirmed":
+    if notification.type == "order-confirmed":
         return event is None or event.status != "CANCELLED"
-    return one.metadata.get("senderId") != one.user_id
+    return notification.metadata.get("senderId") != notification.user_id

@@ -1,58 +1,86 @@
-"""What follows from likes: an interest in the event, news for its creator, a suggestion to follow.
+"""Handles likes: records the interest, notifies the event's creator and suggests a follow.
 
-Likes come in batches, and a batch costs as many commands to the database as one like.
+Likes arrive in batches. A batch needs the same number of database commands as a single like.
 """
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 
-from services.contracts.messages import NOBODY, LikeCreated, LikeDeleted
-from services.notifications.application.ports import Ports
-from services.notifications.domain import LIKED_OFTEN, Interest, Notification, notification
+from services.contracts.messages import DELETED_USER_ID, LikeCreated, LikeDeleted
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Blocks, Replica
+from services.notifications.application.notifier import Notifier
+from services.notifications.application.ports import Interests, Notifications
+from services.notifications.domain import (
+    FOLLOW_SUGGESTION_LIKES,
+    Interest,
+    Notification,
+    Privacy,
+    notification,
+)
 
 
-class LikeUseCases(Ports):
-    """The use cases, on ports; each inside the caller's transaction."""
+@dataclass(frozen=True, kw_only=True)
+class LikeUseCases:
+    """Processes like messages inside the caller's transaction."""
+
+    notifications: Notifications
+    interests: Interests
+    privacy: Replica[Privacy]
+    blocks: Blocks
+    notifier: Notifier
+    clock: Clock = utc_now
 
     async def changed(self, batch: Sequence[tuple[LikeCreated | LikeDeleted, int]]) -> None:
-        """Keep who likes what, by each message's version, and tell of the new likes."""
-        named = {name for message, _ in batch for name in (message.user_id, message.event_id)}
-        named |= {message.creator_id for message, _ in batch if isinstance(message, LikeCreated)}
-        gone = {NOBODY, *await self.interests.deleted(*named)}
-        copies = []
+        """Apply a batch of (like message, version) pairs, and notify creators of new likes."""
+        referenced_ids = {
+            entity_id for message, _ in batch for entity_id in (message.user_id, message.event_id)
+        }
+        referenced_ids |= {
+            message.creator_id for message, _ in batch if isinstance(message, LikeCreated)
+        }
+        deleted_ids = {DELETED_USER_ID, *await self.interests.deleted(*referenced_ids)}
+        interests = []
         likes = []
         for message, version in batch:
             user_id = message.user_id
             event_id = message.event_id
             creator_id = message.creator_id if isinstance(message, LikeCreated) else None
-            # Who makes a night needs no news of it.
-            if user_id in gone or event_id in gone or user_id == creator_id:
+            # Skip deleted users and events, and creators who like their own event.
+            if user_id in deleted_ids or event_id in deleted_ids or user_id == creator_id:
                 continue
             active = creator_id is not None
             interest = Interest(
                 user_id=user_id, subject_id=event_id, active=active, creator_id=creator_id
             )
-            copies.append((f"{user_id}:{event_id}", interest, version))
-            if isinstance(message, LikeCreated) and creator_id not in gone:
+            interests.append((f"{user_id}:{event_id}", interest, version))
+            if isinstance(message, LikeCreated) and creator_id not in deleted_ids:
                 likes.append(message)
-        await self.interests.replace_many(copies)
+        await self.interests.replace_many(interests)
         if likes:
-            await self.deliver([*await self._for_creators(likes), *await self._suggestions(likes)])
-        if copies:
+            await self.notifier.deliver(
+                [*await self._for_creators(likes), *await self._suggestions(likes)]
+            )
+        if interests:
             await self.notifications.lock("like")
 
     async def hide(self, user_id: str) -> None:
-        """Take back what creators were told of somebody's likes."""
-        # Likes come by another queue: a batch that is under way would not see what is hidden now.
+        """Delete the notifications that creators received about a user's likes."""
+        # Force a concurrent batch of likes to retry, so that it sees the new privacy setting.
         await self.notifications.lock("like")
         await self.notifications.withdraw("like", user_id)
 
     async def _for_creators(self, likes: Sequence[LikeCreated]) -> list[Notification]:
-        """Return the news of likes that are not hidden, then or by now."""
+        """Build notifications for event creators, skipping likes hidden by privacy settings."""
         privacy = await self.privacy.get_many(list({like.user_id for like in likes}))
         hiding = {user_id for user_id, hidden in privacy.items() if hidden.hides_likes}
-        return [self._news(like) for like in likes if not (like.hidden or like.user_id in hiding)]
+        return [
+            self._like_notification(like)
+            for like in likes
+            if not (like.hidden or like.user_id in hiding)
+        ]
 
-    def _news(self, like: LikeCreated) -> Notification:
+    def _like_notification(self, like: LikeCreated) -> Notification:
         metadata = {
             "eventId": like.event_id,
             "eventName": like.event_name,
@@ -64,16 +92,30 @@ class LikeUseCases(Ports):
         return notification("like", like.creator_id, metadata, about, self.clock())
 
     async def _suggestions(self, likes: Sequence[LikeCreated]) -> list[Notification]:
-        """Return suggestions to follow an organization, for who likes its nights and does not."""
+        """Build follow suggestions for users who like several events of one organization."""
         counts = await self.interests.count_liked({like.user_id for like in likes})
         pairs = {(like.user_id, like.creator_id) for like in likes}
-        often = {":".join(pair): pair for pair in pairs if counts.get(pair, 0) >= LIKED_OFTEN}
-        follows = await self.interests.get_many(list(often))
+        candidates = {
+            ":".join(pair): pair for pair in pairs if counts.get(pair, 0) >= FOLLOW_SUGGESTION_LIKES
+        }
+        follows = await self.interests.get_many(list(candidates))
         now = self.clock()
-        new = [pair for key, pair in often.items() if key not in follows or not follows[key].active]
-        apart = [{one.blocker_id, one.blocked_id} for one in await self.blocks.among(new)]
+        not_following = [
+            pair
+            for key, pair in candidates.items()
+            if key not in follows or not follows[key].active
+        ]
+        blocked_pairs = [
+            {block.blocker_id, block.blocked_id} for block in await self.blocks.among(not_following)
+        ]
         return [
-            notification("follow-suggestion", user_id, {"organizationId": liked}, (liked,), now)
-            for user_id, liked in new
-            if {user_id, liked} not in apart
+            notification(
+                "follow-suggestion",
+                user_id,
+                {"organizationId": organization_id},
+                (organization_id,),
+                now,
+            )
+            for user_id, organization_id in not_following
+            if {user_id, organization_id} not in blocked_pairs
         ]

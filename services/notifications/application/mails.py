@@ -1,28 +1,41 @@
-"""Mailing what users have not read, in one mail at a time to each."""
+"""Emails each user a digest of their unread notifications."""
 
 from dataclasses import dataclass
 from typing import ClassVar
 
 from services.contracts.errors import NotFoundError
-from services.notifications.application import wording
-from services.notifications.application.deliveries import Deliveries
-from services.notifications.application.ports import Contacts, Mailer, Recipient, Unsubscriptions
-from services.notifications.domain import Channel
+from services.notifications.application import templates
+from services.notifications.application.deliveries import PendingNotifications
+from services.notifications.application.ports import (
+    Contacts,
+    EmailQueue,
+    Mailer,
+    Notifications,
+    UnsubscribeLinks,
+)
+from services.notifications.domain import Channel, Recipient
 
 
 @dataclass(frozen=True, kw_only=True)
-class MailUseCases(Deliveries):
-    """The use cases, on ports; ``app`` is where everything can be read."""
+class MailUseCases:
+    """Sends digest emails and handles unsubscribe links. `app_url` is the web app's URL."""
 
     channel: ClassVar[Channel] = "mail"
-    app: str
+    pending: PendingNotifications
+    notifications: Notifications
+    email_queue: EmailQueue
+    app_url: str
     contacts: Contacts
     mailer: Mailer
-    unsubscriptions: Unsubscriptions
+    unsubscribe_links: UnsubscribeLinks
+
+    async def should_skip(self, _: Recipient, /) -> bool:
+        """Return False, because digests are sent even to users who are online."""
+        return False
 
     async def send(self, recipient: Recipient) -> bool:
-        """Mail somebody what is still news, and return whether there was any."""
-        items = await self.news(recipient, recipient.preferences.mailed)
+        """Email a recipient's pending notifications. Return False if nothing was sent."""
+        items = await self.pending.load(recipient, recipient.preferences.mailed)
         sent_separately = await self.email_queue.known([item.id for item in items])
         items = [item for item in items if item.id not in sent_separately]
         if not items:
@@ -31,18 +44,20 @@ class MailUseCases(Deliveries):
             contact = await self.contacts.get(recipient.user_id)
         except NotFoundError:
             return False
-        if not contact.is_verified:  # it may be anybody's
+        if not contact.is_verified:  # An unverified address may belong to another person.
             return False
-        stop = self.unsubscriptions.address(recipient.user_id, contact.language)
-        words = wording.mail(items, contact.language, app=self.app, stop=stop)
-        return await self.mailer.send(contact.email, words, stop=stop)
+        unsubscribe_url = self.unsubscribe_links.address(recipient.user_id, contact.language)
+        content = templates.render_digest(
+            items, contact.language, app_url=self.app_url, unsubscribe_url=unsubscribe_url
+        )
+        return await self.mailer.send(contact.email, content, unsubscribe_url=unsubscribe_url)
 
     async def unsubscribe(self, token: str) -> str:
-        """Have the mails end of whoever got a token in one, and return their language.
+        """Turn off optional emails for an unsubscribe token's user, and return their language.
 
         Raises:
-            NotFoundError: not a token of ours.
+            NotFoundError: the token is invalid.
         """
-        user_id, language = self.unsubscriptions.open(token)
-        await self.notifications.stop_mails(user_id)
+        user_id, language = self.unsubscribe_links.open(token)
+        await self.notifications.disable_emails(user_id)
         return language

@@ -1,33 +1,39 @@
-"""What users are told, and reading it."""
+"""Use cases for listing notifications, marking them as read and managing preferences."""
 
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import NotFoundError
-from services.kit.http.paging import Page, Window, counted
+from services.kit.http.paging import Page, Window, page_from_total
 from services.kit.identity.verifier import Identity
-from services.notifications.application.ports import Ports
+from services.kit.storage.ports import Transaction
+from services.notifications.application.ports import Interests, Notifications, Realtime
 from services.notifications.domain import Notification, Preferences
 
-# How many are looked at for a part of a list that is grouped.
+# Maximum number of notifications that are read to build one grouped page.
 MAX_GROUPED = 500
 
 
-class Listed(msgspec.Struct, frozen=True):
-    """A part of somebody's list, and how long the whole is."""
+class ListPageV1(msgspec.Struct, frozen=True):
+    """A page of a user's v1 notification list, with the list's total size."""
 
     page: Page[Notification]
     total: int
 
 
-class Newer(msgspec.Struct, frozen=True):
-    """A part of somebody's newer list, and how many of the whole are not read.
+class ListPageV2(msgspec.Struct, frozen=True):
+    """A page of a user's v2 notification list.
 
-    Each has how many more it stands for; ``before`` is where the next part begins.
+    Attributes:
+        items: each notification with the number of others in its group.
+        has_more: whether another page follows.
+        before: the cursor for the next page.
+        unread: the number of unread notifications in the whole list.
     """
 
     items: Sequence[tuple[Notification, int]]
@@ -36,70 +42,80 @@ class Newer(msgspec.Struct, frozen=True):
     unread: int
 
 
-class NotificationUseCases(Ports):
-    """The use cases, on ports."""
+@dataclass(frozen=True, kw_only=True)
+class NotificationUseCases:
+    """Serves a user's notification lists, preferences and presence queries."""
 
-    async def page(self, caller: Identity, asked: Window, *, unread_only: bool) -> Listed:
-        """Return a part of the caller's list, newest first; it is read by that."""
+    notifications: Notifications
+    interests: Interests
+    realtime: Realtime
+    transaction: Transaction
+
+    async def page(self, caller: Identity, window: Window, *, unread_only: bool) -> ListPageV1:
+        """Return a page of the caller's v1 notifications, newest first, and mark it as read."""
         user_id = caller.as_user()
         total = await self.notifications.count(user_id, "v1", unread_only=unread_only)
-        found = await self.notifications.page(user_id, "v1", asked, unread_only=unread_only)
-        unread = [one.id for one in found if not one.read]
+        notifications = await self.notifications.page(
+            user_id, "v1", window, unread_only=unread_only
+        )
+        unread = [notification.id for notification in notifications if not notification.read]
         if unread:
             await self.notifications.mark_read(user_id, ids=unread)
-        return Listed(counted(found, asked, total), total)
+        return ListPageV1(page_from_total(notifications, window, total), total)
 
     async def unread(self, caller: Identity) -> int:
-        """Return how many of the caller's list are not read."""
+        """Count the caller's unread v1 notifications."""
         return await self.notifications.count(caller.as_user(), "v1", unread_only=True)
 
-    async def newer(
+    async def page_v2(
         self, caller: Identity, before: int | None, limit: int, *, grouped: bool = False
-    ) -> Newer:
-        """Return a part of the caller's newer list; nothing is read by that.
+    ) -> ListPageV2:
+        """Return a page of the caller's v2 notifications without marking them as read.
 
         Args:
-            caller: whose.
-            before: only what has a lower number, ``None`` for the newest.
-            limit: how many at most.
-            grouped: whether the newest stands for all that say the same of the same, among the
-                last 500; further back, among those of its part.
+            caller: the authenticated user.
+            before: return only lower sequence numbers. None starts at the newest.
+            limit: the page size.
+            grouped: collapse similar notifications, such as likes of one event, into the newest.
+                The latest 500 are grouped together, and older ones page by page.
         """
         user_id = caller.as_user()
         unread = await self.notifications.count(user_id, "v2", unread_only=True)
         if grouped:
-            return Newer(*await self._grouped_part(user_id, before, limit), unread)
-        found = await self.notifications.before(user_id, before, limit + 1)
-        items = [(one, 0) for one in found[:limit]]
-        return Newer(items, len(found) > limit, items[-1][0].number if items else 0, unread)
+            return ListPageV2(*await self._grouped_page(user_id, before, limit), unread)
+        notifications = await self.notifications.before(user_id, before, limit + 1)
+        items = [(notification, 0) for notification in notifications[:limit]]
+        return ListPageV2(
+            items, len(notifications) > limit, items[-1][0].number if items else 0, unread
+        )
 
-    async def _grouped_part(
+    async def _grouped_page(
         self, user_id: str, before: int | None, limit: int
     ) -> tuple[Sequence[tuple[Notification, int]], bool, int]:
-        """Return groups, whether more follow, and before which number."""
-        found = await self.notifications.before(user_id, None, MAX_GROUPED + 1)
-        window = found[:MAX_GROUPED]
+        """Return a page of notification groups, whether more follow, and the next cursor."""
+        notifications = await self.notifications.before(user_id, None, MAX_GROUPED + 1)
+        window = notifications[:MAX_GROUPED]
         if before is not None and window and before <= window[-1].number:
-            found = await self.notifications.before(user_id, before, MAX_GROUPED + 1)
-            window = _first_groups(found[:MAX_GROUPED], limit)
-        groups = [one for one in _grouped(window) if before is None or one[0].number < before]
+            notifications = await self.notifications.before(user_id, before, MAX_GROUPED + 1)
+            window = _first_groups(notifications[:MAX_GROUPED], limit)
+        groups = [group for group in _grouped(window) if before is None or group[0].number < before]
         if len(groups) > limit:
             return groups[:limit], True, groups[limit - 1][0].number
-        return groups, len(found) > len(window), window[-1].number if window else 0
+        return groups, len(notifications) > len(window), window[-1].number if window else 0
 
     async def read_up_to(self, caller: Identity, number: int) -> None:
-        """Note that the caller read everything up to a number."""
+        """Mark the caller's notifications as read, up to and including a sequence number."""
         await self.notifications.mark_read(caller.as_user(), newest=number)
 
     async def preferences(self, caller: Identity) -> Preferences:
-        """Return what the caller wants to be told, and how."""
+        """Return the caller's notification preferences."""
         return await self.notifications.preferences(caller.as_user())
 
-    async def prefer(self, caller: Identity, **changes: Any) -> Preferences:
-        """Change some of what the caller wants to be told from now on, and return all of it.
+    async def set_preferences(self, caller: Identity, **changes: Any) -> Preferences:
+        """Update the given preference fields, and return the caller's full preferences.
 
         Raises:
-            NotFoundError: who has left; a token may outlive its account.
+            NotFoundError: the caller's account was deleted.
         """
         user_id = caller.as_user()
         if await self.interests.is_deleted(user_id):
@@ -107,46 +123,46 @@ class NotificationUseCases(Ports):
 
         async def work() -> Preferences:
             preferences = replace(await self.notifications.preferences(user_id), **changes)
-            await self.notifications.prefer(user_id, preferences)
+            await self.notifications.set_preferences(user_id, preferences)
             return preferences
 
         return await self.transaction(work)
 
     async def read(self, caller: Identity, notification_id: str) -> None:
-        """Note that the caller read one.
+        """Mark one of the caller's notifications as read.
 
         Raises:
-            NotFoundError: there is none in their list.
+            NotFoundError: the caller has no such notification.
         """
         if not await self.notifications.mark_read(caller.as_user(), ids=[notification_id]):
             raise NotFoundError("no such notification")
 
     async def read_all(self, caller: Identity) -> None:
-        """Note that the caller read all of the older list; its clients show no other kinds."""
+        """Mark the caller's v1 notifications as read. Kinds that only v2 lists stay unread."""
         await self.notifications.mark_read(caller.as_user(), "v1")
 
     async def end_session(self, session: str) -> None:
-        """Tell nothing more to whoever signed in with a session that has ended."""
-        await self.live.end_session(session)
+        """Close the sockets and delete the push subscriptions of a login session."""
+        await self.realtime.end_session(session)
 
     async def is_online(self, caller: Identity, user_id: str) -> bool:
         """Return whether a user is connected. It is False unless the two have a conversation."""
         caller_id = caller.as_user()
-        if caller_id != user_id and not await self.notifications.have_written(caller_id, user_id):
+        if caller_id != user_id and not await self.notifications.are_partners(caller_id, user_id):
             return False
-        return await self.live.is_online(user_id)
+        return await self.realtime.is_online(user_id)
 
 
-def _first_groups(found: Sequence[Notification], limit: int) -> Sequence[Notification]:
-    """Return the longest beginning that has no more than so many groups."""
-    beyond = _grouped(found)[limit:]
-    return found[: found.index(beyond[0][0])] if beyond else found
+def _first_groups(notifications: Sequence[Notification], limit: int) -> Sequence[Notification]:
+    """Return the longest prefix of the notifications that forms at most `limit` groups."""
+    beyond = _grouped(notifications)[limit:]
+    return notifications[: notifications.index(beyond[0][0])] if beyond else notifications
 
 
-def _grouped(found: Sequence[Notification]) -> Sequence[tuple[Notification, int]]:
-    """Return the newest of each group, in their order, and how many more there are in it."""
-    counted = Counter(one.group for one in found)
+def _grouped(notifications: Sequence[Notification]) -> Sequence[tuple[Notification, int]]:
+    """Return the newest notification of each group, with the number of others in the group."""
+    sizes = Counter(notification.group for notification in notifications)
     newest = dict[str, Notification]()
-    for one in found:
-        newest.setdefault(one.group, one)
-    return [(one, counted[group] - 1) for group, one in newest.items()]
+    for notification in notifications:
+        newest.setdefault(notification.group, notification)
+    return [(notification, sizes[group] - 1) for group, notification in newest.items()]

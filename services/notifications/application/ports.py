@@ -1,300 +1,301 @@
-"""What the use cases need from outside."""
+"""Interfaces to the storage, gateways and Socket.IO server of the notifications service."""
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Protocol
-
-import msgspec
+from typing import Protocol
 
 from services.contracts.contact import Contact
-from services.contracts.messages import NOBODY
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import Clock, instant_text, utc_now
-from services.kit.storage.ports import Blocks, Replica, Transaction
-from services.notifications.application.wording import Words
+from services.kit.storage.ports import Replica
 from services.notifications.domain import (
-    CHAT,
-    OLDER,
-    TRANSACTIONAL,
     Announcement,
+    Bookmark,
+    BookmarkChanges,
+    Channel,
+    EmailContent,
     Event,
     Interest,
     Kind,
-    List,
+    ListVersion,
     Notification,
     Preferences,
-    Privacy,
-    Profile,
+    Push,
     PushedKind,
+    Recipient,
     Subscription,
-    notification,
 )
-from services.notifications.realtime.pushes import Push
-
-NEWER_EVENT = "notification-v2"
 
 
 class Notifications(Protocol):
-    """The stored notifications."""
+    """Repository of notifications and of each user's notification preferences."""
 
-    async def append(self, news: Sequence[Notification]) -> Sequence[Notification]:
-        """Store what is not there yet, each with its user's next number, and return that.
+    async def append(self, notifications: Sequence[Notification]) -> Sequence[Notification]:
+        """Store notifications, each with its user's next sequence number.
 
-        Args:
-            news: at most one for each user.
+        Duplicates and muted kinds are skipped. Return the notifications that were stored.
         """
         ...
 
     async def page(
-        self, user_id: str, version: List, asked: Window, *, unread_only: bool = False
+        self, user_id: str, version: ListVersion, window: Window, *, unread_only: bool = False
     ) -> Sequence[Notification]:
-        """Return a part of a user's list, newest first."""
+        """Return a page of a user's notifications, newest first."""
         ...
 
     async def before(
         self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
     ) -> Sequence[Notification]:
-        """Return what came before a number in a user's newer list, newest first."""
+        """Return a user's v2 notifications below a sequence number, newest first."""
         ...
 
-    async def count(self, user_id: str, version: List, *, unread_only: bool = False) -> int:
-        """Return how many are in a user's list."""
+    async def count(self, user_id: str, version: ListVersion, *, unread_only: bool = False) -> int:
+        """Count the notifications in a user's v1 or v2 list."""
         ...
 
     async def mark_read(
         self,
         user_id: str,
-        version: List = "v2",
+        version: ListVersion = "v2",
         *,
         ids: Collection[str] | None = None,
         newest: int | None = None,
     ) -> int:
-        """Note that a user read some of a list, up to a number, or all of it.
+        """Mark a user's notifications as read, and return how many matched.
 
-        Returns:
-            how many of those are theirs.
+        Pass `ids` to select notifications, or `newest` as the highest sequence number to mark. By
+        default the whole list is marked.
         """
         ...
 
-    async def add_partners(self, one: str, other: str) -> None:
+    async def add_partners(self, user_id: str, other_id: str) -> None:
         """Record that two users have a conversation."""
         ...
 
-    async def have_written(self, one: str, other: str) -> bool:
+    async def are_partners(self, user_id: str, other_id: str) -> bool:
         """Return whether two users are conversation partners and neither blocks the other."""
         ...
 
-    async def has_left(self, user_id: str, session: str) -> bool:
-        """Tell whether an account was deleted, or a session ended: a token may outlive both."""
+    async def is_signed_out(self, user_id: str, session: str) -> bool:
+        """Return whether the account was deleted or the login session has ended.
+
+        An access token stays valid for a while in both cases.
+        """
         ...
 
     async def preferences(self, user_id: str) -> Preferences:
-        """Return what a user wants to be told, and how."""
+        """Return a user's notification preferences."""
         ...
 
-    async def prefer(self, user_id: str, preferences: Preferences) -> None:
-        """Note what a user wants to be told from now on, and how."""
+    async def set_preferences(self, user_id: str, preferences: Preferences) -> None:
+        """Store a user's notification preferences."""
         ...
 
-    async def stop_mails(self, user_id: str) -> None:
-        """Note that a user wants nothing by e-mail any more."""
+    async def disable_emails(self, user_id: str) -> None:
+        """Turn off all optional emails for a user."""
         ...
 
     async def unread_after(
         self, user_id: str, number: int, kinds: Collection[PushedKind], limit: int
     ) -> Sequence[Notification]:
-        """Return what a user has not read of some kinds, after a number, newest first."""
+        """Return unread notifications of the given kinds after a sequence number, newest first."""
         ...
 
-    async def rewrite(self, about: str, metadata: Mapping[str, str]) -> None:
-        """Change what is said about something."""
+    async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
+        """Update the metadata of all notifications that refer to the given ID."""
         ...
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove what names somebody or was told to them, by `write_budget`; return how many."""
-        ...
+        """Delete notifications sent to or about a user, and return the count.
 
-    async def remove(self, about: str) -> None:
-        """Remove what names something; of very many, the last ones go a little later."""
-        ...
-
-    async def lock(self, kind: Kind) -> None:
-        """Have the running transaction start again if another one that locks a kind overlaps it."""
-        ...
-
-    async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
-        """Remove what was told of a kind about all of these, to a user or to everybody.
-
-        Of very many, the last ones go a little later.
+        One call deletes no more than the current write budget allows.
         """
         ...
 
-    async def remove_rest(self) -> None:
-        """Remove what is left of very many, until cancelled."""
+    async def remove(self, about: str) -> None:
+        """Delete the notifications that refer to an ID. Large sets finish in the background."""
+        ...
+
+    async def lock(self, kind: Kind) -> None:
+        """Force a write conflict with concurrent transactions that lock the same kind."""
+        ...
+
+    async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+        """Delete the notifications of one kind that refer to all the IDs in `about`.
+
+        If `user_id` is given, only that user's notifications are deleted. Large sets finish in the
+        background.
+        """
+        ...
+
+    async def run_pending_deletions(self) -> None:
+        """Finish deletions that were too large for one transaction. Runs until cancelled."""
         ...
 
 
 class Interests(Replica[Interest], Protocol):
-    """Who follows which organization and likes which event, by the ids of both."""
+    """Local copy of the follows, likes and orders that subscribe users to announcements."""
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
-        """Return who has an interest in a subject, in the order of their ids, after one of them."""
+        """Return the sorted IDs of users interested in a subject, starting after the ID `after`."""
         ...
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
-        """Return which of some users have tickets for an event."""
+        """Return the user IDs in `among` that have tickets for an event."""
         ...
 
     async def subjects(self, user_id: str) -> Sequence[str]:
-        """Return whom somebody follows and what they like."""
+        """Return the IDs of the accounts and events that a user follows, likes or has booked."""
         ...
 
     async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
-        """Return in which of these somebody had an interest, and has none left."""
+        """Return the given subject IDs for which all of the user's interests have ended."""
         ...
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
-        """Return how many events these users like, by user and the events' creator."""
+        """Count the events that these users like, keyed by (user ID, event creator ID)."""
         ...
 
-    async def forget(self, one: str) -> int:
-        """Remove all interests of somebody, or in something, and return how many there were."""
+    async def forget(self, entity_id: str) -> int:
+        """Delete the interests that have this ID as user or subject, and return the count."""
         ...
 
 
 class Events(Replica[Event], Protocol):
-    """The copies of events."""
+    """Local copy of the events owned by the events service."""
 
     async def starting(self, first: str, last: str) -> Mapping[str, Event]:
-        """Return the public ones that begin between two moments, by id."""
+        """Return the published events that start between two UTC times, keyed by event ID."""
         ...
 
 
 class Announcements(Protocol):
-    """What is still to be told to many."""
+    """Queue of announcements, which are notifications being fanned out to many users."""
 
     async def insert(self, announcement: Announcement) -> None:
-        """Store one, unless it was made before."""
+        """Queue an announcement, unless one with the same ID exists."""
         ...
 
     async def claim(self) -> Announcement | None:
-        """Return the one whose turn it is; for the running transaction, nobody else gets it."""
+        """Lock and return the pending announcement that has waited longest, if any."""
         ...
 
     async def advance(self, announcement: Announcement, position: str | None) -> None:
-        """Note who was told last; ``None``: everybody was."""
+        """Save the ID of the last notified user. Pass None to complete the announcement."""
         ...
 
     async def stop(self, kind: Kind, *about: str) -> None:
-        """Tell nobody else what is of a kind and about these; it is not made again either."""
+        """Stop matching announcements. They stay stored, so they cannot be queued again."""
         ...
 
     async def is_pending(self, subject_id: str) -> bool:
-        """Tell whether some who have an interest in a subject are still to be told something."""
+        """Return whether an announcement about a subject is still being delivered."""
         ...
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name somebody or something; return how many there were."""
+        """Delete the announcements that refer to an ID, and return the count."""
         ...
 
 
-class Recipient(msgspec.Struct, frozen=True, kw_only=True):
-    """Somebody to whom news is due by one channel.
+class ChannelSender(Protocol):
+    """Sends a user's pending notifications by email or by web push."""
 
-    Args:
-        user_id: who.
-        number: of the last thing that they were told.
-        told: up to which number the channel has told it.
-        tries: how often it was begun, this time among them.
-        preferences: what they want by it.
-    """
+    @property
+    def channel(self) -> Channel: ...
 
-    user_id: str
-    number: int
-    told: int
-    tries: int
-    preferences: Preferences
+    async def should_skip(self, recipient: Recipient, /) -> bool:
+        """Return whether the delivery is unnecessary even if there are unread notifications."""
+        ...
+
+    async def send(self, recipient: Recipient) -> bool:
+        """Send the recipient's pending notifications. Return False if nothing was sent.
+
+        Raises:
+            UnavailableError: the delivery failed and can be retried.
+        """
+        ...
 
 
 class Recipients(Protocol):
-    """To whom news is due by one channel, and when."""
+    """Delivery schedule of one channel (email or web push), with an entry per user."""
 
     async def claim(self) -> Recipient | None:
-        """Return somebody to whom news is due; nobody else gets them while it is sent."""
+        """Lease a recipient whose delivery is due, so that no other worker sends it."""
         ...
 
     async def postpone(self, recipient: Recipient, until: datetime) -> None:
-        """Have what was claimed be due again at a moment; it counts as no try."""
+        """Reschedule a claimed delivery without counting it as an attempt."""
         ...
 
     async def release(self, recipient: Recipient) -> None:
-        """End a claim that failed: it is due again with the next news, or after its pause."""
+        """Release the lease of a failed delivery.
+
+        The delivery is retried with the next notification, or after the retry delay.
+        """
         ...
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
-        """Note that news was sent, or that there was none."""
+        """Complete a claimed delivery and record the last sequence number it covered."""
         ...
 
 
 class Subscriptions(Protocol):
-    """The devices that news is pushed to."""
+    """Repository of web push subscriptions, one per browser."""
 
     async def put(self, user_id: str, session: str, subscription: Subscription) -> None:
-        """Store a device's subscription, in place of whoever's it was."""
+        """Store a push subscription, replacing any other with the same endpoint."""
         ...
 
-    async def of(self, user_id: str) -> Mapping[Subscription, int]:
-        """Return a user's, each with the number up to which it was told."""
+    async def of_user(self, user_id: str) -> Mapping[Subscription, int]:
+        """Return a user's push subscriptions, each with its last delivered sequence number."""
         ...
 
-    async def note(self, subscription: Subscription, number: int) -> None:
-        """Note up to which number a device was told."""
+    async def mark_delivered(self, subscription: Subscription, number: int) -> None:
+        """Record the last sequence number delivered to a push subscription."""
         ...
 
     async def remove(self, endpoint: str, user_id: str | None = None) -> None:
-        """Forget a device, whoever's it is, or if it is a user's."""
+        """Delete a push subscription. If `user_id` is given, that user must own it."""
         ...
 
     async def forget(self, user_id: str) -> int:
-        """Forget the devices of a user, and return how many there were."""
+        """Delete a user's push subscriptions, and return the count."""
         ...
 
 
 class PushService(Protocol):
-    """What takes news for devices."""
+    """Client of the browser vendors' web push services."""
 
     @property
     def public_key(self) -> str:
-        """Our public key, as browsers want it with a subscription."""
+        """The VAPID public key that browsers need to create a push subscription."""
         ...
 
     def check(self, endpoint: str) -> None:
-        """Check that an address is one of the services that browsers use.
+        """Check that an endpoint URL belongs to a known browser push service.
 
         Raises:
-            InvalidError: it is not.
+            InvalidError: the URL is not on the allowlist.
         """
         ...
 
     async def send(self, subscription: Subscription, content: bytes) -> bool:
-        """Send news to a device, and return whether its subscription still counts.
+        """Send a push message. Return False if the subscription is expired or invalid.
 
         Raises:
-            UnavailableError: it may be taken later.
+            UnavailableError: the push service failed, and the message can be retried.
         """
         ...
 
 
 class Contacts(Protocol):
-    """Where users can be written to."""
+    """Looks up users' email addresses and languages."""
 
     async def get(self, user_id: str) -> Contact:
-        """Return where a user can be written to.
+        """Return a user's email address and language.
 
         Raises:
             NotFoundError: there is no such user.
-            UnavailableError: that cannot be told now.
+            UnavailableError: the users service is unavailable.
         """
         ...
 
@@ -307,7 +308,7 @@ class EmailQueue(Protocol):
         ...
 
     async def known(self, notification_ids: Collection[str]) -> Collection[str]:
-        """Return which of some notifications have a queued or sent email."""
+        """Return the given notification IDs that have a queued or sent transactional email."""
         ...
 
     async def claim(self, now: datetime) -> Notification | None:
@@ -335,115 +336,102 @@ class TicketDocuments(Protocol):
 
 
 class Mailer(Protocol):
-    """What takes mails."""
+    """Sends emails."""
 
     async def send(
-        self, address: str, words: Words, *, stop: str | None, tickets: bytes | None = None
+        self,
+        address: str,
+        content: EmailContent,
+        *,
+        unsubscribe_url: str | None,
+        tickets: bytes | None = None,
     ) -> bool:
-        """Send a mail, and return whether it was taken: some addresses are refused for good.
+        """Send an email. Return False if the address is rejected permanently.
 
         Raises:
-            UnavailableError: it may be taken later.
+            UnavailableError: the mail server failed, and the email can be retried.
         """
         ...
 
 
-class Unsubscriptions(Protocol):
-    """Addresses at which whoever got a mail can have such mails end."""
+class UnsubscribeLinks(Protocol):
+    """Creates and verifies the unsubscribe links in notification emails."""
 
     def address(self, user_id: str, language: str) -> str:
-        """Return a user's own address; its end is a token that nobody else can make."""
+        """Return a user's unsubscribe URL, which ends in a signed token."""
         ...
 
     def open(self, token: str) -> tuple[str, str]:
-        """Return the user's id and language of a token.
+        """Verify an unsubscribe token, and return the user ID and language it contains.
 
         Raises:
-            NotFoundError: not one of ours.
+            NotFoundError: the token is invalid.
         """
         ...
 
 
-class Live(Protocol):
-    """The sockets of all replicas."""
+class Realtime(Protocol):
+    """Access to the Socket.IO connections of all replicas."""
 
     def push(self, pushes: Mapping[str, Push]) -> None:
-        """Tell users something, once the transaction around the caller has committed."""
+        """Send pushes, keyed by user ID, after the current transaction commits."""
         ...
 
     async def end_session(self, session: str) -> None:
-        """Note that a session ended; its sockets and devices hear nothing any more."""
+        """Record a logout, which ends the session's sockets and push subscriptions."""
         ...
 
-    def expel(self, user_id: str) -> None:
-        """End a user's sockets, once the transaction around the caller has committed."""
+    def disconnect_user(self, user_id: str) -> None:
+        """Close a user's sockets after the current transaction commits."""
         ...
 
     async def is_online(self, user_id: str) -> bool:
-        """Tell whether somebody is connected."""
+        """Return whether a user has an open socket on any replica."""
         ...
 
 
-@dataclass(frozen=True, kw_only=True)
-class Ports:
-    """What all use cases stand on; each class of them extends it."""
+class BookmarkStore(Protocol):
+    """Stores the resume positions of legacy Socket.IO clients for 30 seconds."""
 
-    notifications: Notifications
-    interests: Interests
-    events: Events
-    announcements: Announcements
-    blocks: Blocks
-    privacy: Replica[Privacy]
-    subscriptions: Subscriptions
-    profiles: Replica[Profile]
-    email_queue: EmailQueue
-    live: Live
-    transaction: Transaction
-    clock: Clock = utc_now
+    async def save_bookmarks(self, changes: BookmarkChanges) -> None:
+        """Store or delete bookmarks, keyed by socket ID."""
+        ...
 
-    async def tell(
-        self,
-        kind: Kind,
-        user_ids: Collection[str],
-        metadata: Mapping[str, Any],
-        *about: str,
-        key: str = "",
-        always_email: bool = False,
-    ) -> None:
-        """Tell users something; whoever left is told nothing, and nothing of what is deleted.
+    async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
+        """Remove and return a bookmark of a session, ignoring sockets still open on `replica`.
 
-        Args:
-            kind: of what they are told.
-            user_ids: whom.
-            metadata: what they are told.
-            about: ids of who did it and of what it is about; together they tell it from others.
-            key: tells one time from another where each is news.
-            always_email: send a transactional email even if the kind is not transactional.
+        Bookmarks of lost connections are taken first, starting with the lowest sequence number.
         """
-        gone = await self.interests.deleted(*user_ids, *about)
-        if any(one in gone for one in about):
-            return
-        at = self.clock()
-        recipients = [one for one in user_ids if one not in gone and one != NOBODY]
-        news = [notification(kind, one, metadata, about, at, key) for one in recipients]
-        if always_email or kind in TRANSACTIONAL:
-            await self.email_queue.add(news)
-        await self.deliver(news)
-
-    async def deliver(self, news: Sequence[Notification]) -> None:
-        """Store what users are told, in the caller's transaction, and have them hear of it."""
-        if news and (stored := await self.notifications.append(news)):
-            # Of several for one user, sockets get the last, and with it what they find missing.
-            self.live.push({one.user_id: push(one) for one in stored})
+        ...
 
 
-def push(one: Notification) -> Push:
-    """Return what sockets hear of a notification.
+class RealtimeStore(BookmarkStore, Protocol):
+    """The stored data that the Socket.IO server needs."""
 
-    Existing clients know the older kinds by events of their names; all newer ones have one event.
-    """
-    data: dict[str, object] = {"type": one.type, "metadata": one.metadata}
-    if one.type not in CHAT:
-        data |= {"id": one.id, "read": False, "createdAt": instant_text(one.created_at)}
-    event = one.type if one.type in CHAT | OLDER else NEWER_EVENT
-    return Push(one.number, event, data)
+    async def newest(self, user_ids: Collection[str]) -> Mapping[str, int]:
+        """Return each user's latest sequence number. Users without one are omitted."""
+        ...
+
+    async def after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
+        """Return a user's pushes after a sequence number, in order. Deletions leave gaps."""
+        ...
+
+    async def is_signed_out(self, user_id: str, session: str) -> bool:
+        """Return whether the account was deleted or the login session has ended."""
+        ...
+
+    async def end_session(self, session: str) -> None:
+        """Record that a login session has ended."""
+        ...
+
+    async def ended_sessions(self) -> Collection[str]:
+        """Return the login sessions that ended since shortly before the last successful call."""
+        ...
+
+    async def partners(self, user_id: str) -> Collection[str]:
+        """Return the IDs of a user's conversation partners, except where a block applies."""
+        ...
+
+    async def are_partners(self, user_id: str, other_id: str) -> bool:
+        """Return whether two users are conversation partners and neither blocks the other."""
+        ...

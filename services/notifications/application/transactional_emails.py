@@ -11,8 +11,8 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
-from services.notifications.application import wording
-from services.notifications.application.deliveries import NEWS
+from services.notifications.application import templates
+from services.notifications.application.deliveries import DELIVERIES
 from services.notifications.application.ports import (
     Contacts,
     EmailQueue,
@@ -33,7 +33,7 @@ log = logs.get(__name__)
 
 @dataclass(frozen=True, kw_only=True)
 class TransactionalEmails:
-    """Works off the email queue. Without a `mailer`, the emails are discarded."""
+    """Sends the queued transactional emails. Without a `mailer`, they are discarded."""
 
     queue: EmailQueue
     events: Events
@@ -67,7 +67,7 @@ class TransactionalEmails:
             await self.queue.postpone(notification.id, self.clock() + backoff)
         else:
             await self.queue.finish(notification.id)
-        NEWS.labels("mail", outcome).inc()
+        DELIVERIES.labels("mail", outcome).inc()
         return True
 
     async def _send(self, notification: Notification) -> bool:
@@ -83,6 +83,6 @@ class TransactionalEmails:
         tickets = None
         if notification.type == "order-confirmed":
             tickets = await self.tickets.pdf(metadata["orderId"])
-        item = wording.Item(notification.id, notification.type, metadata, event)
-        content = wording.transactional_email(item, contact.language, self.app_url)
-        return await self.mailer.send(contact.email, content, stop=None, tickets=tickets)
+        item = templates.Item(notification.id, notification.type, metadata, event)
+        content = templates.transactional_email(item, contact.language, self.app_url)
+        return await self.mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)

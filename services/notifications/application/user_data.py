@@ -1,24 +1,45 @@
-"""What notifications keep of people: its export, and its erasure."""
+"""Export and erasure of the personal data in the notifications service."""
 
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 
 import msgspec
 
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.runtime.clock import instant_text
-from services.notifications.application.ports import Ports
+from services.kit.storage.ports import Blocks, Replica
+from services.notifications.application.ports import (
+    Announcements,
+    EmailQueue,
+    Interests,
+    Notifications,
+    Realtime,
+    Subscriptions,
+)
+from services.notifications.domain import Privacy, Profile
 
 PAGE = 500
 
 
-class UserData(Ports):
-    """Exports and erases what is kept of a user."""
+@dataclass(frozen=True, kw_only=True)
+class UserData:
+    """Exports and erases a user's personal data."""
+
+    notifications: Notifications
+    announcements: Announcements
+    interests: Interests
+    blocks: Blocks
+    privacy: Replica[Privacy]
+    profiles: Replica[Profile]
+    subscriptions: Subscriptions
+    email_queue: EmailQueue
+    realtime: Realtime
 
     async def erase(self, user_id: str) -> Erased:
-        """Remove what somebody was told, what others were told of them, and their interests."""
-        self.live.expel(user_id)
-        # A batch of likes that is under way would not see that they have left.
+        """Delete a user's data, including other users' notifications that mention the user."""
+        self.realtime.disconnect_user(user_id)
+        # Force a concurrent batch of likes to retry, so that it sees the deletion.
         await self.notifications.lock("like")
         await self.announcements.remove(user_id)
         await self.email_queue.forget_user(user_id)
@@ -34,14 +55,17 @@ class UserData(Ports):
         )
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person."""
+        """Yield the sections and items of a user's personal data export."""
         yield Section(name="notifications", about="What you were told, newest first.")
         number = None
-        while found := await self.notifications.before(user_id, number, PAGE, with_blocked=True):
-            number = found[-1].number
-            for one in found:
-                when = {"createdAt": instant_text(one.created_at), "read": one.read}
-                yield Item({"type": one.type, **one.metadata, **when})
+        while page := await self.notifications.before(user_id, number, PAGE, with_blocked=True):
+            number = page[-1].number
+            for notification in page:
+                status = {
+                    "createdAt": instant_text(notification.created_at),
+                    "read": notification.read,
+                }
+                yield Item({"type": notification.type, **notification.metadata, **status})
         yield Section(name="interests", about="Organizations and events of which you are told.")
         for subject_id in await self.interests.subjects(user_id):
             yield Item({"id": subject_id})
@@ -56,7 +80,7 @@ class UserData(Ports):
         if profile := await self.profiles.get(user_id):
             yield Item(msgspec.to_builtins(profile))
         yield Section(name="devices", about="Where news is pushed to.")
-        for device in await self.subscriptions.of(user_id):
+        for device in await self.subscriptions.of_user(user_id):
             yield Item({"endpoint": device.endpoint})
         yield Section(name="preferences", about="What you want to be told, and how.")
         yield Item(msgspec.to_builtins(await self.notifications.preferences(user_id)))

@@ -1,4 +1,4 @@
-"""Pushing news to the devices of users who are not connected (RFC 8030)."""
+"""Sends web push messages (RFC 8030) to users who have no open socket."""
 
 import asyncio
 from dataclasses import dataclass
@@ -9,16 +9,24 @@ from msgspec.structs import replace
 
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
-from services.notifications.application import wording
-from services.notifications.application.deliveries import Deliveries
-from services.notifications.application.ports import PushService, Recipient
-from services.notifications.domain import Channel, Subscription
+from services.notifications.application import templates
+from services.notifications.application.deliveries import PendingNotifications
+from services.notifications.application.ports import (
+    Notifications,
+    PushService,
+    Realtime,
+    Subscriptions,
+)
+from services.notifications.domain import Channel, Recipient, Subscription
 
-MAX_LINE = 300
+MAX_BODY_LENGTH = 300
 
 
-class PushedNews(msgspec.Struct, frozen=True, rename="camel"):
-    """What a device is told; ``tag`` tells news from other news, the ids where to read more."""
+class WebPushPayload(msgspec.Struct, frozen=True, rename="camel"):
+    """The JSON payload of a web push message.
+
+    `tag` is the notification's ID. The event or conversation ID selects the page to open.
+    """
 
     body: str
     tag: str
@@ -28,75 +36,87 @@ class PushedNews(msgspec.Struct, frozen=True, rename="camel"):
 
 
 @dataclass(frozen=True, kw_only=True)
-class WebPushUseCases(Deliveries):
-    """The use cases, on ports."""
+class WebPushUseCases:
+    """Manages push subscriptions and sends web push messages."""
 
     channel: ClassVar[Channel] = "push"
+    pending: PendingNotifications
+    notifications: Notifications
+    subscriptions: Subscriptions
+    realtime: Realtime
     push_service: PushService
 
     async def subscribe(self, caller: Identity, subscription: Subscription) -> None:
-        """Push to a device of the caller from now on, and nobody else's news.
+        """Register a browser's push subscription for the caller, replacing any previous owner.
 
         Raises:
-            InvalidError: its address is of no service that browsers use.
-            UnauthenticatedError: who has left or signed out; a token may outlive both.
+            InvalidError: the endpoint is not a known push service.
+            UnauthenticatedError: the account was deleted or the session has ended.
         """
         user_id = caller.as_user()
         self.push_service.check(subscription.endpoint)
-        gone = UnauthenticatedError("you are not signed in any more")
-        if await self.notifications.has_left(user_id, caller.session):
-            raise gone
+        signed_out_error = UnauthenticatedError("you are not signed in any more")
+        if await self.notifications.is_signed_out(user_id, caller.session):
+            raise signed_out_error
         await self.subscriptions.put(user_id, caller.session, subscription)
-        # Once more: a session that ended in between found nothing to forget yet.
-        if await self.notifications.has_left(user_id, caller.session):
+        # Check again, because a concurrent logout may have missed the new subscription.
+        if await self.notifications.is_signed_out(user_id, caller.session):
             await self.subscriptions.remove(subscription.endpoint)
-            raise gone
+            raise signed_out_error
 
     async def unsubscribe(self, caller: Identity, endpoint: str) -> None:
-        """Push no more to a device of the caller.
+        """Delete one of the caller's push subscriptions.
 
         Raises:
-            InvalidError: as `subscribe`.
+            InvalidError: the endpoint is not a known push service.
         """
         self.push_service.check(endpoint)
         await self.subscriptions.remove(endpoint, caller.as_user())
 
-    async def has_heard(self, recipient: Recipient, /) -> bool:
-        """Tell whether somebody is connected, and so has their news by a socket."""
-        return await self.live.is_online(recipient.user_id)
+    async def should_skip(self, recipient: Recipient, /) -> bool:
+        """Return whether the user is online and so receives notifications over a socket."""
+        return await self.realtime.is_online(recipient.user_id)
 
     async def send(self, recipient: Recipient) -> bool:
-        """Push to each device what is still news to it."""
-        devices = await self.subscriptions.of(recipient.user_id)
+        """Push pending notifications to each of the user's devices.
+
+        Return False if none had any.
+        """
+        devices = await self.subscriptions.of_user(recipient.user_id)
         pushes = [
-            self._push(one, replace(recipient, told=max(number, recipient.told)))
-            for one, number in devices.items()
+            self._push(
+                device, replace(recipient, delivered_up_to=max(number, recipient.delivered_up_to))
+            )
+            for device, number in devices.items()
             if number < recipient.number
         ]
         outcomes = await asyncio.gather(*pushes, return_exceptions=True)
-        failures = [one for one in outcomes if isinstance(one, BaseException)]
-        if failures:  # the others have it, and get it no second time
+        failures = [outcome for outcome in outcomes if isinstance(outcome, BaseException)]
+        if failures:  # The retry skips the devices that already received the message.
             raise failures[0]
         return any(outcomes)
 
     async def _push(self, device: Subscription, recipient: Recipient) -> bool:
-        """Push to a device, or forget one whose subscription has ended; ``False`` without news."""
-        items = await self.news(recipient, recipient.preferences.pushed)
+        """Push to one device, and delete its subscription if it has expired.
+
+        Return False if the device had no pending notifications.
+        """
+        items = await self.pending.load(recipient, recipient.preferences.pushed)
         if not items:
             return False
         newest = items[0]
-        line = wording.line(newest, device.language)
+        body = templates.render_line(newest, device.language)
         if len(items) > 1:
-            line = f"{line} (+{len(items) - 1})"
-        news = PushedNews(
-            line[:MAX_LINE],
+            body = f"{body} (+{len(items) - 1})"
+        payload = WebPushPayload(
+            body[:MAX_BODY_LENGTH],
             newest.id,
             newest.kind,
             newest.metadata.get("eventId"),
             newest.metadata.get("conversationId"),
         )
-        if await self.push_service.send(device, msgspec.json.encode(news)):
-            await self.subscriptions.note(device, recipient.number)
+        if await self.push_service.send(device, msgspec.json.encode(payload)):
+            await self.subscriptions.mark_delivered(device, recipient.number)
         else:
             await self.subscriptions.remove(device.endpoint)
         return True

@@ -1,1 +1,1 @@
-"""What notifications reach others by."""
+"""Clients of SMTP, web push, and the users and ticketing services."""

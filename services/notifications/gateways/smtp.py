@@ -1,4 +1,4 @@
-"""Mails by SMTP: as plain text and HTML, and with a header by which one click ends them."""
+"""Sends text and HTML emails over SMTP, with one-click unsubscribe headers (RFC 8058)."""
 
 import asyncio
 import smtplib
@@ -15,17 +15,17 @@ from services.contracts.errors import UnavailableError
 from services.kit.database_context import DatabaseSettings
 from services.kit.runtime import logs
 from services.kit.runtime.settings import Port
-from services.notifications.application.wording import Words
+from services.notifications.domain import EmailContent
 
 TIMEOUT_SECONDS = 10.0
-# From here on a server refuses for good.
-REFUSED = 500
+# SMTP reply codes from 500 up are permanent failures.
+PERMANENT_FAILURE = 500
 
 log = logs.get(__name__)
 
 
 class MailSettings(DatabaseSettings, frozen=True, kw_only=True):
-    """Which server takes mails, and from whom they come; without a server none are sent."""
+    """SMTP server and sender address. No email is sent if `smtp_host` is empty."""
 
     smtp_host: str = ""
     smtp_port: Port = 25
@@ -37,7 +37,7 @@ class MailSettings(DatabaseSettings, frozen=True, kw_only=True):
 
 
 class SmtpMailer:
-    """Sends through one server."""
+    """Sends emails through the configured SMTP server."""
 
     def __init__(self, settings: MailSettings) -> None:
         self._host = settings.smtp_host
@@ -48,57 +48,63 @@ class SmtpMailer:
         self._sender_name = settings.mail_sender_name
 
     async def send(
-        self, address: str, words: Words, *, stop: str | None, tickets: bytes | None = None
+        self,
+        address: str,
+        content: EmailContent,
+        *,
+        unsubscribe_url: str | None,
+        tickets: bytes | None = None,
     ) -> bool:
         """Send an email. Return False if the address is rejected permanently.
 
         Args:
             address: the recipient.
-            words: the subject and body.
-            stop: the unsubscribe URL, or None for a transactional email.
+            content: the subject and body.
+            unsubscribe_url: the unsubscribe URL, or None for a transactional email.
             tickets: a PDF to attach.
 
         Raises:
-            UnavailableError: it may be taken later.
+            UnavailableError: the mail server failed, and the email can be retried.
         """
         if not self._host:
             return False
-        message = self._message(address, words, stop)
+        message = self._message(address, content, unsubscribe_url)
         if tickets is not None:
             message.add_attachment(tickets, "application", "pdf", filename="tickets.pdf")
         try:
-            await asyncio.to_thread(self._hand_over, message)
+            await asyncio.to_thread(self._submit, message)
         except smtplib.SMTPRecipientsRefused as error:
             codes = [code for code, _ in error.recipients.values()]
-            if min(codes) < REFUSED:
-                raise UnavailableError("the mail server wants to be asked again") from error
-            log.info("a mail was refused", codes=codes)
+            if min(codes) < PERMANENT_FAILURE:
+                raise UnavailableError("SMTP server deferred the recipient") from error
+            log.info("email rejected permanently", codes=codes)
             return False
         except (smtplib.SMTPException, OSError) as error:
-            raise UnavailableError("the mail server does not take mails") from error
+            raise UnavailableError("SMTP delivery failed") from error
         return True
 
-    def _message(self, address: str, words: Words, stop: str | None) -> EmailMessage:
+    def _message(
+        self, address: str, content: EmailContent, unsubscribe_url: str | None
+    ) -> EmailMessage:
         message = EmailMessage(policy.default.clone(refold_source="none", cte_type="7bit"))
         message["From"] = formataddr((self._sender_name, self._sender))
         message["To"] = _with_ascii_domain(address)
-        # What looks like an encoded word in a title would be decoded, with line breaks in it.
-        subject = " ".join(words.subject.replace("=?", "= ?").splitlines())
-        # Raw, because the policy's folding loses the space between two encoded words.
+        # Break up RFC 2047 encoded words in the subject, which could inject header lines.
+        subject = " ".join(content.subject.replace("=?", "= ?").splitlines())
+        # Set the subject raw, because header folding drops the space between encoded words.
         message.set_raw("Subject", Header(subject, header_name="Subject").encode())
         message["Date"] = formatdate()
         message["Message-ID"] = make_msgid(domain=self._sender.rpartition("@")[2])
-        # RFC 8058: programs ask the address themselves, with POST. Raw, because folding would turn
-        # an address that is longer than a line into encoded words.
-        if stop is not None:
-            message.set_raw("List-Unsubscribe", f"<{stop}>")
+        # Set the unsubscribe URL raw, because header folding turns a long URL into encoded words.
+        if unsubscribe_url is not None:
+            message.set_raw("List-Unsubscribe", f"<{unsubscribe_url}>")
             message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
         message["Auto-Submitted"] = "auto-generated"
-        message.set_content(words.text)
-        message.add_alternative(words.html, subtype="html")
+        message.set_content(content.text)
+        message.add_alternative(content.html, subtype="html")
         return message
 
-    def _hand_over(self, message: EmailMessage) -> None:
+    def _submit(self, message: EmailMessage) -> None:
         with self._connect() as server:
             if self._encryption == "StartTLS":
                 server.starttls(context=ssl.create_default_context())
@@ -106,8 +112,10 @@ class SmtpMailer:
                 server.login(*self._login)
             try:
                 server.send_message(message)
-            except smtplib.SMTPNotSupportedError as error:  # an address that needs SMTPUTF8
-                raise smtplib.SMTPRecipientsRefused({message["To"]: (REFUSED, b"")}) from error
+            except smtplib.SMTPNotSupportedError as error:  # The address requires SMTPUTF8.
+                raise smtplib.SMTPRecipientsRefused(
+                    {message["To"]: (PERMANENT_FAILURE, b"")}
+                ) from error
 
     def _connect(self) -> smtplib.SMTP:
         if self._encryption == "TLS":
@@ -119,7 +127,7 @@ class SmtpMailer:
 
 
 def _with_ascii_domain(address: str) -> str:
-    """Return an address that a server without SMTPUTF8 takes, as far as its domain decides that."""
+    """IDNA-encode the domain of an email address, for servers without SMTPUTF8."""
     name, _, domain = address.rpartition("@")
     try:
         return f"{name}@{idna.encode(domain, uts46=True).decode()}"

@@ -1,6 +1,7 @@
-"""Web push: encrypted for the device (RFC 8291), signed (RFC 8292), sent to its browser's service.
+"""Web push client with payload encryption (RFC 8291) and VAPID signatures (RFC 8292).
 
-The encryption is ours: its library comes as sources, whose build would fetch what no lock names.
+The encryption is implemented here because http-ece is published only as source, and building it
+would download packages that are not in the lock files.
 """
 
 import base64
@@ -29,30 +30,32 @@ from services.contracts.errors import InvalidError, UnavailableError
 from services.notifications.domain import Subscription
 
 CURVE = ec.SECP256R1()
-ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
+CURVE_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 RECORD_BYTES = 4_096
 SEND_SECONDS = 10.0
-# For how long a service keeps news for a device that is off, and how long a signature counts.
-KEPT_SECONDS = 86_400
-SIGNED_SECONDS = 43_200
+# How long a push service stores a message for an offline device.
+MESSAGE_TTL_SECONDS = 86_400
+VAPID_LIFETIME_SECONDS = 43_200
 GONE = frozenset({httpx.codes.NOT_FOUND, httpx.codes.GONE})
-# No other address is ever called: whoever subscribes could name one inside the cluster.
-SERVICES = (
+# Allowlist of push hosts. It prevents request forgery (SSRF) against hosts in the cluster.
+ALLOWED_HOSTS = (
     "fcm.googleapis.com",
-    "jmt17.google.com",  # of Chromium, and of Chrome before its release
+    "jmt17.google.com",  # Used by Chromium and pre-release Chrome.
     "push.services.mozilla.com",
     "push.apple.com",
     "notify.windows.com",
 )
-_ENDPOINT = re.compile(rf"https://([a-z0-9-]+\.)*({'|'.join(map(re.escape, SERVICES))})/[!-~]*")
+_ENDPOINT = re.compile(
+    rf"https://([a-z0-9-]+\.)*({'|'.join(map(re.escape, ALLOWED_HOSTS))})/[!-~]*"
+)
 
 
 class WebPush:
-    """Sends to the services of browsers.
+    """Sends messages to the browser vendors' push services.
 
     Args:
-        secret: returns what our key is made from: the same in every replica.
-        contact: whom a service's keepers can write to.
+        secret: returns the secret, shared by all replicas, from which the VAPID key is derived.
+        contact: the email address at which a push service's operator can reach the sender.
         client: HTTP client.
     """
 
@@ -63,96 +66,103 @@ class WebPush:
 
     def _key(self) -> ec.EllipticCurvePrivateKey:
         digest = hashlib.sha512(self._secret().encode()).digest()
-        return ec.derive_private_key(int.from_bytes(digest) % (ORDER - 1) + 1, CURVE)
+        return ec.derive_private_key(int.from_bytes(digest) % (CURVE_ORDER - 1) + 1, CURVE)
 
     @property
     def public_key(self) -> str:
-        """Our public key, as browsers want it with a subscription."""
-        return _text(_point(self._key()))
+        """The VAPID public key that browsers need to create a push subscription."""
+        return _base64url_encode(_public_point(self._key()))
 
     def check(self, endpoint: str) -> None:
-        """Check that an address is one of the services that browsers use.
+        """Check that an endpoint URL belongs to a known browser push service.
 
         Raises:
-            InvalidError: it is not.
+            InvalidError: the URL is not on the allowlist.
         """
         if not _ENDPOINT.fullmatch(endpoint):
             expected = "expected the address of a browser's push service"
             raise InvalidError(f"endpoint: {expected}", field="endpoint")
 
     async def send(self, subscription: Subscription, content: bytes) -> bool:
-        """Send news to a device, and return whether its subscription still counts.
+        """Send a push message. Return False if the subscription is expired or invalid.
 
         Raises:
-            UnavailableError: it may be taken later.
+            UnavailableError: the push service failed, and the message can be retried.
         """
         try:
-            body = encrypted(
+            body = encrypt(
                 content, subscription, ec.generate_private_key(CURVE), secrets.token_bytes(16)
             )
-        except ValueError:  # keys that are none
+        except ValueError:  # The subscription's keys are invalid.
             return False
         headers = {
             "Authorization": f"vapid t={self._token(subscription.endpoint)}, k={self.public_key}",
             "Content-Encoding": "aes128gcm",
-            "TTL": str(KEPT_SECONDS),
+            "TTL": str(MESSAGE_TTL_SECONDS),
         }
         url = subscription.endpoint
         try:
-            answer = await self._client.post(
+            response = await self._client.post(
                 url, content=body, headers=headers, timeout=SEND_SECONDS
             )
-        except (UnicodeError, httpx.InvalidURL):  # a host that is none, as xn--a
+        except (UnicodeError, httpx.InvalidURL):  # The host name is invalid, such as xn--a.
             return False
         except httpx.HTTPError as error:
-            raise UnavailableError("a push service does not answer") from error
-        if answer.status_code in GONE:
+            raise UnavailableError("push service is unreachable") from error
+        if response.status_code in GONE:
             return False
-        if answer.is_error:
-            raise UnavailableError(f"a push service answered {answer.status_code}")
+        if response.is_error:
+            raise UnavailableError(f"push service returned status {response.status_code}")
         return True
 
     def _token(self, endpoint: str) -> str:
         parts = urlsplit(endpoint)
         claims = {
             "aud": f"{parts.scheme}://{parts.netloc}",
-            "exp": int(time.time()) + SIGNED_SECONDS,
+            "exp": int(time.time()) + VAPID_LIFETIME_SECONDS,
             "sub": f"mailto:{self._contact}",
         }
         pem = self._key().private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
         return jwt.encode({"alg": "ES256"}, claims, ECKey.import_key(pem))
 
 
-def encrypted(
+def encrypt(
     content: bytes, subscription: Subscription, key: ec.EllipticCurvePrivateKey, salt: bytes
 ) -> bytes:
-    """Return a body that only a device can read; key and salt are to be used once.
+    """Encrypt a push payload for a subscription (RFC 8291). Never reuse `key` or `salt`.
 
     Raises:
-        ValueError: the device's public key is none.
+        ValueError: the subscription's public key is invalid.
     """
-    device = _bytes(subscription.p256dh)
-    ours = _point(key)
-    shared = key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(CURVE, device))
-    secret = _derived(shared, _bytes(subscription.auth), b"WebPush: info\0" + device + ours, 32)
-    content_key = _derived(secret, salt, b"Content-Encoding: aes128gcm\0", 16)
-    nonce = _derived(secret, salt, b"Content-Encoding: nonce\0", 12)
-    head = salt + RECORD_BYTES.to_bytes(4) + len(ours).to_bytes(1) + ours
-    # A 2 ends the last record.
+    device_key = _base64url_decode(subscription.p256dh)
+    server_key = _public_point(key)
+    shared = key.exchange(
+        ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(CURVE, device_key)
+    )
+    secret = _hkdf(
+        shared,
+        _base64url_decode(subscription.auth),
+        b"WebPush: info\0" + device_key + server_key,
+        32,
+    )
+    content_key = _hkdf(secret, salt, b"Content-Encoding: aes128gcm\0", 16)
+    nonce = _hkdf(secret, salt, b"Content-Encoding: nonce\0", 12)
+    head = salt + RECORD_BYTES.to_bytes(4) + len(server_key).to_bytes(1) + server_key
+    # The byte 0x02 is the padding delimiter of the final record (RFC 8188).
     return head + AESGCM(content_key).encrypt(nonce, content + b"\2", None)
 
 
-def _derived(secret: bytes, salt: bytes, purpose: bytes, length: int) -> bytes:
+def _hkdf(secret: bytes, salt: bytes, purpose: bytes, length: int) -> bytes:
     return HKDF(SHA256(), length, salt, purpose).derive(secret)
 
 
-def _point(key: ec.EllipticCurvePrivateKey) -> bytes:
+def _public_point(key: ec.EllipticCurvePrivateKey) -> bytes:
     return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
 
 
-def _text(content: bytes) -> str:
+def _base64url_encode(content: bytes) -> str:
     return base64.urlsafe_b64encode(content).rstrip(b"=").decode()
 
 
-def _bytes(text: str) -> bytes:
+def _base64url_decode(text: str) -> bytes:
     return base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))

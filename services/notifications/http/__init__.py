@@ -1,1 +1,1 @@
-"""The HTTP side of notifications."""
+"""HTTP API of the notifications service."""

@@ -1,48 +1,53 @@
-"""The notifications API as a whole: its controllers, the form of its errors, and its parameters."""
+"""Routes, error format and parameter descriptions of the notifications API."""
 
-from services.kit.http.api_docs.openapi import Parameters, described, whole_number
+from typing import TypedDict
+
+from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
 from services.kit.http.error_responses import error_object
+from services.notifications.application.mails import MailUseCases
+from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.http.controllers import (
     DEFAULT_LIMIT,
     MAX_LIMIT,
-    NewerController,
     NotificationController,
+    NotificationControllerV2,
     backchannel_logout,
 )
-from services.notifications.http.mails import MailController
+from services.notifications.http.unsubscribe import MailController
 from services.notifications.http.web_push import WebPushController
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 PARAMETERS: Parameters = {
-    "user_id": described("The user's id.", EXAMPLE_ID, format="id of a user"),
-    "notification_id": described("The notification's id.", EXAMPLE_ID, format="uuid"),
+    "user_id": described("The user's ID.", EXAMPLE_ID, format="id of a user"),
+    "notification_id": described("The notification's ID.", EXAMPLE_ID, format="uuid"),
     "endpoint": described(
-        "The device's address at its push service.", "https://fcm.googleapis.com/x", format="uri"
+        "Endpoint URL of the push subscription.", "https://fcm.googleapis.com/x", format="uri"
     ),
-    "token": described("The end of the address in a mail.", "x", format="opaque"),
-    "limit": described(f"How many a page has, at most {MAX_LIMIT}; {DEFAULT_LIMIT} without.", 20)
-    | whole_number(1, MAX_LIMIT),
-    "offset": described("How many to pass over.", 0) | whole_number(0),
-    "before": described("Only what has a lower number: where the page before ended.", 42)
-    | whole_number(1),
+    "token": described("Signed token from an email's unsubscribe link.", "x", format="opaque"),
+    "limit": described(f"Page size, at most {MAX_LIMIT}. Defaults to {DEFAULT_LIMIT}.", 20)
+    | integer_parameter(1, MAX_LIMIT),
+    "offset": described("Number of items to skip.", 0) | integer_parameter(0),
+    "before": described("Pagination cursor: the `before` value of the previous page.", 42)
+    | integer_parameter(1),
     "grouped": described(
-        "Whether the newest stands for all that say the same, of other people.",
+        "Whether to collapse similar notifications, such as likes of one event, into the newest.",
         "true",
         enum=["true", "false", ""],
     ),
     "unreadOnly": described(
-        "Only what is not read yet. Listing reads it, so the next page has offset 0 again.",
+        "Return only unread notifications. Listing marks them as read, so keep the offset at 0.",
         "true",
         enum=["true", "false", ""],
     ),
 }
 
 API = Api(
-    summary="What users are told of: a list here, and at once over Socket.IO on the same address.",
+    summary="Notification lists and preferences, with Socket.IO delivery on the same host.",
     routes=[
         NotificationController,
-        NewerController,
+        NotificationControllerV2,
         MailController,
         WebPushController,
         backchannel_logout,
@@ -50,5 +55,13 @@ API = Api(
     error_format=error_object,
     parameters=PARAMETERS,
     status="ok",
-    signs_health=True,
+    detailed_health=True,
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    notifications: NotificationUseCases
+    mails: MailUseCases
+    web_push: WebPushUseCases

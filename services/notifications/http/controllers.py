@@ -1,4 +1,4 @@
-"""The endpoints of notifications: decode, call a use case, encode."""
+"""Routes for notification lists, preferences, presence and back-channel logout."""
 
 from typing import Annotated
 
@@ -17,8 +17,8 @@ from services.notifications.http import schemas
 from services.notifications.http.schemas import (
     Done,
     Logout,
-    NewerPage,
     NotificationList,
+    NotificationPageV2,
     OnlineStatus,
     Position,
     PreferencesInput,
@@ -28,7 +28,7 @@ from services.notifications.http.schemas import (
 DEFAULT_LIMIT = 20
 MAX_LIMIT = 100
 FLAGS = {"": False, "false": False, "true": True}
-# A logout token has about a thousand; anybody can send one.
+# The logout route is public, so its body is limited. A real token is about 1,000 bytes.
 MAX_LOGOUT_BYTES = 16_000
 
 Notifications = NamedDependency[NotificationUseCases]
@@ -43,12 +43,17 @@ def _flag(field: str, text: str) -> bool:
 
 
 class NotificationController(Controller):
-    """What the caller was told."""
+    """The v1 notification routes, used by legacy clients."""
 
     tags = ("notifications",)
     security = BEARER
 
-    @get("/", responses=documented(400, 401, 403, 503), summary="What you were told")
+    @get(
+        "/",
+        responses=documented(400, 401, 403, 503),
+        operation_id="listNotificationsV1",
+        summary="List notifications (v1)",
+    )
     async def page(
         self,
         caller: Caller,
@@ -57,24 +62,35 @@ class NotificationController(Controller):
         offset: Limit = None,
         unread_only: UnreadOnly = "",
     ) -> NotificationList:
-        """Return it newest first; it is read by that, and still says what it was before."""
-        asked = paging.exact_window(limit, offset, default=DEFAULT_LIMIT, maximum=MAX_LIMIT)
-        only = _flag("unreadOnly", unread_only)
-        return schemas.listed(await notifications.page(caller, asked, unread_only=only))
+        """Return the caller's notifications, newest first, and mark them as read.
 
-    @get("/unread-count", responses=documented(401, 403, 503), summary="How much you have not read")
+        The response shows each notification's `read` value from before this request.
+        """
+        window = paging.exact_window(limit, offset, default=DEFAULT_LIMIT, maximum=MAX_LIMIT)
+        is_unread_only = _flag("unreadOnly", unread_only)
+        return schemas.list_view(
+            await notifications.page(caller, window, unread_only=is_unread_only)
+        )
+
+    @get(
+        "/unread-count",
+        responses=documented(401, 403, 503),
+        operation_id="countUnreadNotifications",
+        summary="Count unread notifications",
+    )
     async def unread(self, caller: Caller, notifications: Notifications) -> int:
-        """Return a bare number: existing clients show what `Number()` makes of the body."""
+        """Return the number of unread v1 notifications as a bare JSON number."""
         return await notifications.unread(caller)
 
     @post(
         "/read-all",
         status_code=200,
         responses=documented(401, 403, 503),
-        summary="Mark everything as read",
+        operation_id="markAllNotificationsRead",
+        summary="Mark all notifications as read",
     )
     async def read_all(self, caller: Caller, notifications: Notifications) -> Done:
-        """Note that the caller read all of this list; kinds that only `/v2` has stay unread."""
+        """Mark all v1 notifications as read. Types that only `/v2` lists stay unread."""
         await notifications.read_all(caller)
         return Done(message="everything is read", success=True)
 
@@ -82,19 +98,21 @@ class NotificationController(Controller):
         "/{notification_id:str}",
         status_code=200,
         responses=documented(401, 403, 404, 503),
-        summary="Mark one as read",
+        operation_id="markNotificationRead",
+        summary="Mark a notification as read",
     )
     async def read(
         self, notification_id: FromPath[str], caller: Caller, notifications: Notifications
     ) -> Done:
-        """Note that the caller read one of theirs."""
+        """Mark one of the caller's notifications as read."""
         await notifications.read(caller, notification_id)
         return Done(message="it is read", success=True)
 
     @get(
         "/users/{user_id:str}/is-online",
         responses=documented(401, 403, 503),
-        summary="Whether somebody is connected",
+        operation_id="getOnlineStatus",
+        summary="Get a user's online status",
     )
     async def is_online(
         self, user_id: FromPath[str], caller: Caller, notifications: Notifications
@@ -109,26 +127,32 @@ class NotificationController(Controller):
     request_max_body_size=MAX_LOGOUT_BYTES,
     tags=["sessions"],
     responses=documented(400, 503),
-    summary="A session has ended",
+    operation_id="backchannelLogout",
+    summary="End a login session",
 )
 async def backchannel_logout(
     data: URLEncodedBody[Logout], request: AnyRequest, notifications: Notifications
 ) -> None:
-    """End the sockets of a session, as OpenID Connect Back-Channel Logout has it."""
+    """Close a session's sockets. Keycloak calls this (OpenID Connect Back-Channel Logout)."""
     verifier: TokenVerifier = request.app.state.verifier
     session = await verifier.ended_session(data.logout_token)
     await notifications.end_session(session)
 
 
-class NewerController(Controller):
-    """Everything the caller was told, of kinds that older clients do not know, too."""
+class NotificationControllerV2(Controller):
+    """The v2 notification routes, which cover all notification types."""
 
     path = "/v2/notifications"
     tags = ("notifications",)
     security = BEARER
-    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - as the framework reads it
+    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - Litestar reads this class attribute
 
-    @get("/", responses=documented(400, 401, 403, 503, problem=True), summary="Your notifications")
+    @get(
+        "/",
+        responses=documented(400, 401, 403, 503, problem=True),
+        operation_id="listNotifications",
+        summary="List notifications",
+    )
     async def page(
         self,
         caller: Caller,
@@ -136,42 +160,47 @@ class NewerController(Controller):
         limit: Limit = None,
         before: Limit = None,
         grouped: FromQuery[str] = "",
-    ) -> NewerPage:
-        """Return them newest first; `before` the number at which a page ended, the next one."""
-        size = paging.whole("limit", limit, DEFAULT_LIMIT, 1, MAX_LIMIT)
-        number = paging.whole("before", before, 0, 1) or None
-        together = _flag("grouped", grouped)
-        return schemas.newer(await notifications.newer(caller, number, size, grouped=together))
+    ) -> NotificationPageV2:
+        """Return the caller's notifications, newest first, without marking them as read."""
+        size = paging.parse_integer("limit", limit, DEFAULT_LIMIT, 1, MAX_LIMIT)
+        number = paging.parse_integer("before", before, 0, 1) or None
+        is_grouped = _flag("grouped", grouped)
+        return schemas.page_view_v2(
+            await notifications.page_v2(caller, number, size, grouped=is_grouped)
+        )
 
     @put(
         "/read",
         status_code=204,
         responses=documented(400, 401, 403, 503, problem=True),
-        summary="Mark them as read",
+        operation_id="markNotificationsRead",
+        summary="Mark notifications as read",
     )
     async def read(
         self, data: JSONBody[Position], caller: Caller, notifications: Notifications
     ) -> None:
-        """Note that the caller read everything up to a number."""
+        """Mark the caller's notifications as read, up to and including a sequence number."""
         await notifications.read_up_to(caller, data.up_to)
 
     @get(
         "/preferences",
         responses=documented(401, 403, 503, problem=True),
-        summary="What you are told, and how",
+        operation_id="getNotificationPreferences",
+        summary="Get notification preferences",
     )
     async def preferences(self, caller: Caller, notifications: Notifications) -> PreferencesView:
-        """Return what the caller muted, and what comes by e-mail."""
+        """Return the caller's muted types and their email and web push settings."""
         return schemas.preferences(await notifications.preferences(caller))
 
     @put(
         "/preferences",
         responses=documented(400, 401, 403, 404, 503, problem=True),
-        summary="Choose what you are told, and how",
+        operation_id="updateNotificationPreferences",
+        summary="Update notification preferences",
     )
-    async def prefer(
+    async def set_preferences(
         self, data: JSONBody[PreferencesInput], caller: Caller, notifications: Notifications
     ) -> PreferencesView:
-        """Change what is given; it counts from now on."""
-        changed = await notifications.prefer(caller, **schemas.changes(data))
+        """Update the preferences in the request. Omitted fields keep their values."""
+        changed = await notifications.set_preferences(caller, **schemas.preference_changes(data))
         return schemas.preferences(changed)

@@ -1,4 +1,4 @@
-"""Notifications on the wire, nested twice as existing clients read them."""
+"""Request and response bodies of the notifications API."""
 
 from typing import Annotated, Any, cast
 
@@ -9,28 +9,28 @@ from msgspec.structs import asdict
 from services.contracts import texts
 from services.kit.http.schemas import Confirmation, Input, View, about
 from services.kit.runtime.clock import instant_text
-from services.notifications.application.notifications import Listed, Newer
+from services.notifications.application.notifications import ListPageV1, ListPageV2
 from services.notifications.domain import (
     ListedKind,
     Notification,
-    OlderKind,
     Preferences,
     PushedKind,
     QuietHours,
+    SequenceNumber,
     Subscription,
+    V1Kind,
 )
-from services.notifications.realtime.pushes import Number
 
 MAX_URL = 2_048
 MAX_LANGUAGE = 20
 
 
 class NotificationView(View, frozen=True, kw_only=True):
-    """What a user is told; `metadata` depends on `type`, and names whom and what it is about."""
+    """A v1 notification. The fields of `metadata` depend on `type`."""
 
     id: str
     user_id: str
-    type: OlderKind
+    type: V1Kind
     metadata: dict[str, Any]
     read: bool
     created_at: str
@@ -38,7 +38,7 @@ class NotificationView(View, frozen=True, kw_only=True):
 
 
 class NotificationPage(View, frozen=True, kw_only=True):
-    """A part of the list, newest first, and how long the whole is."""
+    """A page of v1 notifications, newest first, with the total count."""
 
     notifications: list[NotificationView]
     total: int
@@ -48,15 +48,15 @@ class NotificationPage(View, frozen=True, kw_only=True):
 
 
 class NotificationList(View, frozen=True):
-    """The list of a user."""
+    """The envelope around a page of v1 notifications."""
 
     notifications: NotificationPage
 
 
-class NewerView(View, frozen=True, kw_only=True):
-    """What a user is told; `number` says where it is among all that they were told.
+class NotificationViewV2(View, frozen=True, kw_only=True):
+    """A notification. `number` is its per-user sequence number.
 
-    Where a list is grouped, `others` says how many more say the same, of other people.
+    In a grouped list, `others` counts the similar notifications collapsed into this one.
     """
 
     id: str
@@ -68,59 +68,63 @@ class NewerView(View, frozen=True, kw_only=True):
     created_at: str
 
 
-class NewerPage(View, frozen=True, kw_only=True):
-    """A part of the list, newest first, and how many of the whole are not read.
+class NotificationPageV2(View, frozen=True, kw_only=True):
+    """A page of notifications, newest first, with the total unread count.
 
-    `before` is the parameter with which the next part is had.
+    Pass `before` as a query parameter to get the next page.
     """
 
-    items: list[NewerView]
+    items: list[NotificationViewV2]
     has_more: bool
     before: int
     unread_count: int
 
 
 class Position(Input, frozen=True, forbid_unknown_fields=True):
-    """Up to where a user has read."""
+    """Request to mark notifications as read up to a sequence number."""
 
-    up_to: Annotated[Number, about("The number of the newest one that was read.", 42)]
+    up_to: Annotated[
+        SequenceNumber, about("Sequence number of the newest notification to mark.", 42)
+    ]
 
 
 class PreferencesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What a user wants to be told, and how; what is left out stays as it is."""
+    """Changes to notification preferences. Omitted fields keep their values."""
 
     muted: Annotated[
-        set[ListedKind] | msgspec.UnsetType, about("Of these kinds nothing comes.", ["follow"])
+        set[ListedKind] | msgspec.UnsetType, about("Notification types to turn off.", ["follow"])
     ] = msgspec.UNSET
     mailed: Annotated[
         set[ListedKind] | msgspec.UnsetType,
-        about("These kinds come by e-mail, too, unless they are read before.", ["reminder"]),
+        about("Notification types that are also emailed if they stay unread.", ["reminder"]),
     ] = msgspec.UNSET
     pushed: Annotated[
         set[PushedKind] | msgspec.UnsetType,
-        about("These kinds are pushed to devices while none is connected.", ["message"]),
+        about("Notification types sent by web push while the user is offline.", ["message"]),
     ] = msgspec.UNSET
     daily: Annotated[
         bool | msgspec.UnsetType,
         about(
-            "Whether mails wait for six in the evening; not changes, cancellations and reminders.",
+            "Whether to send one daily email at 18:00. Event changes, cancellations and reminders "
+            "do not wait for it.",
             example=False,
         ),
     ] = msgspec.UNSET
     quiet_hours: Annotated[
         QuietHours | msgspec.UnsetType | None,
         about(
-            "From which hour until which one no mail is sent; null, or the same hour twice: none.",
+            "Daily period without email or web push. Null or two equal hours turn it off.",
             {"begin": 23, "end": 8},
         ),
     ] = msgspec.UNSET
     time_zone: Annotated[
-        str | msgspec.UnsetType, about("Whose hours are meant, an IANA name.", "Europe/Rome")
+        str | msgspec.UnsetType,
+        about("IANA time zone for quiet hours and the daily email.", "Europe/Rome"),
     ] = msgspec.UNSET
 
 
 class PreferencesView(View, frozen=True, kw_only=True):
-    """What a user wants to be told, and how."""
+    """A user's notification preferences."""
 
     muted: list[ListedKind]
     mailed: list[ListedKind]
@@ -131,7 +135,7 @@ class PreferencesView(View, frozen=True, kw_only=True):
 
 
 class DeviceKeys(Input, frozen=True):
-    """How news is encrypted for a device."""
+    """The encryption keys of a push subscription (RFC 8291)."""
 
     p256dh: Annotated[
         str,
@@ -152,35 +156,36 @@ class DeviceKeys(Input, frozen=True):
 
 
 class DeviceInput(Input, frozen=True):
-    """What `PushSubscription.toJSON()` gives in a browser, and the language to write in."""
+    """The browser's `PushSubscription.toJSON()` value, plus the language for push messages."""
 
     endpoint: Annotated[
         str,
         Meta(
             max_length=MAX_URL,
-            description="The address at the browser's push service.",
+            description="Endpoint URL at the browser's push service.",
             examples=["https://fcm.googleapis.com/fcm/send/x"],
         ),
     ]
     keys: Annotated[
-        DeviceKeys, about("How to encrypt.", {"p256dh": "B" + 86 * "A", "auth": 22 * "A"})
+        DeviceKeys,
+        about("The subscription's encryption keys.", {"p256dh": "B" + 86 * "A", "auth": 22 * "A"}),
     ]
-    language: Annotated[str, about("One of en, it, de, es, fr.", "it")] = "en"
+    language: Annotated[str, about("Language of push messages: en, it, de, es or fr.", "it")] = "en"
 
     def subscription(self) -> Subscription:
-        """Return the device's subscription."""
+        """Convert the request body to a push subscription."""
         keys = {"p256dh": self.keys.p256dh, "auth": self.keys.auth}
         return Subscription(endpoint=self.endpoint, language=self.language[:MAX_LANGUAGE], **keys)
 
 
 class PushKey(View, frozen=True):
-    """What browsers want as `applicationServerKey`."""
+    """The VAPID public key, which browsers take as `applicationServerKey`."""
 
     public_key: str
 
 
 class Logout(Input, frozen=True):
-    """What Keycloak sends when a session ends."""
+    """The back-channel logout request that Keycloak sends when a session ends."""
 
     logout_token: Annotated[str, about("A logout token, signed by the realm.", "eyJhbGciOi…")] = (
         msgspec.field(name="logout_token")
@@ -188,7 +193,7 @@ class Logout(Input, frozen=True):
 
 
 class Done(Confirmation, frozen=True, kw_only=True):
-    """What was done."""
+    """Confirmation that the request succeeded."""
 
     success: bool
 
@@ -200,13 +205,13 @@ class OnlineStatus(View, frozen=True):
     is_online: bool
 
 
-def listed(found: Listed) -> NotificationList:
-    """Return a part of a user's list."""
-    page = found.page
+def list_view(result: ListPageV1) -> NotificationList:
+    """Build the response body for a page of v1 notifications."""
+    page = result.page
     return NotificationList(
         NotificationPage(
-            notifications=[_view(one) for one in page.items],
-            total=found.total,
+            notifications=[_view(notification) for notification in page.items],
+            total=result.total,
             limit=page.window.limit,
             offset=page.window.offset,
             has_more=page.has_more,
@@ -214,58 +219,58 @@ def listed(found: Listed) -> NotificationList:
     )
 
 
-def newer(found: Newer) -> NewerPage:
-    """Return a part of a user's newer list."""
-    return NewerPage(
+def page_view_v2(result: ListPageV2) -> NotificationPageV2:
+    """Build the response body for a page of v2 notifications."""
+    return NotificationPageV2(
         items=[
-            NewerView(
-                id=one.id,
-                number=one.number,
-                type=cast("ListedKind", one.type),
-                metadata=dict(one.metadata),
-                read=one.read,
-                created_at=instant_text(one.created_at),
+            NotificationViewV2(
+                id=notification.id,
+                number=notification.number,
+                type=cast("ListedKind", notification.type),
+                metadata=dict(notification.metadata),
+                read=notification.read,
+                created_at=instant_text(notification.created_at),
                 others=others,
             )
-            for one, others in found.items
+            for notification, others in result.items
         ],
-        has_more=found.has_more,
-        before=found.before,
-        unread_count=found.unread,
+        has_more=result.has_more,
+        before=result.before,
+        unread_count=result.unread,
     )
 
 
-def changes(given: PreferencesInput) -> dict[str, Any]:
-    """Return the preferences that were given.
+def preference_changes(body: PreferencesInput) -> dict[str, Any]:
+    """Return the preference fields that are present in a request.
 
     Raises:
-        InvalidError: names the field.
+        InvalidError: the time zone is unknown.
     """
-    found = {name: value for name, value in asdict(given).items() if value is not msgspec.UNSET}
-    if "time_zone" in found:
-        found["time_zone"] = texts.time_zone(found["time_zone"]) or Preferences().time_zone
-    return found
+    fields = {name: value for name, value in asdict(body).items() if value is not msgspec.UNSET}
+    if "time_zone" in fields:
+        fields["time_zone"] = texts.time_zone(fields["time_zone"]) or Preferences().time_zone
+    return fields
 
 
-def preferences(one: Preferences) -> PreferencesView:
-    """Return what a user wants."""
+def preferences(stored: Preferences) -> PreferencesView:
+    """Build the response body for a user's preferences."""
     return PreferencesView(
-        muted=sorted(one.muted),
-        mailed=sorted(one.mailed),
-        pushed=sorted(one.pushed),
-        daily=one.daily,
-        quiet_hours=one.quiet_hours,
-        time_zone=one.time_zone,
+        muted=sorted(stored.muted),
+        mailed=sorted(stored.mailed),
+        pushed=sorted(stored.pushed),
+        daily=stored.daily,
+        quiet_hours=stored.quiet_hours,
+        time_zone=stored.time_zone,
     )
 
 
-def _view(one: Notification) -> NotificationView:
+def _view(notification: Notification) -> NotificationView:
     return NotificationView(
-        id=one.id,
-        user_id=one.user_id,
-        type=cast("OlderKind", one.type),
-        metadata=dict(one.metadata),
-        read=one.read,
-        created_at=instant_text(one.created_at),
-        updated_at=instant_text(one.updated_at),
+        id=notification.id,
+        user_id=notification.user_id,
+        type=cast("V1Kind", notification.type),
+        metadata=dict(notification.metadata),
+        read=notification.read,
+        created_at=instant_text(notification.created_at),
+        updated_at=instant_text(notification.updated_at),
     )

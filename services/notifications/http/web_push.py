@@ -1,4 +1,4 @@
-"""The devices that a user's news is pushed to."""
+"""Routes for web push subscriptions."""
 
 from litestar import Controller, delete, get, put
 from litestar.di import NamedDependency
@@ -14,16 +14,17 @@ WebPush = NamedDependency[WebPushUseCases]
 
 
 class WebPushController(Controller):
-    """Subscriptions of browsers, as the Push API makes them."""
+    """Manages the subscriptions that browsers create with the Push API."""
 
     path = "/v2/notifications/devices"
     tags = ("devices",)
-    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - as the framework reads it
+    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - Litestar reads this class attribute
 
     @get(
         "/key",
         responses=documented(503, problem=True),
-        summary="The key to subscribe with",
+        operation_id="getPushKey",
+        summary="Get the web push public key",
         sync_to_thread=False,
     )
     def key(self, web_push: WebPush) -> PushKey:
@@ -35,22 +36,24 @@ class WebPushController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(400, 401, 403, 503, problem=True),
-        summary="Have news pushed to a device",
+        operation_id="createPushSubscription",
+        summary="Create a push subscription",
     )
     async def subscribe(
         self, data: JSONBody[DeviceInput], caller: Caller, web_push: WebPush
     ) -> None:
-        """Push the caller's news to it from now on; it ends with the session that asked for it."""
+        """Register a browser for web push. The subscription ends with the login session."""
         await web_push.subscribe(caller, data.subscription())
 
     @delete(
         "/",
         security=BEARER,
         responses=documented(400, 401, 403, 503, problem=True),
-        summary="Push no more to a device",
+        operation_id="deletePushSubscription",
+        summary="Delete a push subscription",
     )
     async def unsubscribe(
         self, caller: Caller, web_push: WebPush, endpoint: FromQuery[str]
     ) -> None:
-        """Forget one of the caller's devices; another's stays."""
+        """Delete the push subscription with this endpoint, if it belongs to the caller."""
         await web_push.unsubscribe(caller, endpoint)

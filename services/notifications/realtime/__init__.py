@@ -1,1 +1,1 @@
-"""Live: what is stored for a user reaches their sockets at once, in order, on any replica."""
+"""Socket.IO server that delivers stored notifications in order, from any replica."""

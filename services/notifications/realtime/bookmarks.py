@@ -1,120 +1,90 @@
-"""Bookmarks: where each page of a client that tells no cursor is, so that it can go on from there.
+"""Server-side resume positions (bookmarks) for legacy clients, which send no cursor.
 
-The pages of a session cannot be told apart. So each has a bookmark, and each that connects takes
-one: as many go on as were cut off, on whatever replica, and a further one is a new page.
+The server cannot distinguish the browser tabs of one login session. It stores one bookmark per
+socket, and each new connection of that session takes one. A connection that finds no bookmark is
+treated as a new tab.
 """
 
 import asyncio
 import re
 import uuid
-from collections.abc import Mapping, Sequence
-from typing import Protocol
+from collections.abc import Sequence
 
-import msgspec
 from engineio.async_socket import AsyncSocket
 from engineio.packet import MESSAGE, PING, PONG, Packet
 
 from services.kit.runtime.batching import Batcher
+from services.notifications.application.ports import BookmarkStore
+from services.notifications.domain import Bookmark, BookmarkChanges
 
-MAX_TOGETHER = 1_000
-# Longer than a write may take: the later word about a socket has to be the last.
+MAX_BATCH_SIZE = 1_000
+# Longer than any database write, so that bookmark updates cannot be applied out of order.
 TIMEOUT_SECONDS = 30.0
-ANSWER_SECONDS = 0.5
+PONG_TIMEOUT_SECONDS = 0.5
 _PUSH = re.compile(r'2\[.*"number":(\d+)\}\]', re.DOTALL)
 
 
-class Bookmark(msgspec.Struct, frozen=True):
-    """Up to which number a page of a session had everything.
-
-    Args:
-        session: whose page it is.
-        number: of the last push that surely arrived.
-        replica: where it is connected, or was until that died; empty once its line is lost.
-    """
-
-    session: str
-    number: int
-    replica: str = ""
-
-
-# By socket; ``None`` for a page that was left.
-Changes = Mapping[str, Bookmark | None]
-
-
-class BookmarkStore(Protocol):
-    """Keeps each bookmark for half a minute after it was written."""
-
-    async def keep_bookmarks(self, changes: Changes) -> None:
-        """Store or remove the bookmarks of sockets."""
-        ...
-
-    async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
-        """Remove and return one of a session that is not connected to a replica, if there is any.
-
-        One whose line is lost comes first, and of several the one that is furthest behind.
-        """
-        ...
-
-
 class Bookmarks:
-    """One replica's way to the store: changes are written together, and in their order."""
+    """Writes one replica's bookmark changes to the store, in ordered batches."""
 
     def __init__(self, store: BookmarkStore) -> None:
         self.replica = uuid.uuid4().hex
         self._store = store
-        self.keep = Batcher(self._write, max_size=MAX_TOGETHER, patience=TIMEOUT_SECONDS)
+        self.save = Batcher(self._write, max_size=MAX_BATCH_SIZE, max_wait=TIMEOUT_SECONDS)
 
     async def take(self, session: str) -> Bookmark | None:
-        """Remove and return the bookmark of a page that may be the one who comes."""
-        await self.keep({})  # its loss may still be on the way to the store
+        """Remove and return a bookmark from which a connecting tab of the session can resume."""
+        await self.save({})  # Flush pending writes, which may include this tab's bookmark.
         return await self._store.take_bookmark(session, self.replica)
 
-    async def _write(self, batch: Sequence[Changes]) -> Sequence[None]:
-        if latest := {socket: one for changes in batch for socket, one in changes.items()}:
-            await self._store.keep_bookmarks(latest)
+    async def _write(self, batch: Sequence[BookmarkChanges]) -> Sequence[None]:
+        if latest := {
+            socket: bookmark for changes in batch for socket, bookmark in changes.items()
+        }:
+            await self._store.save_bookmarks(latest)
         return [None] * len(batch)
 
 
 class Acknowledgements:
-    """Which pushes have arrived at a client that acknowledges none: a ping follows each.
+    """Tracks which pushes reached a legacy client, by sending a ping after each push.
 
-    Packets keep their order, by polling, by WebSocket and over an upgrade. So a pong proves that
-    all arrived that was sent before its ping.
+    Engine.IO preserves packet order on every transport and across upgrades. A pong therefore
+    confirms every packet sent before its ping.
 
-    Args:
-        engine: the connection, whose packets pass through this from now on.
+    Private API: wraps `send` and `receive` of the Engine.IO socket, which has no hook for pongs.
+    Without this tracking, legacy clients lose pushes when they reconnect.
     """
 
-    def __init__(self, engine: AsyncSocket) -> None:
-        self._queue = engine.queue
-        self._write = engine.send
-        self._read = engine.receive
-        engine.send = self._send
-        engine.receive = self._receive
+    def __init__(self, socket: AsyncSocket) -> None:
+        self._queue = socket.queue
+        self._write = socket.send
+        self._read = socket.receive
+        socket.send = self._send
+        socket.receive = self._receive
         self._sent = self.confirmed = 0
         self.has_received_pong = False
-        # Of each ping without an answer: the last push before it, and whether it is one of ours.
-        self._pings = [(0, False)] if engine.last_ping else []
-        self._answered = asyncio.Event()
+        # Per outstanding ping: the last sequence number before it, and whether this class sent it.
+        self._pings = [(0, False)] if socket.last_ping else []
+        self._pong_received = asyncio.Event()
 
-    def begin(self, number: int) -> None:
-        """Take all pushes up to a number as arrived, and no others."""
+    def reset(self, number: int) -> None:
+        """Restart tracking with all pushes up to a sequence number counted as confirmed."""
         self._sent = self.confirmed = number
         self._pings = [(number, is_ours) for _, is_ours in self._pings]
 
     async def is_alive(self) -> bool:
-        """Ask for a sign of life, and wait for it half a second."""
-        self._answered.clear()
-        self._ask()
+        """Ping the client, and return whether its pong arrives within half a second."""
+        self._pong_received.clear()
+        self._ping()
         try:
-            async with asyncio.timeout(ANSWER_SECONDS):
-                await self._answered.wait()
+            async with asyncio.timeout(PONG_TIMEOUT_SECONDS):
+                await self._pong_received.wait()
         except TimeoutError:
             return False
         return True
 
     async def settle(self) -> None:
-        """Wait for the pong that is on its way, and for one about what was sent after its ping."""
+        """Wait for the client to confirm all sent pushes, for at most two ping round trips."""
         for _ in range(2):
             if self.confirmed >= self._sent or not await self.is_alive():
                 return
@@ -125,23 +95,23 @@ class Acknowledgements:
             self._pings.append((self._sent, False))
         elif packet.packet_type == MESSAGE and (pushed := _PUSH.fullmatch(packet.data)):
             self._sent = int(pushed[1])
-            self._ask()
+            self._ping()
 
     async def _receive(self, packet: Packet) -> None:
         if packet.packet_type == PONG:
             self.has_received_pong = True
-        is_answer = packet.packet_type == PONG and self._pings
-        number, is_ours = self._pings.pop(0) if is_answer else (0, False)
+        is_expected_pong = packet.packet_type == PONG and self._pings
+        number, is_ours = self._pings.pop(0) if is_expected_pong else (0, False)
         self.confirmed = max(self.confirmed, number)
         if not is_ours:
             await self._read(packet)
             return
-        self._answered.set()
+        self._pong_received.set()
         if self._sent > number:
-            self._ask()
+            self._ping()
 
-    def _ask(self) -> None:
-        """Send a ping, unless one of ours is on its way."""
+    def _ping(self) -> None:
+        """Send a confirmation ping, unless one is already outstanding."""
         if not any(is_ours for _, is_ours in self._pings):
             self._pings.append((self._sent, True))
             self._queue.put_nowait(Packet(PING))

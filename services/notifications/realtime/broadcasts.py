@@ -1,7 +1,7 @@
-"""Broadcasts: what one replica tells all others through Redis, at once and at most once.
+"""Sends signals between replicas over Redis Pub/Sub, with at-most-once delivery.
 
-Nothing may rest on them: a connection that is cut loses what was said meanwhile, and nobody hears
-of that. Whoever needs all of it reads the store, again each time the subscription comes back.
+Signals published while a subscriber is disconnected are lost silently. Each replica therefore
+catches up from MongoDB whenever it resubscribes.
 """
 
 import asyncio
@@ -19,24 +19,24 @@ from redis.exceptions import RedisError
 
 from services.contracts.errors import UnavailableError
 from services.kit.runtime import logs
-from services.notifications.realtime.pushes import Push
+from services.notifications.domain import Push
 
 CHANNEL = "live"
-ANSWER_SECONDS = 1.0
+TIMEOUT_SECONDS = 1.0
 PROBE_SECONDS = 2.0
-MAX_WAITING = 10_000
+MAX_QUEUE_SIZE = 10_000
 BATCH = 500
 
 log = logs.get(__name__)
 
 
-class Pushed(msgspec.Struct, frozen=True, tag=True):
-    """What users are told, by their ids."""
+class PushBatch(msgspec.Struct, frozen=True, tag=True):
+    """New pushes to deliver, keyed by user ID."""
 
     pushes: Mapping[str, Push]
 
 
-class Announced(msgspec.Struct, frozen=True, tag=True):
+class PresenceChange(msgspec.Struct, frozen=True, tag=True):
     """A change of a user's presence, and the IDs of the users who may see it."""
 
     event: str
@@ -45,99 +45,102 @@ class Announced(msgspec.Struct, frozen=True, tag=True):
     audience: Collection[str] = ()
 
 
-class Signalled(msgspec.Struct, frozen=True, tag=True):
-    """What one user hears now or never: it is stored nowhere."""
+class TransientEvent(msgspec.Struct, frozen=True, tag=True):
+    """A socket event for one user that is not stored, such as a typing indicator."""
 
     user_id: str
     event: str
     data: Mapping[str, str]
 
 
-class Expelled(msgspec.Struct, frozen=True, tag=True):
-    """A user whose sockets end."""
+class DisconnectUser(msgspec.Struct, frozen=True, tag=True):
+    """Instructs every replica to close a user's sockets."""
 
     user_id: str
 
 
-Signal = Pushed | Announced | Signalled | Expelled
+Signal = PushBatch | PresenceChange | TransientEvent | DisconnectUser
 
 
-class _Letter(msgspec.Struct, frozen=True):
+class _Envelope(msgspec.Struct, frozen=True):
     sender: str
-    # Each is decoded alone: a replica of a newer version may tell of other kinds, too.
+    # Signals are decoded one by one, because a newer replica may send unknown types.
     signals: Sequence[msgspec.Raw]
 
 
 _encoder = msgspec.json.Encoder()
-_letters = msgspec.json.Decoder(_Letter)
-_signals = msgspec.json.Decoder(Signal)
+_envelope_decoder = msgspec.json.Decoder(_Envelope)
+_signal_decoder = msgspec.json.Decoder(Signal)
 
 
-def open_cache(url: str, ca_file: str = "") -> Redis | None:
-    """Return a client that never hides a lost connection, ``None`` without an address."""
+def open_redis(url: str, ca_file: str = "") -> Redis | None:
+    """Create a Redis client, or return None if `url` is empty.
+
+    Automatic retries are off, so that callers notice every lost connection.
+    """
     if not url:
         return None
-    authorities: dict[str, Any] = {"ssl_ca_certs": ca_file} if ca_file else {}
+    tls_options: dict[str, Any] = {"ssl_ca_certs": ca_file} if ca_file else {}
     return Redis.from_url(
         url,
-        socket_timeout=ANSWER_SECONDS,
-        socket_connect_timeout=ANSWER_SECONDS,
+        socket_timeout=TIMEOUT_SECONDS,
+        socket_connect_timeout=TIMEOUT_SECONDS,
         retry=Retry(NoBackoff(), 0),
-        **authorities,
+        **tls_options,
     )
 
 
 class Broadcasts:
-    """Tells this replica and all others.
+    """Publishes signals to all replicas, including this one.
 
     Args:
-        cache: Redis; without it, only this replica hears.
-        hear: what is done with a signal.
+        redis: the Redis client. Without one, signals reach only this replica.
+        handle: called for each received signal.
         catch_up: called whenever signals may have been missed.
     """
 
     def __init__(
         self,
-        cache: Redis | None,
-        hear: Callable[[Signal], Awaitable[None]],
+        redis: Redis | None,
+        handle: Callable[[Signal], Awaitable[None]],
         catch_up: Callable[[], Awaitable[None]],
     ) -> None:
-        self._cache = cache
-        self._hear = hear
+        self._redis = redis
+        self._handle = handle
         self._catch_up = catch_up
         self._sender = uuid.uuid4().hex
-        # Apart: Redis may hang, and so may the store that is asked when a signal is heard.
-        self._local: asyncio.Queue[Signal] = asyncio.Queue(MAX_WAITING)
-        self._outgoing: asyncio.Queue[Signal] = asyncio.Queue(MAX_WAITING)
-        self._is_deaf = cache is not None
+        # Separate queues keep a stalled Redis and a stalled MongoDB from blocking each other.
+        self._local: asyncio.Queue[Signal] = asyncio.Queue(MAX_QUEUE_SIZE)
+        self._outgoing: asyncio.Queue[Signal] = asyncio.Queue(MAX_QUEUE_SIZE)
+        self._is_unsubscribed = redis is not None
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
-        """What has to run in the background, by name."""
+        """The background jobs to run, by name."""
         return {
-            "loopback": self._hear_own,
+            "loopback": self._handle_local,
             "broadcasts": self._send,
             "subscription": self._subscribe,
         }
 
-    def tell(self, signal: Signal) -> None:
-        """Tell all replicas, without waiting for any; what is too much is left to the store."""
+    def publish(self, signal: Signal) -> None:
+        """Queue a signal for all replicas without waiting. A full queue drops the signal."""
         for queue in (self._outgoing, self._local):
             with suppress(asyncio.QueueFull):
                 queue.put_nowait(signal)
 
     async def check(self) -> None:
-        """Check that this replica hears the others.
+        """Check that this replica is subscribed to Redis, if Redis is configured.
 
         Raises:
-            UnavailableError: it does not.
+            UnavailableError: the subscription is down.
         """
-        if self._is_deaf:
-            raise UnavailableError("deaf: hears of other replicas by the store alone")
+        if self._is_unsubscribed:
+            raise UnavailableError("not subscribed to Redis, falling back to polling MongoDB")
 
-    async def _hear_own(self) -> None:
+    async def _handle_local(self) -> None:
         while True:
-            await self._hear(await self._local.get())
+            await self._handle(await self._local.get())
 
     async def _send(self) -> None:
         while True:
@@ -147,53 +150,55 @@ class Broadcasts:
             await self._publish(signals)
 
     async def _subscribe(self) -> None:
-        """Hear other replicas until the connection is lost."""
-        if self._cache is None:
+        """Receive signals from other replicas until the Redis connection is lost."""
+        if self._redis is None:
             await asyncio.Event().wait()
             return
-        async with self._cache.pubsub() as channel:
+        async with self._redis.pubsub() as channel:
             try:
                 await channel.subscribe(CHANNEL)
                 await self._listen(channel)
             finally:
-                self._is_deaf = True
+                self._is_unsubscribed = True
 
     async def _listen(self, channel: PubSub) -> None:
-        """Hear messages; a line that stays silent is probed, as one that is dead says nothing.
+        """Handle Pub/Sub messages, and ping Redis when idle to detect a dead connection.
 
         Raises:
-            ConnectionError: no answer to the probe.
+            ConnectionError: Redis did not respond to the ping.
         """
         is_probed = False
         while True:
             message = await channel.get_message(timeout=PROBE_SECONDS)
             if message is None:
                 if is_probed:
-                    raise ConnectionError("Redis does not answer")
+                    raise ConnectionError("Redis did not respond to a ping")
                 await channel.ping()
             elif message["type"] == "subscribe":
-                self._is_deaf = False
+                self._is_unsubscribed = False
                 await self._catch_up()
             elif message["type"] == "message":
-                letter = _letters.decode(message["data"])
-                if letter.sender != self._sender:
-                    await self._hear_all(letter.signals)
+                envelope = _envelope_decoder.decode(message["data"])
+                if envelope.sender != self._sender:
+                    await self._handle_all(envelope.signals)
             is_probed = message is None
 
-    async def _hear_all(self, signals: Sequence[msgspec.Raw]) -> None:
+    async def _handle_all(self, signals: Sequence[msgspec.Raw]) -> None:
         for encoded in signals:
             try:
-                signal = _signals.decode(encoded)
+                signal = _signal_decoder.decode(encoded)
             except msgspec.ValidationError as error:
-                log.info("a signal of another version is left out", error=str(error))
+                log.info("ignoring unknown signal from another replica", error=str(error))
             else:
-                await self._hear(signal)
+                await self._handle(signal)
 
     async def _publish(self, signals: Sequence[Signal]) -> None:
-        if self._cache is None:
+        if self._redis is None:
             return
-        letter = _Letter(self._sender, [msgspec.Raw(_encoder.encode(one)) for one in signals])
+        envelope = _Envelope(
+            self._sender, [msgspec.Raw(_encoder.encode(signal)) for signal in signals]
+        )
         try:
-            await self._cache.publish(CHANNEL, _encoder.encode(letter))
+            await self._redis.publish(CHANNEL, _encoder.encode(envelope))
         except RedisError as error:
-            log.info("the other replicas will hear by the store", error=str(error))
+            log.info("redis publish failed, replicas will catch up by polling", error=str(error))

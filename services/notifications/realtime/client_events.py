@@ -1,14 +1,14 @@
-"""The events that clients send on a socket, and their arguments; `auth` has the same."""
+"""Parses the arguments of client socket events and of the handshake's `auth` object."""
 
 from typing import Annotated
 
 import msgspec
 
 from services.contracts.errors import InvalidError
+from services.notifications.domain import SequenceNumber
 from services.notifications.realtime.presence_updates import MAX_SUBSCRIPTIONS
-from services.notifications.realtime.pushes import Number
 
-# What a client may say of itself, in errors.
+# The expected type of each argument, as shown in error messages.
 EXPECTED = {
     "token": "a text",
     "cursor": "a whole number or nothing",
@@ -23,19 +23,19 @@ UserId = Annotated[str, msgspec.Meta(min_length=1)]
 
 
 class Arguments(msgspec.Struct, frozen=True):
-    """What a client says; each event reads its own field."""
+    """The arguments a client can send. Each socket event uses only one of the fields."""
 
     token: str = ""
-    cursor: Number | None = None
+    cursor: SequenceNumber | None = None
     recipient_id: str = msgspec.field(name="recipientId", default="")
     presence: Annotated[list[UserId], msgspec.Meta(max_length=MAX_SUBSCRIPTIONS)] | None = None
 
 
 def parse_arguments(data: object) -> Arguments:
-    """Return what a client says of itself.
+    """Validate and decode the arguments of a socket event or handshake.
 
     Raises:
-        InvalidError: names what cannot be read.
+        InvalidError: an argument has the wrong type.
     """
     try:
         return msgspec.convert(data, Arguments, strict=False)

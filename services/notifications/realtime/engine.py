@@ -1,8 +1,11 @@
-"""python-socketio's server with what it lacks: rooms by socket, a filter, and hanging up."""
+"""Subclasses of python-socketio that work around leaks and unsafe input handling.
+
+Each override of a private method states the bug it fixes. The reproductions are in
+`tests/notifications/test_realtime.py`. Remove an override when they pass without it.
+"""
 
 import asyncio
 import logging
-from collections import defaultdict
 from collections.abc import Awaitable, Callable
 from typing import Any
 from urllib.parse import parse_qs
@@ -13,70 +16,49 @@ from engineio.payload import Payload
 from socketio import exceptions, packet
 
 from services.notifications.realtime.bookmarks import Acknowledgements
-from services.notifications.realtime.line import KEY, Line, Message, Receive, Send
+from services.notifications.realtime.transport_limits import (
+    SCOPE_KEY,
+    GuardedWebSocket,
+    Message,
+    Receive,
+    Send,
+)
 
-# On one connection; each refusal waits in memory until the client reads it.
+# Limit CONNECT packets per connection, because each rejection is buffered until it is read.
 MAX_CONNECTS = 10
 CLOSE_SECONDS = 5.0
 SERVICE_RESTART = 1012
 
 Poll = Callable[[], Awaitable[list[Packet]]]
 
-# Engine.IO's own logger would write beside ours, and a traceback for each body that is no packet.
+# Replaces Engine.IO's logger, which logs a traceback for every malformed request body.
 LOG = logging.getLogger(__name__)
 LOG.setLevel(logging.ERROR)
 LOG.addFilter(lambda record: record.msg != "post request handler error")
-# It calls a client's first mistake of each kind an error, in the client's own words.
+# Engine.IO logs the first client mistake of each kind as an error, with client-supplied text.
 LOG.addFilter(lambda record: "(further occurrences of this error" not in str(record.msg))
 
 
-class IndexedRooms(socketio.AsyncManager):  # type: ignore[misc]
-    """Rooms with an index by socket: the library looks through all for each socket that goes."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._rooms_of: defaultdict[str, set[str | None]] = defaultdict(set)
-
-    def basic_enter_room(
-        self, sid: str, namespace: str, room: str | None, eio_sid: str | None = None
-    ) -> None:
-        """Add a socket to a room; `None` is that of all."""
-        super().basic_enter_room(sid, namespace, room, eio_sid)
-        self._rooms_of[sid].add(room)
-
-    def basic_leave_room(self, sid: str, namespace: str, room: str | None) -> None:
-        """Take a socket out of a room."""
-        super().basic_leave_room(sid, namespace, room)
-        self._rooms_of.get(sid, set()).discard(room)
-
-    def get_rooms(self, sid: str, namespace: str) -> list[str]:  # noqa: ARG002 - ids are unique
-        """Return the named rooms that a socket is in."""
-        return [room for room in self._rooms_of.get(sid, ()) if room is not None]
+class ClientManager(socketio.AsyncManager):  # type: ignore[misc]
+    """Fixes a leak in python-socketio's list of pending disconnects."""
 
     def pre_disconnect(self, sid: str, namespace: str) -> object:
-        """Note once that a socket goes; while it connects, the library notes each goodbye."""
+        """Mark a socket as disconnecting, at most once.
+
+        During a handshake, the library adds an entry for every DISCONNECT packet but removes only
+        one.
+        """
         if self.is_pre_disconnected(sid, namespace):
             return self.eio_sid_from_sid(sid, namespace)
         return super().pre_disconnect(sid, namespace)
 
-    def basic_disconnect(self, sid: str, namespace: str, **_: object) -> None:
-        """Forget a socket."""
-        for room in self._rooms_of.pop(sid, ()):
-            self.basic_leave_room(sid, namespace, room)
-        self.callbacks.pop(sid, None)
-        for pending in (self.pending_connect, self.pending_disconnect):
-            if sid in pending.get(namespace, ()):
-                pending[namespace].remove(sid)
-                if not pending[namespace]:
-                    del pending[namespace]
-
 
 class Engine(socketio.AsyncServer):  # type: ignore[misc]
-    """The connections of one replica, by their Engine.IO ids, whatever their transport."""
+    """The Socket.IO server of one replica. Methods identify connections by Engine.IO ID."""
 
     def __init__(self, ping_seconds: int, pong_seconds: int, max_bytes: int) -> None:
         super().__init__(
-            client_manager=IndexedRooms(),
+            client_manager=ClientManager(),
             async_mode="asgi",
             logger=LOG,
             engineio_logger=LOG,
@@ -86,87 +68,96 @@ class Engine(socketio.AsyncServer):  # type: ignore[misc]
             max_http_buffer_size=max_bytes,
         )
 
-    def line(self, engine_id: str) -> Line | None:
-        """Return the WebSocket that a connection began as or was upgraded to."""
-        engine = self.eio.sockets.get(engine_id)
-        return self.environ.get(engine_id, {}).get(KEY) if engine and engine.upgraded else None
+    def websocket(self, engine_id: str) -> GuardedWebSocket | None:
+        """Return a connection's WebSocket, or None if the client uses long polling."""
+        socket = self.eio.sockets.get(engine_id)
+        return (
+            self.environ.get(engine_id, {}).get(SCOPE_KEY) if socket and socket.upgraded else None
+        )
 
-    def has_left(self, engine_id: str) -> bool:
-        """Tell whether a client went on purpose; Engine.IO's close also follows a failed poll."""
-        line = self.line(engine_id)
-        return bool(self.environ.get(engine_id, {}).get("left") or (line and line.has_left))
+    def closed_by_client(self, engine_id: str) -> bool:
+        """Return whether a client disconnected deliberately rather than losing its connection.
+
+        An Engine.IO close packet does not count, because clients also send it after a failed poll.
+        """
+        websocket = self.websocket(engine_id)
+        return bool(
+            self.environ.get(engine_id, {}).get("left")
+            or (websocket and websocket.closed_by_client)
+        )
 
     def backlog(self, engine_id: str) -> asyncio.Queue[object]:
         """Return the packets that wait to be written to a client."""
-        engine = self.eio.sockets.get(engine_id)
-        return asyncio.Queue() if engine is None else engine.queue
+        socket = self.eio.sockets.get(engine_id)
+        return asyncio.Queue() if socket is None else socket.queue
 
     def acknowledgements(self, engine_id: str, number: int) -> Acknowledgements | None:
-        """Find out from now on which pushes after a number arrive; ``None`` if the client went."""
-        engine = self.eio.sockets.get(engine_id)
+        """Start tracking delivery after a sequence number. Return None if the client is gone."""
+        socket = self.eio.sockets.get(engine_id)
         environ = self.environ.get(engine_id)
-        if engine is None or environ is None:
+        if socket is None or environ is None:
             return None
-        found = environ["acks"] = environ.get("acks") or Acknowledgements(engine)
-        found.begin(number)
-        return found
+        tracker = environ["acks"] = environ.get("acks") or Acknowledgements(socket)
+        tracker.reset(number)
+        return tracker
 
-    async def hang_up(self, engine_id: str) -> None:
-        """Close a transport without a goodbye, after which a client would not come back."""
+    async def close_transport(self, engine_id: str) -> None:
+        """Close the transport without a DISCONNECT packet, so that the client reconnects."""
         async with asyncio.timeout(CLOSE_SECONDS):
-            if line := self.line(engine_id):
-                await line.send({"type": "websocket.close", "code": SERVICE_RESTART})
-            elif engine := self.eio.sockets.pop(engine_id, None):
-                await engine.close(wait=False, abort=True)
-                engine.queue.put_nowait(Packet(NOOP))  # ends the poll; the next one is refused
-                engine.queue.put_nowait(None)  # ends an upgrade that is under way
+            if websocket := self.websocket(engine_id):
+                await websocket.send({"type": "websocket.close", "code": SERVICE_RESTART})
+            elif socket := self.eio.sockets.pop(engine_id, None):
+                await socket.close(wait=False, abort=True)
+                socket.queue.put_nowait(Packet(NOOP))  # Completes the pending long poll.
+                socket.queue.put_nowait(None)  # Aborts a WebSocket upgrade in progress.
 
     async def handle_request(self, scope: Message, receive: Receive, send: Send) -> None:
-        """Serve a request, and note the WebSocket of an upgrade; a connection has one at most."""
+        """Handle an Engine.IO request, allowing at most one WebSocket per connection."""
         if scope["type"] == "websocket":
             engine_id, *_ = parse_qs(scope["query_string"].decode("latin-1")).get("sid", [""])
             environ = self.environ.get(engine_id, {})
-            if environ.get(KEY):
+            if environ.get(SCOPE_KEY):
                 await send({"type": "websocket.close"})  # 403
                 return
-            environ[KEY] = scope[KEY]
+            environ[SCOPE_KEY] = scope[SCOPE_KEY]
         await super().handle_request(scope, receive, send)
 
     async def _handle_eio_connect(self, eio_sid: str, environ: dict[str, Any]) -> None:
-        environ[KEY] = environ["asgi.scope"].get(KEY)
-        if environ[KEY] is None:
-            engine = self.eio.sockets[eio_sid]
-            engine.poll = _in_short_payloads(engine.poll)
+        """Remember a new connection's WebSocket, or limit its payloads if it uses polling."""
+        environ[SCOPE_KEY] = environ["asgi.scope"].get(SCOPE_KEY)
+        if environ[SCOPE_KEY] is None:
+            socket = self.eio.sockets[eio_sid]
+            socket.poll = _limit_payload_size(socket.poll)
         await super()._handle_eio_connect(eio_sid, environ)
 
     async def _trigger_event(self, event: str, namespace: str, *args: object) -> object:
-        """Refuse a client whose admission breaks: the library would keep its socket for ever."""
+        """Reject a client if the connect handler crashes. The library would leak its socket."""
         try:
             return await super()._trigger_event(event, namespace, *args)
         except Exception as error:
             if event != "connect" or isinstance(error, exceptions.ConnectionRefusedError):
                 raise
-            LOG.exception("a socket was not admitted")
+            LOG.exception("socket connect handler failed")
         await super()._trigger_event(
             "disconnect", namespace, args[0], self.reason.SERVER_DISCONNECT
         )
         return False
 
     async def _handle_eio_message(self, eio_sid: str, data: object) -> None:
-        """Drop packets that no client of ours sends.
+        """Drop malformed packets and events with reserved names.
 
-        The library logs a traceback for each, and gives an event that a client calls ``connect`` to
-        the handler of connections, with the client's own arguments.
+        The library logs a traceback for each malformed packet. It also passes a client event named
+        ``connect`` to the connect handler, with arguments that the client controls.
         """
         if isinstance(data, str) and self._is_expected(eio_sid, data):
             await super()._handle_eio_message(eio_sid, data)
 
     def _is_expected(self, eio_sid: str, text: str) -> bool:
         try:
-            found = packet.Packet(encoded_packet=text)
+            decoded = packet.Packet(encoded_packet=text)
         except (ValueError, RecursionError):
             return False
-        match found.packet_type, found.data:
+        match decoded.packet_type, decoded.data:
             case packet.EVENT, [str(name), *_]:
                 return name not in {*self.reserved_events, "*"}
             case packet.CONNECT, _ if environ := self.environ.get(eio_sid):
@@ -179,15 +170,15 @@ class Engine(socketio.AsyncServer):  # type: ignore[misc]
         return False
 
 
-def _in_short_payloads(poll: Poll) -> Poll:
-    """Return a poll for 16 packets at a time: the library's own client hangs up on more."""
+def _limit_payload_size(poll: Poll) -> Poll:
+    """Limit a poll to 16 packets, because python-engineio's client disconnects on more."""
     waiting: list[Packet] = []
 
-    async def short() -> list[Packet]:
+    async def limited_poll() -> list[Packet]:
         if not waiting:
             waiting.extend(await poll())
         payload = waiting[: Payload.max_decode_packets]
         del waiting[: len(payload)]
         return payload
 
-    return short
+    return limited_poll

@@ -4,19 +4,17 @@ from collections.abc import Callable, Collection, Sequence
 
 import socketio
 
-from services.notifications.realtime.broadcasts import Announced
+from services.notifications.realtime.broadcasts import PresenceChange
 
-# The room of those who subscribe to all partners. A user ID is appended for a single partner.
-ROOM = "presence:"
 MAX_SUBSCRIPTIONS = 100
 
 
 class PresenceUpdates:
-    """Who of a replica's sockets hears of whom.
+    """Tracks the presence subscriptions of one replica's sockets.
 
     Args:
-        server: has the sockets and their rooms.
-        sockets_of: returns a user's sockets here.
+        server: the Socket.IO server.
+        sockets_of: returns the IDs of a user's sockets on this replica.
     """
 
     def __init__(
@@ -24,23 +22,27 @@ class PresenceUpdates:
     ) -> None:
         self._server = server
         self._sockets_of = sockets_of
+        self._subscriptions: dict[str, frozenset[str] | None] = {}
 
-    async def subscribe(self, socket: str, user_ids: Sequence[str] | None) -> None:
-        """Have a socket hear of these users and no others from now on; `None` means all."""
-        for room in self._server.rooms(socket):
-            if room.startswith(ROOM):
-                await self._server.leave_room(socket, room)
-        for room in [ROOM] if user_ids is None else [ROOM + one for one in user_ids]:
-            await self._server.enter_room(socket, room)
+    def subscribe(self, socket: str, user_ids: Sequence[str] | None) -> None:
+        """Set the users whose presence a socket receives. None means all conversation partners."""
+        self._subscriptions[socket] = None if user_ids is None else frozenset(user_ids)
 
-    async def tell(self, update: Announced) -> None:
-        """Send a change to the sockets that may see it and have subscribed to it."""
-        rooms = {ROOM, ROOM + update.user_id}
+    def unsubscribe(self, socket: str) -> None:
+        """Delete the presence subscription of a closed socket."""
+        self._subscriptions.pop(socket, None)
+
+    def _is_subscribed(self, socket: str, user_id: str) -> bool:
+        user_ids = self._subscriptions.get(socket, ())
+        return user_ids is None or user_id in user_ids
+
+    async def emit(self, update: PresenceChange) -> None:
+        """Send a presence change to the sockets that may see it and have subscribed to it."""
         sockets = [
             socket
             for user_id in update.audience
             for socket in self._sockets_of(user_id)
-            if not rooms.isdisjoint(self._server.rooms(socket))
+            if self._is_subscribed(socket, update.user_id)
         ]
         if sockets:  # An empty list would broadcast to every socket.
             payload = {"userId": update.user_id, "timestamp": update.timestamp}

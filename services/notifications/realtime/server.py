@@ -1,4 +1,8 @@
-"""The HTTP server of services with sockets: it ends although clients stay connected."""
+"""A uvicorn server that drains Socket.IO connections on shutdown.
+
+The subclasses override undocumented uvicorn methods, and each states why. The reproductions are in
+`tests/notifications/test_realtime.py`. Remove an override when they pass without it.
+"""
 
 import asyncio
 import gc
@@ -14,16 +18,16 @@ from uvicorn.protocols.http.h11_impl import H11Protocol
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from websockets.frames import Frame
 
-from services.notifications.realtime.line import App, FrameRate
+from services.notifications.realtime.transport_limits import App, FrameRate
 
-# Longer than the gateway keeps an idle connection, so that it never writes to one that just closed.
+# Longer than the gateway's idle timeout, so the gateway never reuses a just-closed connection.
 IDLE_SECONDS = 120
 CLOSE_SECONDS = 3
 BACKLOG = 1_024
-# As much as the other services read: which of the headers is too long is for the service to say.
+# The same header limit as the other services, so that the app reports which header is too long.
 HEADER_BYTES = 400_000
 COLLECTION_SECONDS = 60.0
-# Collections of younger objects after which a full one comes sooner; Python's own number is 10.
+# Number of generation 1 collections before a full garbage collection. Python's default is 10.
 FULL_COLLECTION_THRESHOLD = 100
 
 Drain = Callable[[Callable[[], None]], Awaitable[None]]
@@ -33,12 +37,12 @@ class SocketServer:
     """Serves HTTP and WebSockets.
 
     Args:
-        app: what answers.
-        drain: sends clients away before the rest is closed; it is given what stops listening.
-        address: to listen on.
-        port: to listen on.
-        connections: how many may be open at once.
-        message_bytes: the longest message that a socket may send.
+        app: the ASGI application.
+        drain: disconnects clients on shutdown. It receives a callback that stops listening.
+        address: the IP address to listen on.
+        port: the port to listen on.
+        connections: the maximum number of concurrent connections.
+        message_bytes: the maximum size of an incoming WebSocket message.
     """
 
     def __init__(
@@ -58,9 +62,9 @@ class SocketServer:
                 host=address,
                 port=port,
                 http=_HttpProtocol,
-                ws=_Protocol,
+                ws=_WebSocketProtocol,
                 ws_max_size=message_bytes,
-                # Every browser offers it. It doubles a socket's memory, and pushes are short.
+                # Compression doubles the memory per socket, and pushes are small anyway.
                 ws_per_message_deflate=False,
                 lifespan="off",
                 h11_max_incomplete_event_size=HEADER_BYTES,
@@ -81,15 +85,15 @@ class SocketServer:
         await self._server.serve()
 
     def stop(self) -> None:
-        """Take no more connections, and close those that there are."""
+        """Start a graceful shutdown."""
         self._server.should_exit = True
 
 
 async def collect_garbage() -> None:
-    """Make full collections rare, and have one each minute for closed sockets; until cancelled.
+    """Run full garbage collections once a minute instead of at Python's default rate.
 
-    The timers of heartbeats live long enough to count as old. Among 5,000 sockets they set off a
-    full collection every few seconds, which stopped the process for a second and found nothing.
+    Heartbeat timers live long enough to reach the oldest generation. With 5,000 sockets they
+    triggered a full collection every few seconds, each pausing the process for a second.
     """
     young, middle, old = gc.get_threshold()
     gc.set_threshold(young, middle, FULL_COLLECTION_THRESHOLD)
@@ -102,28 +106,28 @@ async def collect_garbage() -> None:
 
 
 def _is_worth_logging(record: logging.LogRecord) -> bool:
-    """Leave out text that is no UTF-8: any stranger could fill the log with errors by it."""
+    """Drop uvicorn's "Invalid UTF-8" errors, with which any client could flood the log."""
     return not str(record.msg).startswith("Invalid UTF-8")
 
 
 class _HttpProtocol(H11Protocol):
-    """Limits the wait for a request's head: uvicorn does so only for silence after a response."""
+    """Adds a timeout for request headers (Slowloris). uvicorn would wait for them forever."""
 
     _deadline: asyncio.TimerHandle | None = None
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
-        self._limit(awaits_head=True)
+        self._update_deadline(awaits_head=True)
 
     def data_received(self, data: bytes) -> None:
         super().data_received(data)
-        self._limit(awaits_head=self.conn.their_state is h11.IDLE)
+        self._update_deadline(awaits_head=self.conn.their_state is h11.IDLE)
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self._limit(awaits_head=False)
+        self._update_deadline(awaits_head=False)
         super().connection_lost(exc)
 
-    def _limit(self, *, awaits_head: bool) -> None:
+    def _update_deadline(self, *, awaits_head: bool) -> None:
         if awaits_head and self._deadline is None:
             self._deadline = self.loop.call_later(self.timeout_keep_alive, self.transport.abort)
         elif not awaits_head and self._deadline is not None:
@@ -131,29 +135,32 @@ class _HttpProtocol(H11Protocol):
             self._deadline = None
 
 
-class _Protocol(WebSocketsSansIOProtocol):
-    """Limits the frames that `Line` never sees: uvicorn buffers pongs and fragments without end."""
+class _WebSocketProtocol(WebSocketsSansIOProtocol):
+    """Rate limits ping, pong and continuation frames, which never reach the ASGI app.
+
+    uvicorn would buffer its pongs and the client's fragments without limit.
+    """
 
     @cached_property
     def _rate(self) -> FrameRate:
         return FrameRate()
 
     def handle_ping(self) -> None:
-        if self._admit():
+        if self._allow_frame():
             super().handle_ping()
 
     def handle_pong(self, event: Frame) -> None:
-        if self._admit():
+        if self._allow_frame():
             super().handle_pong(event)
 
     def handle_cont(self, event: Frame) -> None:
-        if self._admit():
+        if self._allow_frame():
             super().handle_cont(event)
 
-    def _admit(self) -> bool:
+    def _allow_frame(self) -> bool:
         self._rate.count()
         if self._rate.is_flood:
-            self.transport.abort()  # `close` would wait for the client to read
+            self.transport.abort()  # `close` would wait for the client to read the buffer.
         return not self.transport.is_closing()
 
 
@@ -163,7 +170,7 @@ class _Server(uvicorn.Server):
         self._drain = drain
 
     async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
-        """Drain, and close what is left."""
+        """Drain the sockets first. uvicorn would close them before pushes are confirmed."""
         await self._drain(self._stop_listening)
         await super().shutdown(sockets)
 
@@ -173,5 +180,5 @@ class _Server(uvicorn.Server):
 
     @contextmanager
     def capture_signals(self) -> Iterator[None]:
-        """Leave signals to whoever runs the service."""
+        """Install no signal handlers, because the service runner handles signals."""
         yield

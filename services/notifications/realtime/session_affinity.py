@@ -1,9 +1,9 @@
-"""Session affinity of long polling: a request is passed on to the replica that has its session.
+"""Forwards long-polling requests to the replica that owns their Engine.IO session.
 
-A session lives in one process, and the gateway's cookie cannot choose among the pods behind one
-Kubernetes Service. So a session's id holds the address at which it was opened, signed: nobody else
-says where a replica sends requests. WebSockets are not passed on; a client whose upgrade reaches
-another replica goes on polling.
+A session lives in one process, and the gateway's sticky cookie cannot select a pod behind a
+Kubernetes Service. The session ID therefore contains the owning replica's URL, signed so that
+clients cannot choose the forwarding target. WebSockets are not forwarded. A client whose upgrade
+reaches another replica keeps polling.
 """
 
 import ssl
@@ -19,13 +19,19 @@ from joserfc.jwk import OctKey
 
 from services.contracts.errors import InvalidError, UnavailableError
 from services.kit.runtime.http_client import ConnectionPool
-from services.notifications.realtime.line import MAX_REQUEST_SECONDS, App, Message, Receive, Send
+from services.notifications.realtime.transport_limits import (
+    MAX_REQUEST_SECONDS,
+    App,
+    Message,
+    Receive,
+    Send,
+)
 
 ALGORITHM = "HS256"
 MAX_CONNECTIONS = 2_000
 TIMEOUT = httpx.Timeout(2.0, read=MAX_REQUEST_SECONDS)
-# Of one connection, or of the body as it was encoded on that.
-NOT_PASSED_ON = frozenset(
+# These headers describe a single connection or its body encoding, and are not forwarded.
+HOP_BY_HOP_HEADERS = frozenset(
     b"connection content-encoding content-length date transfer-encoding upgrade".split()
 )
 
@@ -33,22 +39,22 @@ _opened_at: ContextVar[str] = ContextVar("session_opened_at", default="")
 
 
 class SessionAffinity:
-    """The sessions of one replica.
+    """Issues signed Engine.IO session IDs and routes polling requests by them.
 
     Args:
-        key: returns what is the same in every replica.
-        random_id: makes Engine.IO's own ids.
+        key: returns the signing key shared by all replicas.
+        random_id: Engine.IO's original ID generator.
     """
 
     def __init__(self, key: Callable[[], str], random_id: Callable[[], str]) -> None:
         self._key: Callable[[], OctKey] = lambda: OctKey.import_key(f"polling sessions:{key()}")
         self._random_id = random_id
-        # Replicas speak plain HTTP: the public authorities would only take memory.
+        # Replicas use plain HTTP between them, so no CA certificates are loaded.
         pool = ConnectionPool(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), MAX_CONNECTIONS)
         self._client = httpx.AsyncClient(transport=pool, trust_env=False, timeout=TIMEOUT)
 
     def generate_id(self) -> str:
-        """Return a new id; during the handshake of a polling client, one that leads back here."""
+        """Generate a session ID. For a polling handshake, it embeds this replica's URL."""
         address = _opened_at.get()
         random = self._random_id()
         if not address:
@@ -62,8 +68,8 @@ class SessionAffinity:
             raise InvalidError("sid: expected one of ours") from error
         return signed.payload.decode().partition(" ")[0]
 
-    def around(self, engine: App) -> App:
-        """Return Engine.IO's application, answering for the sessions of all replicas."""
+    def wrap(self, engine: App) -> App:
+        """Wrap the Engine.IO app so that it forwards requests for other replicas' sessions."""
 
         async def route(scope: Message, receive: Receive, send: Send) -> None:
             if scope["type"] != "http" or scope["method"] not in {"GET", "POST"}:
@@ -72,18 +78,18 @@ class SessionAffinity:
             try:
                 await self._poll(engine, scope, receive, send)
             except (InvalidError, UnavailableError, httpx.HTTPError, httpx.InvalidURL):
-                # As Engine.IO answers: the client opens another one. A 502 would open the breaker.
+                # A 400 makes the client reconnect. A 502 would trip the gateway's circuit breaker.
                 await _respond(httpx.Response(HTTPStatus.BAD_REQUEST, json="Invalid session"), send)
 
         return route
 
     async def _poll(self, engine: App, scope: Message, receive: Receive, send: Send) -> None:
         host, port = scope["server"]
-        owner = here = str(httpx.URL(scheme="http", host=host, port=port))
+        owner = own_url = str(httpx.URL(scheme="http", host=host, port=port))
         if session := parse_qs(scope["query_string"].decode("latin-1")).get("sid"):
             owner = self._owner(session[0])
-        if owner == here:
-            _opened_at.set("" if session else here)
+        if owner == own_url:
+            _opened_at.set("" if session else own_url)
             await engine(scope, receive, send)
             return
         response = await self._client.request(
@@ -100,7 +106,7 @@ class SessionAffinity:
 
 
 async def _body(receive: Receive) -> bytes:
-    """Return a request's body; `line.guarded` has limited its length."""
+    """Read a request body, whose size `transport_limits.with_limits` has already checked."""
     parts = [await receive()]
     while parts[-1].get("more_body"):
         parts.append(await receive())
@@ -108,7 +114,7 @@ async def _body(receive: Receive) -> bytes:
 
 
 def _end_to_end(headers: Iterable[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
-    return [(name, value) for name, value in headers if name.lower() not in NOT_PASSED_ON]
+    return [(name, value) for name, value in headers if name.lower() not in HOP_BY_HOP_HEADERS]
 
 
 async def _respond(response: httpx.Response, send: Send) -> None:

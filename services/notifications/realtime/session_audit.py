@@ -1,8 +1,8 @@
-"""Asks Keycloak once for each socket whether its session lives.
+"""Checks once per socket that its Keycloak session is still active.
 
-Keycloak tells of a logout once, and to nobody while no replica is up. The token that outlives such
-a session would open a socket that stays for twelve hours. A socket for which Keycloak has not
-vouched ends with its token.
+Keycloak sends each back-channel logout once, so the logout is lost if no replica is running. The
+session's remaining token could then open a socket for twelve hours. A socket whose session cannot
+be confirmed is closed when its token expires.
 """
 
 import asyncio
@@ -21,48 +21,48 @@ MAX_UNSTORED = 100_000
 
 
 class SessionAudit:
-    """Checks one socket at a time, so that thousands who come back after a restart are no burst.
+    """Checks socket sessions one at a time, so that mass reconnects do not overload Keycloak.
 
     Args:
-        sessions: asks Keycloak.
-        end_session: does for a session what its logout would have, on every replica.
-        hang_up: begins to close a socket.
+        sessions: queries Keycloak.
+        end_session: records a logout for all replicas.
+        close_socket: starts closing a socket.
     """
 
     def __init__(
         self,
         sessions: SessionCheck,
         end_session: Callable[[str], Awaitable[None]],
-        hang_up: Callable[[str], object],
+        close_socket: Callable[[str], object],
     ) -> None:
         self._sessions = sessions
         self._end_session = end_session
-        self._hang_up = hang_up
+        self._close_socket = close_socket
         self._waiting: dict[str, tuple[Identity, str]] = {}
         self._unstored: set[str] = set()
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
-        """Have a socket checked, when its token is a minute old or about to expire."""
+        """Schedule a session check for when the token is a minute old or about to expire."""
         self._waiting[socket] = identity, token
 
     def discard(self, socket: str) -> None:
-        """Forget a socket that is closed."""
+        """Cancel the pending session check of a socket."""
         self._waiting.pop(socket, None)
 
     async def end_session(self, session: str) -> None:
-        """Store that a session has ended; where that raises, `run` goes on trying."""
+        """Store that a session has ended. If the write fails, `run` retries it."""
         if len(self._unstored) < MAX_UNSTORED:
             self._unstored.add(session)
         await self._end_session(session)
         self._unstored.discard(session)
 
     async def run(self) -> None:
-        """Check the sockets that are due, until cancelled."""
+        """Run due session checks and retry failed logout writes, until cancelled."""
         while True:
             with suppress(*mongo.FAILURES):
                 for session in list(self._unstored):
                     await self.end_session(session)
-            due = [socket for socket, (who, _) in self._waiting.items() if _is_due(who)]
+            due = [socket for socket, (identity, _) in self._waiting.items() if _is_due(identity)]
             for socket in due:
                 if waiting := self._waiting.get(socket):
                     await self._audit(socket, *waiting)
@@ -73,12 +73,12 @@ class SessionAudit:
             self.discard(socket)
         elif identity.expires_at <= time.time():
             self.discard(socket)
-            self._hang_up(socket)
+            self._close_socket(socket)
 
     async def _check(self, identity: Identity, token: str) -> bool:
-        """End a session that Keycloak refuses; tell whether its answer left no doubt."""
+        """End the session if Keycloak rejects it. Return whether the result was conclusive."""
         try:
-            return await self._sessions.ask(identity, token)
+            return await self._sessions.verify(identity, token)
         except UnauthenticatedError:
             if session_check.is_expiring(identity, time.time()):
                 return False

@@ -1,1 +1,1 @@
-"""The database of notifications."""
+"""MongoDB repositories of the notifications service."""

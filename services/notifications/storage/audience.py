@@ -1,4 +1,4 @@
-"""Who has an interest in which organization and event, and what they are still to be told."""
+"""Repositories for fan-out: users' interests, event copies and pending announcements."""
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
@@ -15,11 +15,11 @@ from services.notifications.domain import Announcement, Event, Interest, Kind
 INTERESTS = "interests"
 EVENTS = "events"
 ANNOUNCEMENTS = "announcements"
-# More than anybody follows and likes.
+# Query limit, well above the number of follows and likes of any real user.
 MAX_SUBJECTS = 10_000
-# More nights than begin within hours.
+# Query limit, well above the number of events that start within the reminder period.
 MAX_STARTING = 10_000
-# What happens again after that is news.
+# Announcements are stored this long to detect duplicates.
 RETENTION = timedelta(days=30)
 INDEXES: mongo.Indexes = {
     INTERESTS: [
@@ -28,27 +28,27 @@ INDEXES: mongo.Indexes = {
     ],
     EVENTS: [IndexModel([("status", ASCENDING), ("date", ASCENDING)])],
     ANNOUNCEMENTS: [
-        IndexModel("claimedAt", partialFilterExpression={"pending": True}, name="pending"),
+        IndexModel("claimedAt", partialFilterExpression={"pending": True}),
         IndexModel("about"),
-        IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="expiry"),
+        IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ],
 }
 
 
 class MongoInterests(MongoReplica[Interest]):
-    """Who follows which organization and likes which event."""
+    """Stores the follows, likes and orders that subscribe users to announcements."""
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, INTERESTS, Interest)
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
-        """Return who has an interest in a subject, in the order of their ids, after one of them."""
+        """Return the sorted IDs of users interested in a subject, starting after the ID `after`."""
         query: Document = {"subjectId": subject_id, "active": True, "userId": {"$gt": after}}
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session())
         return [row["userId"] async for row in rows.sort("userId").limit(limit)]
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
-        """Return which of some users have tickets for an event."""
+        """Return the user IDs in `among` that have tickets for an event."""
         query = {
             "subjectId": event_id,
             "active": True,
@@ -58,15 +58,15 @@ class MongoInterests(MongoReplica[Interest]):
         return await self._rows.distinct("userId", query, session=mongo.session())
 
     async def subjects(self, user_id: str) -> Sequence[str]:
-        """Return whom somebody follows and what they like."""
+        """Return the IDs of the accounts and events that a user follows, likes or has booked."""
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})
         return [row["subjectId"] async for row in rows.limit(MAX_SUBJECTS)]
 
     async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
-        """Return in which of these somebody had an interest, and has none left."""
+        """Return the given subject IDs for which all of the user's interests have ended."""
         if not subject_ids:
             return ()
-        # Both values are named, so that the index leads to this user's rows.
+        # List both `active` values so that the compound index can seek to `userId`.
         query = {"subjectId": {"$in": list(subject_ids)}, "active": {"$in": [False, True]}}
         stages: list[Document] = [
             {"$match": {**query, "userId": user_id}},
@@ -75,47 +75,47 @@ class MongoInterests(MongoReplica[Interest]):
         return {row["_id"] async for row in await self._rows.aggregate(stages) if not row["active"]}
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
-        """Return how many events these users like, by user and the events' creator."""
+        """Count the events that these users like, keyed by (user ID, event creator ID)."""
         liked = {"userId": {"$in": list(user_ids)}, "creatorId": {"$ne": None}, "active": True}
-        counted = {"_id": {"user": "$userId", "creator": "$creatorId"}, "count": {"$sum": 1}}
-        stages: list[Document] = [{"$match": liked}, {"$group": counted}]
+        group = {"_id": {"user": "$userId", "creator": "$creatorId"}, "count": {"$sum": 1}}
+        stages: list[Document] = [{"$match": liked}, {"$group": group}]
         rows = await self._rows.aggregate(stages, session=mongo.session())
         return {(row["_id"]["user"], row["_id"]["creator"]): row["count"] async for row in rows}
 
-    async def forget(self, one: str) -> int:
-        """Remove all interests of somebody, or in something, and return how many there were."""
-        query = {"$or": [{"userId": one}, {"subjectId": one}]}
+    async def forget(self, entity_id: str) -> int:
+        """Delete the interests that have this ID as user or subject, and return the count."""
+        query = {"$or": [{"userId": entity_id}, {"subjectId": entity_id}]}
         return await mongo.delete_within_budget(self._rows, query)
 
 
 class MongoEvents(MongoReplica[Event]):
-    """The copies of events."""
+    """Local copy of the events owned by the events service."""
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, EVENTS, Event)
 
     async def starting(self, first: str, last: str) -> Mapping[str, Event]:
-        """Return the public ones that begin between two moments, by id."""
+        """Return the published events that start between two UTC times, keyed by event ID."""
         query = {"status": "PUBLISHED", "date": {"$gt": first, "$lte": last}}
         rows = self._rows.find(query).limit(MAX_STARTING)
         return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
 
 
 class MongoAnnouncements:
-    """What is still to be told to many."""
+    """Queue of announcements, which are notifications being fanned out to many users."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[ANNOUNCEMENTS]
 
     async def insert(self, announcement: Announcement) -> None:
-        """Store one, unless it was made before."""
+        """Queue an announcement, unless one with the same ID exists."""
         row = {**to_document(announcement), "pending": True}
         change = {"$setOnInsert": row}
         query = {"_id": row.pop("_id")}
         await self._rows.update_one(query, change, upsert=True, session=mongo.session())
 
     async def claim(self) -> Announcement | None:
-        """Return the one whose turn it is; for the running transaction, nobody else gets it."""
+        """Lock and return the pending announcement that has waited longest, if any."""
         row = await self._rows.find_one_and_update(
             {"pending": True},
             {"$currentDate": {"claimedAt": True}},
@@ -126,30 +126,30 @@ class MongoAnnouncements:
         return None if row is None else from_document(row, Announcement)
 
     async def advance(self, announcement: Announcement, position: str | None) -> None:
-        """Note who was told last; ``None``: everybody was."""
-        more: Document = {"$set": {"position": position}}
-        change = {"$unset": {"pending": ""}} if position is None else more
+        """Save the ID of the last notified user. Pass None to complete the announcement."""
+        progress: Document = {"$set": {"position": position}}
+        change = {"$unset": {"pending": ""}} if position is None else progress
         await self._rows.update_one({"_id": announcement.id}, change, session=mongo.session())
 
     async def stop(self, kind: Kind, *about: str) -> None:
-        """Tell nobody else what is of a kind and about these; it is not made again either."""
+        """Stop matching announcements. They stay stored, so they cannot be queued again."""
         query = {"about": about, "type": kind}
         change = {"$unset": {"pending": ""}}
         await self._rows.update_many(query, change, session=mongo.session())
 
     async def is_pending(self, subject_id: str) -> bool:
-        """Tell whether some who have an interest in a subject are still to be told something."""
-        # Written, not only read: a last batch that is under way would miss what the caller does.
+        """Return whether an announcement about a subject is still being delivered."""
+        # Write instead of read, so that a concurrent final batch conflicts and retries.
         row = await self._rows.find_one_and_update(
             {"pending": True, "subjectId": subject_id},
             mongo.LOCK,
-            sort=[("claimedAt", ASCENDING)],  # few are pending; their index has them in this order
+            sort=[("claimedAt", ASCENDING)],  # The sort selects the small partial index.
             session=mongo.session(),
         )
         return row is not None
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Remove those, of a kind, that name somebody or something; return how many there were."""
+        """Delete the announcements that refer to an ID, and return the count."""
         query: Document = {"about": about} if kind is None else {"about": about, "type": kind}
-        done = await self._rows.delete_many(query, session=mongo.session())
-        return done.deleted_count
+        result = await self._rows.delete_many(query, session=mongo.session())
+        return result.deleted_count

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.replica import PEOPLE, MongoReplica
+from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.notifications.domain import Notification, Profile
 from services.notifications.storage.audience import MongoEvents
 
@@ -17,7 +17,7 @@ class CurrentNames:
     """Looks up user names, avatars and event titles in the replicas."""
 
     def __init__(self, database: Mongo) -> None:
-        self._profiles = MongoReplica(database, PEOPLE, Profile)
+        self._profiles = MongoReplica(database, USERS_COLLECTION, Profile)
         self._events = MongoEvents(database)
 
     async def apply(self, notifications: Sequence[Notification]) -> Sequence[Notification]:

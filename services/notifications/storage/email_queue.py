@@ -1,4 +1,4 @@
-"""The queue of transactional emails. Sent emails stay in it, so that none is queued twice."""
+"""The queue of transactional emails. Sent emails stay stored, so that none is queued twice."""
 
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
@@ -43,7 +43,7 @@ class MongoEmailQueue:
             await self._rows.bulk_write(writes, session=mongo.session())
 
     async def known(self, notification_ids: Collection[str]) -> Collection[str]:
-        """Return which of some notifications have a queued or sent email."""
+        """Return the given notification IDs that have a queued or sent transactional email."""
         return await self._rows.distinct("_id", {"_id": {"$in": list(notification_ids)}})
 
     async def claim(self, now: datetime) -> Notification | None:

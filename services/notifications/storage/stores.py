@@ -1,13 +1,15 @@
-"""Everything that notifications store, together."""
+"""Creates the repositories of the notifications service and collects their indexes."""
 
-from typing import TypedDict
+from dataclasses import dataclass
 
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.replica import BLOCK_INDEXES, PEOPLE, MongoBlocks, MongoReplica
+from services.kit.storage.ports import Blocks, Replica, Transaction
+from services.kit.storage.replica import BLOCK_INDEXES, USERS_COLLECTION, MongoBlocks, MongoReplica
+from services.notifications.application import ports
 from services.notifications.domain import Privacy, Profile
 from services.notifications.storage import (
     audience,
-    channels,
+    delivery_schedule,
     email_queue,
     notifications,
     subscriptions,
@@ -20,37 +22,40 @@ from services.notifications.storage.subscriptions import MongoSubscriptions
 INDEXES: Indexes = {
     **notifications.INDEXES,
     **audience.INDEXES,
-    **channels.INDEXES,
+    **delivery_schedule.INDEXES,
     **email_queue.INDEXES,
     **subscriptions.INDEXES,
     **BLOCK_INDEXES,
 }
 
 
-class Stores(TypedDict):
-    """The stores, by the names of the use cases' ports."""
+@dataclass(frozen=True, kw_only=True)
+class Stores:
+    """The repositories of one database, with its transaction runner."""
 
-    notifications: MongoNotifications
-    interests: MongoInterests
-    events: MongoEvents
-    announcements: MongoAnnouncements
-    blocks: MongoBlocks
-    privacy: MongoReplica[Privacy]
-    subscriptions: MongoSubscriptions
-    profiles: MongoReplica[Profile]
-    email_queue: MongoEmailQueue
+    notifications: ports.Notifications
+    interests: ports.Interests
+    events: ports.Events
+    announcements: ports.Announcements
+    blocks: Blocks
+    privacy: Replica[Privacy]
+    subscriptions: ports.Subscriptions
+    profiles: Replica[Profile]
+    email_queue: ports.EmailQueue
+    transaction: Transaction
 
 
-def stores(database: Mongo) -> Stores:
-    """Return the stores of a database."""
-    return {
-        "notifications": MongoNotifications(database),
-        "interests": MongoInterests(database),
-        "events": MongoEvents(database),
-        "announcements": MongoAnnouncements(database),
-        "blocks": MongoBlocks(database),
-        "privacy": MongoReplica(database, "privacy", Privacy),
-        "subscriptions": MongoSubscriptions(database),
-        "profiles": MongoReplica(database, PEOPLE, Profile),
-        "email_queue": MongoEmailQueue(database),
-    }
+def mongo_stores(database: Mongo) -> Stores:
+    """Create the MongoDB repositories of the notifications service."""
+    return Stores(
+        notifications=MongoNotifications(database),
+        interests=MongoInterests(database),
+        events=MongoEvents(database),
+        announcements=MongoAnnouncements(database),
+        blocks=MongoBlocks(database),
+        privacy=MongoReplica(database, "privacy", Privacy),
+        subscriptions=MongoSubscriptions(database),
+        profiles=MongoReplica(database, USERS_COLLECTION, Profile),
+        email_queue=MongoEmailQueue(database),
+        transaction=database.transaction,
+    )

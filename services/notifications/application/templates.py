@@ -1,4 +1,4 @@
-"""What mails say, in five languages; no I/O."""
+"""Text templates for emails and web push messages, in five languages."""
 
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
@@ -10,12 +10,12 @@ import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
 
-from services.notifications.domain import GROUPED, Event, Kind
+from services.notifications.domain import GROUPED, EmailContent, Event, Kind
 
 FALLBACK: Final = "en"
 MAX_SUBJECT: Final = 150
 MAX_LINES: Final = 20
-# Names stand for what the notification says; `when` and `where` are the event's.
+# Placeholders are notification metadata fields. `when` and `where` come from the event.
 LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
     "like": {
         "en": "{userName} likes {eventName}",
@@ -144,8 +144,8 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "{eventName} commence bientôt : {when}{where}",
     },
 }
-# In place of the line of a disputed payment, once the bank has decided.
-OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
+# Replaces the "payment-disputed" template once the dispute is decided.
+DISPUTE_OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
     "won": {
         "en": "The dispute of a payment for {eventName} is decided: the payment stands",
         "it": "La contestazione di un pagamento per {eventName} è chiusa: il pagamento è valido",
@@ -161,7 +161,7 @@ OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
         "fr": "La contestation d'un paiement pour {eventName} est close : la banque l'a annulé",
     },
 }
-# Replaces the line of a refund when no money is involved.
+# Replaces the "order-refunded" template when the refunded amount is zero.
 TICKETS_CANCELLED: Final = {
     "en": "Tickets for {eventName} were cancelled",
     "it": "Biglietti annullati per {eventName}",
@@ -207,7 +207,7 @@ DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Les billets payés sont remboursés automatiquement sur ton moyen de paiement.",
     },
 }
-SEVERAL: Final = {
+DIGEST_SUBJECT: Final = {
     "en": "{count} things are new for you",
     "it": "Ci sono {count} novità per te",
     "de": "{count} Neuigkeiten für dich",
@@ -228,14 +228,14 @@ OPEN: Final = {
     "es": "Abrir EvenToNight",
     "fr": "Ouvrir EvenToNight",
 }
-STOP: Final = {
+UNSUBSCRIBE_LABEL: Final = {
     "en": "No more of these mails",
     "it": "Non ricevere più queste e-mail",
     "de": "Keine solchen E-Mails mehr",
     "es": "No recibir más estos correos",
     "fr": "Ne plus recevoir ces e-mails",
 }
-STOPPED: Final = {
+UNSUBSCRIBED_TEXT: Final = {
     "en": "You get no more of these mails. What is new is still in the app.",
     "it": "Non riceverai più queste e-mail. Le novità restano nell'app.",
     "de": "Du bekommst keine solchen E-Mails mehr. Neues steht weiter in der App.",
@@ -245,7 +245,7 @@ STOPPED: Final = {
 
 
 class Item(msgspec.Struct, frozen=True):
-    """Something to tell: its id and kind, what it says, and the event it is about."""
+    """A notification to render, with the current state of its event."""
 
     id: str
     kind: Kind
@@ -253,15 +253,7 @@ class Item(msgspec.Struct, frozen=True):
     event: Event | None = None
 
 
-class Words(msgspec.Struct, frozen=True):
-    """A mail's subject and its two forms."""
-
-    subject: str
-    text: str
-    html: str
-
-
-class _Names(dict[str, str]):
+class _TemplateValues(dict[str, str]):
     def __missing__(self, _: str) -> str:
         return "EvenToNight"
 
@@ -269,66 +261,78 @@ class _Names(dict[str, str]):
 MESSAGE: Final = "{senderName}: {message}"
 
 
-def line(item: Item, language: str) -> str:
-    """Return what happened in one line."""
-    # Of a night that was deleted since, only the notification knows.
+def render_line(item: Item, language: str) -> str:
+    """Render a notification as one line of text."""
+    # If the event was deleted, fall back to the date stored in the notification.
     event = item.event or Event(
         date=item.metadata.get("date"), time_zone=item.metadata.get("timeZone")
     )
     fields = item.metadata.items()
-    names = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
-    names.setdefault("eventName", event.name or "EvenToNight")
-    names["when"] = _when(event.date, event.time_zone, language)
-    if item.kind == "event-changed" and event.end_date:  # which may be all that changed
-        names["when"] += f" - {_when(event.end_date, event.time_zone, language)}"
+    values = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
+    values.setdefault("eventName", event.name or "EvenToNight")
+    values["when"] = _format_time(event.date, event.time_zone, language)
+    if item.kind == "event-changed" and event.end_date:  # Perhaps only the end changed.
+        values["when"] += f" - {_format_time(event.end_date, event.time_zone, language)}"
     place = event.location_name, event.location_address
-    names["where"] = "".join(f", {part}" for part in place if part)
-    words = OUTCOMES.get(names.get("outcome", "")) or LINES.get(item.kind, {FALLBACK: MESSAGE})
+    values["where"] = "".join(f", {part}" for part in place if part)
+    translations = DISPUTE_OUTCOMES.get(values.get("outcome", "")) or LINES.get(
+        item.kind, {FALLBACK: MESSAGE}
+    )
     if item.kind == "order-refunded" and item.metadata.get("amount") == 0:
-        words = TICKETS_CANCELLED
-    return said(words, language).format_map(_Names(names))
+        translations = TICKETS_CANCELLED
+    return translate(translations, language).format_map(_TemplateValues(values))
 
 
-def mail(items: Sequence[Item], language: str, *, app: str, stop: str) -> Words:
-    """Return a mail about something that happened.
+def render_digest(
+    items: Sequence[Item], language: str, *, app_url: str, unsubscribe_url: str
+) -> EmailContent:
+    """Render a digest email.
 
     Args:
-        items: what, in the order to tell it; one at least. Likes and others that come in crowds
-            are told last, so that it is they who are only counted beyond twenty lines.
-        language: of the reader; English in place of one that is not known here.
-        app: the web app, ending in a slash; a mail about one event leads to its page.
-        stop: where the reader can have such mails end.
+        items: at least one notification. Frequent kinds such as likes are moved to the end, so they
+            are dropped first when the email exceeds 20 lines.
+        language: the recipient's language. Unsupported languages fall back to English.
+        app_url: the web app's URL, ending in a slash.
+        unsubscribe_url: the link that turns off these emails.
     """
     ordered = sorted(items, key=lambda item: item.kind in GROUPED)
-    lines = [line(item, language) for item in ordered[:MAX_LINES]]
+    lines = [render_line(item, language) for item in ordered[:MAX_LINES]]
     if len(items) > MAX_LINES:
-        lines[-1] = said(MORE, language).format(count=len(items) - MAX_LINES + 1)
-    several = said(SEVERAL, language).format(count=len(items))
-    subject = lines[0] if len(lines) == 1 else several
-    opens = said(OPEN, language)
-    stops = said(STOP, language)
-    about = {item.metadata.get("eventId") for item in items}
-    if len(about) == 1 and items[0].event is not None:
-        app = f"{app}{_known(language)}/events/{about.pop()}"
-    listed = "".join(f"<li>{escape(one)}</li>" for one in lines)
-    plain = [*(f"- {one}" for one in lines), "", f"{opens}: {app}", f"{stops}: {stop}", ""]
-    return Words(
+        lines[-1] = translate(MORE, language).format(count=len(items) - MAX_LINES + 1)
+    digest_subject = translate(DIGEST_SUBJECT, language).format(count=len(items))
+    subject = lines[0] if len(lines) == 1 else digest_subject
+    open_label = translate(OPEN, language)
+    unsubscribe_label = translate(UNSUBSCRIBE_LABEL, language)
+    event_ids = {item.metadata.get("eventId") for item in items}
+    if len(event_ids) == 1 and items[0].event is not None:
+        app_url = f"{app_url}{_supported_language(language)}/events/{event_ids.pop()}"
+    list_items = "".join(f"<li>{escape(text)}</li>" for text in lines)
+    plain = [
+        *(f"- {text}" for text in lines),
+        "",
+        f"{open_label}: {app_url}",
+        f"{unsubscribe_label}: {unsubscribe_url}",
+        "",
+    ]
+    return EmailContent(
         subject=subject[:MAX_SUBJECT],
         text="\n".join(plain),
         html=(
-            f'<!doctype html><html lang="{_known(language)}"><body style="font-family:sans-serif">'
-            f'<ul>{listed}</ul><p><a href="{escape(app)}">{opens}</a></p>'
-            f'<p style="font-size:small"><a href="{escape(stop)}">{stops}</a></p></body></html>'
+            f'<!doctype html><html lang="{_supported_language(language)}">'
+            '<body style="font-family:sans-serif">'
+            f'<ul>{list_items}</ul><p><a href="{escape(app_url)}">{open_label}</a></p>'
+            '<p style="font-size:small">'
+            f'<a href="{escape(unsubscribe_url)}">{unsubscribe_label}</a></p></body></html>'
         ),
     )
 
 
-def transactional_email(item: Item, language: str, app_url: str) -> Words:
+def transactional_email(item: Item, language: str, app_url: str) -> EmailContent:
     """Return the email about an order or a booked event. `app_url` ends in a slash."""
-    locale = _known(language)
+    locale = _supported_language(language)
     metadata = item.metadata
-    paragraphs = [line(item, language)]
-    details = said(DETAILS[item.kind], language) if item.kind in DETAILS else ""
+    paragraphs = [render_line(item, language)]
+    details = translate(DETAILS[item.kind], language) if item.kind in DETAILS else ""
     if metadata.get("amount"):
         amount = format_currency(metadata["amount"], metadata["currency"], locale=locale)
         paragraphs.append(details.format(amount=amount))
@@ -337,9 +341,9 @@ def transactional_email(item: Item, language: str, app_url: str) -> Words:
     order_id = metadata.get("orderId")
     path = f"orders/{order_id}" if order_id else f"events/{metadata['eventId']}"
     url = f"{app_url}{locale}/{path}"
-    label = said(OPEN, language)
+    label = translate(OPEN, language)
     body = "".join(f"<p>{escape(paragraph)}</p>" for paragraph in paragraphs)
-    return Words(
+    return EmailContent(
         subject=paragraphs[0][:MAX_SUBJECT],
         text="\n\n".join([*paragraphs, f"{label}: {url}\n"]),
         html=(
@@ -349,21 +353,23 @@ def transactional_email(item: Item, language: str, app_url: str) -> Words:
     )
 
 
-def _when(date: str | None, zone: str | None, language: str) -> str:
-    """Return a date in UTC by the clocks of a place: ``2 May 2026, 22:00 CEST``."""
+def _format_time(date: str | None, zone: str | None, language: str) -> str:
+    """Format a UTC date in a time zone, for example ``2 May 2026, 22:00 CEST``."""
     if date is None:
         return ""
-    there = datetime.fromisoformat(date).replace(tzinfo=UTC).astimezone(ZoneInfo(zone or "UTC"))
-    locale = _known(language).replace("en", "en_GB")
-    return f"{format_date(there.date(), 'long', locale=locale)}, {there:%H:%M %Z}"
+    local_time = (
+        datetime.fromisoformat(date).replace(tzinfo=UTC).astimezone(ZoneInfo(zone or "UTC"))
+    )
+    locale = _supported_language(language).replace("en", "en_GB")
+    return f"{format_date(local_time.date(), 'long', locale=locale)}, {local_time:%H:%M %Z}"
 
 
-def _known(language: str) -> str:
-    """Return the language of ours that a tag like de-CH is nearest to."""
+def _supported_language(language: str) -> str:
+    """Map a language tag such as de-CH to a supported language, defaulting to English."""
     plain = language.partition("-")[0].lower()
     return plain if plain in OPEN else FALLBACK
 
 
-def said(words: Mapping[str, str], language: str) -> str:
-    """Return what is said in a language, in English where it is not known here."""
-    return words.get(_known(language), words[FALLBACK])
+def translate(translations: Mapping[str, str], language: str) -> str:
+    """Return the translation for a language, falling back to English."""
+    return translations.get(_supported_language(language), translations[FALLBACK])

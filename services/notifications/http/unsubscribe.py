@@ -1,4 +1,4 @@
-"""The address in each mail at which such mails end: asked by its reader, or by their program."""
+"""Unsubscribe links in notification emails, and the pages they open."""
 
 from collections.abc import Callable
 from html import escape
@@ -11,10 +11,14 @@ from services.contracts.errors import InvalidError, NotFoundError
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.cursors import Cursors
 from services.notifications.application.mails import MailUseCases
-from services.notifications.application.wording import STOP, STOPPED, said
+from services.notifications.application.templates import (
+    UNSUBSCRIBE_LABEL,
+    UNSUBSCRIBED_TEXT,
+    translate,
+)
 
 SCOPE = b"mails"
-# Nothing but the page itself; its button may ask this server only.
+# The unsubscribe page loads no external resources and may post only to this server.
 HEADERS = {
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'",
     "Referrer-Policy": "no-referrer",
@@ -26,12 +30,12 @@ STYLE = (
 )
 
 
-class SignedUnsubscriptions:
-    """Addresses that end in a signed text with the user's id and language.
+class SignedUnsubscribeLinks:
+    """Unsubscribe URLs that end in a signed token holding the user's ID and language.
 
     Args:
-        url: the public address of this service.
-        key: returns what all replicas sign with.
+        url: the public URL of this service.
+        key: returns the signing key shared by all replicas.
     """
 
     def __init__(self, url: str, key: Callable[[], str]) -> None:
@@ -39,24 +43,24 @@ class SignedUnsubscriptions:
         self._signer = Cursors(key)
 
     def address(self, user_id: str, language: str) -> str:
-        """Return a user's own address; its end is a token that nobody else can make."""
-        return f"{self._url}/mails/{self._signer.seal(SCOPE, f'{language} {user_id}'.encode())}"
+        """Return a user's unsubscribe URL, which ends in a signed token."""
+        return f"{self._url}/mails/{self._signer.encode(SCOPE, f'{language} {user_id}'.encode())}"
 
     def open(self, token: str) -> tuple[str, str]:
-        """Return the user's id and language of a token.
+        """Verify an unsubscribe token, and return the user ID and language it contains.
 
         Raises:
-            NotFoundError: not one of ours.
+            NotFoundError: the token is invalid.
         """
         try:
-            language, _, user_id = self._signer.open(SCOPE, token).decode().partition(" ")
+            language, _, user_id = self._signer.decode(SCOPE, token).decode().partition(" ")
         except InvalidError as error:
             raise NotFoundError("no such address") from error
         return user_id, language
 
 
 class MailController(Controller):
-    """Ending mails."""
+    """Routes for unsubscribing from notification emails."""
 
     path = "/mails"
     tags = ("mails",)
@@ -65,28 +69,32 @@ class MailController(Controller):
         "/{token:str}",
         media_type=MediaType.HTML,
         responses=documented(404, 503),
-        summary="Asks whether to end the mails",
+        operation_id="getUnsubscribePage",
+        summary="Get the unsubscribe page",
         sync_to_thread=False,
     )
-    def ask(self, token: FromPath[str], mails: NamedDependency[MailUseCases]) -> Response[str]:
-        """Return a page with a button: programs open links, too, so that alone changes nothing."""
-        _, language = mails.unsubscriptions.open(token)
-        words = escape(said(STOP, language))
-        return _page(language, f'<form method="post"><button>{words}</button></form>')
+    def confirmation_page(
+        self, token: FromPath[str], mails: NamedDependency[MailUseCases]
+    ) -> Response[str]:
+        """Return a confirmation form. GET does not unsubscribe, as email scanners open links."""
+        _, language = mails.unsubscribe_links.open(token)
+        label = escape(translate(UNSUBSCRIBE_LABEL, language))
+        return _page(language, f'<form method="post"><button>{label}</button></form>')
 
     @post(
         "/{token:str}",
         status_code=200,
         media_type=MediaType.HTML,
         responses=documented(404, 503),
-        summary="Ends the mails",
+        operation_id="unsubscribeFromEmails",
+        summary="Unsubscribe from emails",
     )
-    async def stop(
+    async def unsubscribe(
         self, token: FromPath[str], mails: NamedDependency[MailUseCases]
     ) -> Response[str]:
-        """Send no more mails to whom the token is of; what they are told otherwise stays."""
+        """Turn off optional emails for the token's user. Other channels are not affected."""
         language = await mails.unsubscribe(token)
-        return _page(language, f"<p>{escape(said(STOPPED, language))}</p>")
+        return _page(language, f"<p>{escape(translate(UNSUBSCRIBED_TEXT, language))}</p>")
 
 
 def _page(language: str, content: str) -> Response[str]:

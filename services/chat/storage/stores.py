@@ -1,0 +1,48 @@
+"""Creates the repositories of the chat service and collects their indexes."""
+
+from dataclasses import dataclass
+
+from services.chat.application import ports
+from services.chat.domain import User
+from services.chat.storage import contacts, conversations, messages, rate_counters, users
+from services.kit.storage.group_commit import GroupCommit
+from services.kit.storage.mongo import Indexes, Mongo
+from services.kit.storage.ports import Blocks, Outbox, Transaction
+from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
+
+INDEXES: Indexes = {
+    **conversations.INDEXES,
+    **messages.INDEXES,
+    **users.INDEXES,
+    **contacts.INDEXES,
+    **rate_counters.INDEXES,
+    **BLOCK_INDEXES,
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Stores:
+    """The repositories of one database, with its outbox and group commit."""
+
+    users: ports.Users
+    blocks: Blocks
+    contacts: ports.Contacts
+    conversations: ports.Conversations
+    messages: ports.Messages
+    rate_counters: ports.RateCounters
+    outbox: Outbox
+    group_commit: Transaction
+
+
+def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
+    """Create the MongoDB repositories. `media_url` is the public base URL of avatars."""
+    return Stores(
+        users=users.MongoUsers(database, User, media_url),
+        blocks=MongoBlocks(database),
+        contacts=contacts.MongoContacts(database),
+        conversations=conversations.MongoConversations(database),
+        messages=messages.MongoMessages(database),
+        rate_counters=rate_counters.MongoRateCounters(database),
+        outbox=outbox,
+        group_commit=GroupCommit(database),
+    )

@@ -1,0 +1,82 @@
+"""Creates notifications and pushes them to the users' sockets."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from services.contracts.messages import DELETED_USER_ID
+from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.notifications.application.ports import EmailQueue, Interests, Notifications, Realtime
+from services.notifications.domain import (
+    CHAT,
+    TRANSACTIONAL,
+    V1_KINDS,
+    Kind,
+    Notification,
+    Push,
+    notification,
+)
+
+V2_SOCKET_EVENT = "notification-v2"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Notifier:
+    """Stores notifications in the caller's transaction and pushes them after the commit."""
+
+    notifications: Notifications
+    interests: Interests
+    email_queue: EmailQueue
+    realtime: Realtime
+    clock: Clock = utc_now
+
+    async def notify(
+        self,
+        kind: Kind,
+        user_ids: Collection[str],
+        metadata: Mapping[str, Any],
+        *about: str,
+        key: str = "",
+        always_email: bool = False,
+    ) -> None:
+        """Create and deliver a notification for each user whose account still exists.
+
+        Args:
+            kind: the notification kind.
+            user_ids: the recipients.
+            metadata: the notification's content.
+            about: IDs of the entities it refers to. If one was deleted, nothing is sent.
+            key: distinguishes notifications that would otherwise count as duplicates.
+            always_email: send a transactional email even if the kind is not transactional.
+        """
+        deleted_ids = await self.interests.deleted(*user_ids, *about)
+        if any(entity_id in deleted_ids for entity_id in about):
+            return
+        now = self.clock()
+        notifications = [
+            notification(kind, user_id, metadata, about, now, key)
+            for user_id in user_ids
+            if user_id not in deleted_ids and user_id != DELETED_USER_ID
+        ]
+        if always_email or kind in TRANSACTIONAL:
+            await self.email_queue.add(notifications)
+        await self.deliver(notifications)
+
+    async def deliver(self, notifications: Sequence[Notification]) -> None:
+        """Store notifications, and push the new ones to their users' sockets after the commit."""
+        if notifications and (stored := await self.notifications.append(notifications)):
+            # Only each user's last push is broadcast. Replicas read earlier ones from the database.
+            self.realtime.push({item.user_id: to_push(item) for item in stored})
+
+
+def to_push(item: Notification) -> Push:
+    """Convert a notification to a Socket.IO event.
+
+    Chat and v1 kinds use the kind as the event name, as legacy clients expect. All other kinds
+    share the event `notification-v2`.
+    """
+    data: dict[str, object] = {"type": item.type, "metadata": item.metadata}
+    if item.type not in CHAT:
+        data |= {"id": item.id, "read": False, "createdAt": instant_text(item.created_at)}
+    event = item.type if item.type in CHAT | V1_KINDS else V2_SOCKET_EVENT
+    return Push(item.number, event, data)

@@ -1,0 +1,173 @@
+"""The email and web push delivery schedule, stored in each user's `recipients` document.
+
+The `mail` and `push` subdocuments have these scheduling fields:
+
+- `at`: when new notifications are due.
+- `retryAt`: when a claimed but unfinished delivery is retried.
+- `claimedUntil`: the end of the worker's lease.
+- `priority`: the priority of the most urgent pending notification. The lowest is sent first.
+"""
+
+from datetime import datetime, timedelta
+
+import msgspec
+from pymongo import IndexModel, ReturnDocument
+
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.mongo import Document, Indexes, Mongo
+from services.notifications.domain import (
+    MIN_MAIL_INTERVAL,
+    PUSHED,
+    Channel,
+    Notification,
+    Preferences,
+    Recipient,
+)
+
+RECIPIENTS = "recipients"
+KIND_SETS = ("muted", "mailed", "pushed")
+# Longer than all timeouts of one delivery.
+LEASE = timedelta(minutes=3)
+# A fan-out to 100,000 users can take hours, so single-user kinds go first with priority 0.
+PRIORITIES = {
+    "event-cancelled": 1,
+    "event-changed": 1,
+    "reminder": 2,
+    "new_event": 3,
+    "friend-goes": 3,
+}
+INDEXES: Indexes = {
+    RECIPIENTS: [
+        IndexModel(
+            [f"{channel}.priority", f"{channel}.{field}"],
+            partialFilterExpression={f"{channel}.{field}": {"$exists": True}},
+        )
+        for channel in ("mail", "push")
+        for field in ("at", "retryAt")
+    ]
+}
+
+
+class MongoRecipients:
+    """Claims and reschedules the due deliveries of one channel."""
+
+    def __init__(self, database: Mongo, channel: Channel, *, clock: Clock = utc_now) -> None:
+        self._recipients = database[RECIPIENTS]
+        self._channel = channel
+        self._clock = clock
+
+    async def claim(self) -> Recipient | None:
+        """Lease a recipient whose delivery is due, so that no other worker sends it."""
+        now = self._clock()
+        channel = self._channel
+        # List every priority so that the index can seek by due time. The priority is missing if a
+        # notification arrived during the previous claim.
+        priority = {f"{channel}.priority": {"$in": [None, 0, *PRIORITIES.values()]}}
+        due = [{**priority, f"{channel}.{field}": {"$lte": now}} for field in ("at", "retryAt")]
+        row = await self._recipients.find_one_and_update(
+            {
+                "$or": due,
+                f"{channel}.claimedUntil": {"$not": {"$gt": now}},
+            },
+            {
+                "$unset": {f"{channel}.at": ""},
+                "$set": {
+                    f"{channel}.retryAt": now + MIN_MAIL_INTERVAL,
+                    f"{channel}.claimedUntil": now + LEASE,
+                },
+                "$inc": {f"{channel}.tries": 1},
+            },
+            sort=[(f"{channel}.priority", 1)],
+            return_document=ReturnDocument.AFTER,
+        )
+        if row is None:
+            return None
+        return Recipient(
+            user_id=row["_id"],
+            number=row["number"],
+            delivered_up_to=row[channel].get("deliveredUpTo", 0),
+            tries=row[channel]["tries"],
+            preferences=preferences(row),
+        )
+
+    async def postpone(self, recipient: Recipient, until: datetime) -> None:
+        """Reschedule a claimed delivery without counting it as an attempt."""
+        channel = self._channel
+        change = {"$set": {f"{channel}.retryAt": until}, "$inc": {f"{channel}.tries": -1}}
+        await self._recipients.update_one({"_id": recipient.user_id}, change)
+        await self.release(recipient)
+
+    async def release(self, recipient: Recipient) -> None:
+        """Release the lease of a failed delivery.
+
+        The delivery is retried with the next notification, or after the retry delay.
+        """
+        change = {"$unset": {f"{self._channel}.claimedUntil": ""}}
+        await self._recipients.update_one({"_id": recipient.user_id}, change)
+
+    async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
+        """Complete a claimed delivery and record the last sequence number it covered."""
+        progress: Document = {f"{self._channel}.deliveredUpTo": recipient.number}
+        if is_sent:
+            progress[f"{self._channel}.sentAt"] = self._clock()
+        fields = ("retryAt", "tries", "claimedUntil", "priority")
+        cleared = {f"{self._channel}.{field}": "" for field in fields}
+        await self._recipients.update_one(
+            {"_id": recipient.user_id}, {"$set": progress, "$unset": cleared}
+        )
+
+
+def preferences(document: Document) -> Preferences:
+    """Decode the preferences in a recipient document, ignoring unknown notification kinds."""
+    stored = document.get("preferences", {})
+    kinds = {name: PUSHED.intersection(stored[name]) for name in KIND_SETS if name in stored}
+    return msgspec.convert(stored | kinds, Preferences)
+
+
+def reschedule_update(document: Document, chosen: Preferences, now: datetime) -> Document:
+    """Return the update that moves deliveries earlier when new preferences allow it."""
+    waits_until = preferences(document).after_quiet_hours(now)
+    allowed_at = chosen.after_quiet_hours(now)
+    # Keep the minimum interval, so that toggling quiet hours cannot trigger extra emails.
+    earliest = {"mail": max(allowed_at, now + MIN_MAIL_INTERVAL), "push": allowed_at}
+    due = {
+        f"{channel}.at": at
+        for channel, at in earliest.items()
+        if at < waits_until and waits_until in map(document.get(channel, {}).get, ("at", "retryAt"))
+    }
+    if preferences(document).daily and not chosen.daily and "at" in document.get("mail", {}):
+        due["mail.at"] = earliest["mail"]
+    return {"$min": due} if due else {}
+
+
+def skip_backlog_update(document: Document) -> Document:
+    """Return the update that marks idle channels as up to date.
+
+    Without it, enabling a notification kind would deliver old notifications of that kind.
+    """
+    idle = [
+        channel
+        for channel in ("mail", "push")
+        if {"at", "retryAt"}.isdisjoint(document.get(channel, {}))
+    ]
+    return (
+        {"$max": {f"{channel}.deliveredUpTo": document.get("number", 0) for channel in idle}}
+        if idle
+        else {}
+    )
+
+
+def new_notification_update(
+    document: Document, notification: Notification, now: datetime
+) -> Document:
+    """Return the update that increments a user's sequence number and schedules deliveries."""
+    chosen = preferences(document)
+    mailed_at = document.get("mail", {}).get("sentAt")
+    due: Document = {}
+    for channel, at in chosen.due(notification.type, now, mailed_at).items():
+        if channel == "mail" or document.get("hasDevices"):
+            due |= {
+                f"{channel}.at": at,
+                f"{channel}.priority": PRIORITIES.get(notification.type, 0),
+            }
+    return {"$inc": {"number": 1}} | ({"$min": due} if due else {})
