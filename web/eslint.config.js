@@ -11,7 +11,7 @@ export default typescript.config(
   },
   {
     rules: {
-      // What people read comes from the languages' files.
+      // User-visible text must come from the translation files.
       "vue/no-bare-strings-in-template": [
         "error",
         {
@@ -37,7 +37,7 @@ export default typescript.config(
       "vue/component-api-style": ["error", ["script-setup"]],
       "vue/define-props-destructuring": "error",
       "vue/no-unused-refs": "error",
-      // Prettier's.
+      // Prettier handles formatting.
       "vue/max-attributes-per-line": "off",
       "vue/singleline-html-element-content-newline": "off",
       "vue/html-self-closing": "off",

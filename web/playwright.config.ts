@@ -1,18 +1,18 @@
 import { defineConfig } from "@playwright/test";
 
-/** The browser's tests of a running product: `make e2e-web`. */
+/** Browser tests against a running installation. Run them with `make e2e-web`. */
 export default defineConfig({
   testDir: "e2e",
   outputDir: "../.cache/playwright",
-  // Everybody's session and the demo's stock are shared.
+  // Tests run serially because they share the demo's accounts and ticket stock.
   workers: 1,
   forbidOnly: true,
   retries: 0,
   timeout: 60_000,
-  // A loaded machine is slow, not broken.
+  // A generous timeout avoids false failures on a busy machine.
   expect: {
     timeout: 15_000,
-    // Each browser smooths letters in its own way; a line that moved is more than that.
+    // Tolerate differences in font anti-aliasing, but not a shifted line of text.
     toHaveScreenshot: { maxDiffPixelRatio: 0.005 },
   },
   snapshotPathTemplate: "{testDir}/screens/{arg}{ext}",
@@ -22,7 +22,7 @@ export default defineConfig({
     actionTimeout: 15_000,
     locale: "en-GB",
     timezoneId: "Europe/Rome",
-    // What a worker answers, a test cannot.
+    // Playwright cannot intercept requests that a service worker handles.
     serviceWorkers: "block",
     screenshot: "only-on-failure",
     launchOptions: { executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium" },

@@ -1,4 +1,4 @@
-# Which types are made from which document: `npm run types`.
+# Maps each OpenAPI document to the TypeScript file that `npm run types` generates.
 apis:
   chat@1:
     root: ../docs/api/chat.openapi.json

@@ -14,11 +14,11 @@ import { worker } from "./build/worker.ts";
 const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
 const OUT = join(import.meta.dirname, "../services/frontend/files");
 const LANGUAGES = join(import.meta.dirname, "src/languages");
-// What two pages need is smaller than the headers of a file of its own; but for what draws maps.
+// Modules used by several pages are small, so they share one chunk. Map rendering stays separate.
 const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|MapUnavailable))/;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
-/** Writes what can be compressed twice more, so that nobody does it for each request. */
+/** Writes Brotli and gzip copies of text assets, so the server need not compress per request. */
 function precompressed(): Plugin {
   return {
     name: "precompressed",
@@ -36,23 +36,23 @@ function precompressed(): Plugin {
   };
 }
 
-/** Writes what the site is, in each language, for pages that say nothing of their own. */
+/** Writes summaries.json with the default meta description for each language. */
 function summaries(): Plugin {
   return {
     name: "summaries",
     apply: "build",
     generateBundle() {
-      const found = readdirSync(LANGUAGES).map((name) => {
+      const entries = readdirSync(LANGUAGES).map((name) => {
         const messages = JSON.parse(readFileSync(join(LANGUAGES, name), "utf8"));
         return [name.slice(0, 2), messages["site.summary"]];
       });
-      const source = JSON.stringify(Object.fromEntries(found));
+      const source = JSON.stringify(Object.fromEntries(entries));
       this.emitFile({ type: "asset", fileName: "summaries.json", source });
     },
   };
 }
 
-/** Writes which scripts each page and language needs, so that they are asked for with the page. */
+/** Writes scripts.json, which lists the scripts to preload for each page and language. */
 function scripts(): Plugin {
   const routes = readFileSync(join(import.meta.dirname, "src/routes.ts"), "utf8");
   const pages = routes.matchAll(/path: "([^"?]*)[^}]*?import\("@([^"]+)"\)/g);
@@ -60,24 +60,32 @@ function scripts(): Plugin {
     name: "scripts",
     apply: "build",
     generateBundle(_options, bundle) {
-      const chunks = Object.values(bundle).filter((one) => one.type === "chunk");
-      const known = chunks
-        .filter((one) => one.isEntry)
-        .flatMap((one) => [one.fileName, ...one.imports]);
-      const needed = (source: string) => {
-        const found = new Set(chunks.filter((one) => one.facadeModuleId?.endsWith(source)));
-        for (const chunk of found) {
-          for (const one of chunks) {
-            if (!chunk.imports.includes(one.fileName) || known.includes(one.fileName)) continue;
-            found.add(one);
+      const chunks = Object.values(bundle).filter((output) => output.type === "chunk");
+      const entryFiles = chunks
+        .filter((output) => output.isEntry)
+        .flatMap((output) => [output.fileName, ...output.imports]);
+      const scriptsFor = (source: string) => {
+        const required = new Set(
+          chunks.filter((output) => output.facadeModuleId?.endsWith(source)),
+        );
+        for (const chunk of required) {
+          for (const output of chunks) {
+            if (!chunk.imports.includes(output.fileName) || entryFiles.includes(output.fileName))
+              continue;
+            required.add(output);
           }
         }
-        return [...found].map((one) => `/${one.fileName}`);
+        return [...required].map((output) => `/${output.fileName}`);
       };
       const source = JSON.stringify({
-        pages: Object.fromEntries([...pages].map(([, path, file = ""]) => [path, needed(file)])),
+        pages: Object.fromEntries(
+          [...pages].map(([, path, file = ""]) => [path, scriptsFor(file)]),
+        ),
         languages: Object.fromEntries(
-          readdirSync(LANGUAGES).map((name) => [name.slice(0, 2), needed(`/languages/${name}`)]),
+          readdirSync(LANGUAGES).map((name) => [
+            name.slice(0, 2),
+            scriptsFor(`/languages/${name}`),
+          ]),
         ),
       });
       this.emitFile({ type: "asset", fileName: "scripts.json", source });
@@ -97,16 +105,16 @@ export default defineConfig({
     precompressed(),
   ],
   resolve: { alias: { "@": join(import.meta.dirname, "src") } },
-  // Inlined files would need their own words in the content security policy.
+  // Assets are not inlined, because the Content Security Policy would have to allow data URLs.
   build: {
     outDir: OUT,
     emptyOutDir: true,
     target: "es2023",
     assetsInlineLimit: 0,
-    // All of it is smaller than what a second question costs.
+    // The whole stylesheet is small enough that splitting it is not worth another request.
     cssCodeSplit: false,
     modulePreload: { polyfill: false },
-    // The map is asked for where one is looked at.
+    // The map chunk is large, but it is loaded only when a map is shown.
     chunkSizeWarningLimit: 1_200,
     rolldownOptions: {
       checks: { pluginTimings: false },
@@ -116,6 +124,6 @@ export default defineConfig({
     },
   },
   server: { proxy: { "/api": { target: GATEWAY, ws: true }, "/tonight.json": GATEWAY } },
-  // Only what Vite reads itself is without its parser, as in the built app.
+  // Inline intl-messageformat so that Vite removes its parser, as in the production build.
   test: { include: ["tests/**/*.test.ts"], server: { deps: { inline: ["intl-messageformat"] } } },
 });

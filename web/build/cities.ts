@@ -1,9 +1,11 @@
-/** The world's larger cities, by which a place without a point on the map gets its time zone. */
+/**
+ * Vite plugin that bundles a city list, used to find the time zone of a venue without coordinates.
+ */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Plugin } from "vite";
 
-interface Listed {
+interface CityRecord {
   city: string;
   lat: number;
   lng: number;
@@ -11,9 +13,9 @@ interface Listed {
   timezone: string | null;
 }
 
-const CITIES = "virtual:cities";
-// The list is in English; these are called otherwise at home or in a language of the site.
-const OTHER_NAMES: Record<string, string> = {
+const MODULE_ID = "virtual:cities";
+// The city list is in English. These aliases add local names and names in the app's languages.
+const ALIASES: Record<string, string> = {
   Athens: "Atene,Athen,Atenas,Athènes",
   Barcelona: "Barcellona,Barcelone",
   Berlin: "Berlino",
@@ -43,28 +45,30 @@ const OTHER_NAMES: Record<string, string> = {
   Zürich: "Zurigo",
 };
 
-/** Provides `virtual:cities`: name, latitude, longitude and time zone of each, the largest first. */
+/**
+ * Provides `virtual:cities`: rows of name, latitude, longitude and time zone, largest city first.
+ */
 export function cities(): Plugin {
   return {
     name: "cities",
-    resolveId: (id) => (id === CITIES ? `\0${id}` : undefined),
+    resolveId: (id) => (id === MODULE_ID ? `\0${id}` : undefined),
     load(id) {
-      if (id !== `\0${CITIES}`) return;
-      return `export default JSON.parse(${JSON.stringify(JSON.stringify(rows()))});`;
+      if (id !== `\0${MODULE_ID}`) return;
+      return `export default JSON.parse(${JSON.stringify(JSON.stringify(cityRows()))});`;
     },
   };
 }
 
-function rows() {
+function cityRows() {
   const file = createRequire(import.meta.url).resolve("city-timezones/data/cityMap.json");
-  const listed = (JSON.parse(readFileSync(file, "utf8")) as Listed[])
+  const records = (JSON.parse(readFileSync(file, "utf8")) as CityRecord[])
     .filter(({ timezone }) => timezone)
-    .sort((one, other) => other.pop - one.pop);
-  const unnamed = new Map(Object.entries(OTHER_NAMES));
-  return listed.flatMap(({ city, lat, lng, timezone }) => {
-    const names = [city, ...(unnamed.get(city)?.split(",") ?? [])];
-    // Smaller namesakes are not called so.
-    unnamed.delete(city);
+    .sort((a, b) => b.pop - a.pop);
+  const unusedAliases = new Map(Object.entries(ALIASES));
+  return records.flatMap(({ city, lat, lng, timezone }) => {
+    const names = [city, ...(unusedAliases.get(city)?.split(",") ?? [])];
+    // Only the largest city of a given name gets the aliases.
+    unusedAliases.delete(city);
     return names.map((name) => [name, Number(lat.toFixed(2)), Number(lng.toFixed(2)), timezone]);
   });
 }

@@ -1,4 +1,4 @@
-/** Parses messages that have places at build time: readers need no parser, nor wait for it. */
+/** Vite plugin that precompiles ICU messages, so the browser does not need the parser. */
 import { createRequire } from "node:module";
 import { parse } from "@formatjs/icu-messageformat-parser";
 import type { Plugin } from "vite";
@@ -6,9 +6,9 @@ import type { Plugin } from "vite";
 const PARSER = "@formatjs/icu-messageformat-parser";
 
 /**
- * Has each message with places in the language files as its syntax tree, the others as text.
+ * Replaces each translation that has placeholders with its syntax tree.
  *
- * In development and tests as well, so that they try what readers get.
+ * The plugin also runs in development and tests, so they behave like production.
  */
 export function messages(folder: string): Plugin {
   return {
@@ -20,11 +20,11 @@ export function messages(folder: string): Plugin {
     },
     transform(code, id) {
       if (!id.startsWith(folder)) return undefined;
-      const found = Object.entries<string>(JSON.parse(code)).map(([key, text]) => [
+      const entries = Object.entries<string>(JSON.parse(code)).map(([key, text]) => [
         key,
         text.includes("{") ? parse(text, { ignoreTag: true }) : text,
       ]);
-      return { code: JSON.stringify(Object.fromEntries(found)), map: null };
+      return { code: JSON.stringify(Object.fromEntries(entries)), map: null };
     },
   };
 }

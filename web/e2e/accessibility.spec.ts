@@ -1,31 +1,34 @@
-/** Every page, for every role, in both themes: nothing that axe finds, and nothing in the console. */
+/** Checks every page for axe violations and console errors, for each role and theme. */
 import { expect, test, type Page } from "@playwright/test";
 import { violations } from "./kit/axe";
 import { PAGES, visit } from "./kit/pages";
-import type { Role } from "./kit/people";
+import type { Role } from "./kit/accounts";
 
 /**
- * Opens what can be folded out, and makes the window as tall as the page: what lies under a fixed
- * bar counts as too small to hit.
+ * Opens all `details` elements and resizes the viewport to fit the page.
+ *
+ * Otherwise axe reports controls under a fixed bar as too small to tap.
  */
-async function unfold(page: Page): Promise<void> {
+async function expandPage(page: Page): Promise<void> {
   await page.evaluate(() => {
     for (const details of document.querySelectorAll("details")) details.open = true;
   });
-  const below = await page
+  const footerHeight = await page
     .locator("main ~ :is(footer, nav)")
-    .evaluateAll((all) => all.reduce((sum, one) => sum + one.getBoundingClientRect().height, 1));
-  let before = 0;
-  // Footer and bar stay below: the page is never shorter than the window.
-  for (let height = 844; height > before + below;) {
-    before = height;
+    .evaluateAll((elements) =>
+      elements.reduce((sum, element) => sum + element.getBoundingClientRect().height, 1),
+    );
+  let previousHeight = 0;
+  // The page always exceeds the viewport by the height of the footer and the tab bar.
+  for (let height = 844; height > previousHeight + footerHeight;) {
+    previousHeight = height;
     await page.setViewportSize({ width: 390, height });
     await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
     height = await page.evaluate(() => document.documentElement.scrollHeight);
   }
 }
 
-// axe inspects every element, and unfolding loads a list to its end.
+// These tests are slow because expanding a page loads more content and axe inspects all of it.
 test.slow();
 
 for (const role of Object.keys(PAGES) as Role[]) {
@@ -36,13 +39,16 @@ for (const role of Object.keys(PAGES) as Role[]) {
         test(`/${path}`, async ({ page }) => {
           const errors: string[] = [];
           page.on("pageerror", (error) => errors.push(String(error)));
-          page.on("console", (said) => said.type() === "error" && errors.push(said.text()));
+          page.on(
+            "console",
+            (message) => message.type() === "error" && errors.push(message.text()),
+          );
           await visit(page, role, path);
-          await unfold(page);
+          await expandPage(page);
           expect(await violations(page)).toEqual([]);
           const width = await page.evaluate(() => document.documentElement.scrollWidth);
           expect(width, "scrolls sideways").toBeLessThanOrEqual(390);
-          expect(errors.filter((one) => !one.includes("404"))).toEqual([]);
+          expect(errors.filter((error) => !error.includes("404"))).toEqual([]);
         });
       }
     });

@@ -1,11 +1,13 @@
-/** One event from invitation to the door: the screens of docs/business-rules.md. */
+/**
+ * Tests the screens for docs/business-rules.md, following one event from invitation to check-in.
+ */
 import { expect, test, type Page } from "@playwright/test";
 import { encode } from "uqr";
-import { newcomer } from "./kit/people";
+import { signUp } from "./kit/accounts";
 
 test.describe.configure({ mode: "serial" });
 
-const mark = `r${Date.now().toString(36)}`;
+const runId = `r${Date.now().toString(36)}`;
 let organizer: Page;
 let partner: Page;
 let member: Page;
@@ -34,14 +36,14 @@ async function checkOut(ticketTypeId: string) {
   return api(member, "POST", "ticketing/checkout-sessions", { data });
 }
 
-async function sell(data: object): Promise<string> {
+async function createTicketType(data: object): Promise<string> {
   return (await api(organizer, "POST", `ticketing/events/${eventId}/ticket-types`, { data })).id;
 }
 
 test.beforeAll(async ({ browser }) => {
-  partner = await newcomer(browser, "Organization", `${mark}p`);
-  organizer = await newcomer(browser, "Organization", mark);
-  member = await newcomer(browser, "Member", mark);
+  partner = await signUp(browser, "Organization", `${runId}p`);
+  organizer = await signUp(browser, "Organization", runId);
+  member = await signUp(browser, "Member", runId);
   const event = JSON.stringify({
     creatorId: (await session(organizer)).id,
     collaboratorIds: [(await session(partner)).id],
@@ -54,7 +56,12 @@ test.beforeAll(async ({ browser }) => {
   });
   const poster = { name: "poster.png", mimeType: "image/png", buffer: await member.screenshot() };
   ({ eventId } = await api(organizer, "POST", "events/", { multipart: { event, poster } }));
-  typeId = await sell({ type: "VIP", price: 15, quantity: 1, saleEnd: "2099-06-06T01:00:00Z" });
+  typeId = await createTicketType({
+    type: "VIP",
+    price: 15,
+    quantity: 1,
+    saleEnd: "2099-06-06T01:00:00Z",
+  });
 });
 
 test("an invited organization accepts, and later leaves", async () => {
@@ -118,7 +125,7 @@ test("checkout reports a changed price, and the buyer retries a failed refund", 
 });
 
 test("the camera reads a ticket without BarcodeDetector", async () => {
-  await checkOut(await sell({ type: "Guest list", price: 0, quantity: 1 }));
+  await checkOut(await createTicketType({ type: "Guest list", price: 0, quantity: 1 }));
   const { items } = await api(
     member,
     "GET",

@@ -1,10 +1,10 @@
-/** Dialogs and menus, opened: nothing that axe finds in them, and the focus goes in and comes back. */
+/** Checks dialogs and menus for axe violations, and that they receive and restore focus. */
 import { expect, test } from "@playwright/test";
 import { violations } from "./kit/axe";
 import { visit } from "./kit/pages";
-import type { Role } from "./kit/people";
+import type { Role } from "./kit/accounts";
 
-/** Where each is, and the name of the button that opens it. */
+/** The role, the page and the name of the button that opens each dialog or menu. */
 const OPENERS: [role: Role, path: string, opener: string | RegExp][] = [
   ["member", "", "Your account"],
   ["organization", "", "Your account"],
@@ -25,18 +25,18 @@ for (const [role, path, name] of OPENERS) {
     await visit(page, role, path);
     const opener = page.getByRole("button", { name }).first();
     await opener.press("Enter");
-    const opened = page.locator("dialog[open], nav[popover]:popover-open");
-    await expect(opened).toBeVisible();
-    await expect(opened.locator("[aria-busy=true]")).toHaveCount(0);
+    const popup = page.locator("dialog[open], nav[popover]:popover-open");
+    await expect(popup).toBeVisible();
+    await expect(popup.locator("[aria-busy=true]")).toHaveCount(0);
     for (const colorScheme of ["dark", "light"] as const) {
       await page.emulateMedia({ colorScheme });
       expect(await violations(page), colorScheme).toEqual([]);
     }
-    // A dialog takes the focus; a menu lies next in line.
+    // A dialog receives focus when it opens. A menu is next in the tab order.
     if (!(await page.locator("dialog[open]").count())) await page.keyboard.press("Tab");
-    await expect(opened.locator(":focus")).toBeVisible();
+    await expect(popup.locator(":focus")).toBeVisible();
     await page.keyboard.press("Escape");
-    await expect(opened).toBeHidden();
+    await expect(popup).toBeHidden();
     await expect(opener).toBeFocused();
   });
 }

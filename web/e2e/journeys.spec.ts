@@ -1,12 +1,13 @@
-/** What people come for, from nothing: an organization publishes, a member goes. */
+/**
+ * The main user journeys with new accounts: an organization publishes an event and a member
+ * attends.
+ */
 import { expect, test, type Page } from "@playwright/test";
-import { settled } from "./kit/pages";
-import { newcomer, PASSWORD } from "./kit/people";
+import { waitUntilLoaded } from "./kit/pages";
+import { signUp, PASSWORD } from "./kit/accounts";
 
-const mark = Date.now().toString(36);
-const TITLE = `Notte ${mark}`;
-
-/** Returns the day in a week, as a date field takes it. */
+const runId = Date.now().toString(36);
+const TITLE = `Notte ${runId}`;
 
 // CI selects these tests by their tag.
 const SMOKE = { tag: "@smoke" };
@@ -19,13 +20,13 @@ let member: Page;
 let eventPath = "";
 
 test.beforeAll(async ({ browser }) => {
-  organization = await newcomer(browser, "Organization", mark);
-  member = await newcomer(browser, "Member", mark);
+  organization = await signUp(browser, "Organization", runId);
+  member = await signUp(browser, "Member", runId);
 });
 
-/** Has the next changes at an address take effect, and their answers get lost. */
-function loseAnswers(page: Page, address: string, times = 1) {
-  return page.route(address, async (route) => {
+/** Lets the next `times` matching writes reach the server, but drops their responses. */
+function dropResponses(page: Page, urlPattern: string, times = 1) {
+  return page.route(urlPattern, async (route) => {
     if (route.request().method() === "GET" || !times) return route.fallback();
     times -= 1;
     await route.fetch();
@@ -35,7 +36,7 @@ function loseAnswers(page: Page, address: string, times = 1) {
 
 test("an organization publishes its first event", SMOKE, async () => {
   await organization.getByRole("link", { name: "Begin a draft" }).click();
-  await loseAnswers(organization, "**/api/events/");
+  await dropResponses(organization, "**/api/events/");
   await organization.getByLabel("Title").fill(TITLE);
   await expect(organization.getByRole("main").getByText("Not saved, trying again")).toBeVisible();
   await expect(organization.getByRole("main").getByText("Saved", { exact: true })).toBeVisible();
@@ -45,7 +46,7 @@ test("an organization publishes its first event", SMOKE, async () => {
     buffer: await organization.screenshot(),
   });
   await organization.getByRole("button", { name: "Use this part" }).click();
-  // The dialog stays until the picture is encoded, and what is behind it takes no text.
+  // The dialog blocks input to the page until the image is encoded.
   await expect(organization.getByRole("dialog")).toBeHidden();
   // Check-in opens 12 hours before the start.
   const soon = new Date(Date.now() + 6 * 3_600_000);
@@ -63,26 +64,26 @@ test("an organization publishes its first event", SMOKE, async () => {
   eventPath = new URL(organization.url()).pathname;
 });
 
-test("a member finds it, likes it and follows who makes it", SMOKE, async () => {
+test("a member finds the event, likes it and follows its organizer", SMOKE, async () => {
   await member.getByRole("link", { name: "Not now" }).click();
-  await member.getByRole("searchbox").fill(mark);
+  await member.getByRole("searchbox").fill(runId);
   await member.getByRole("searchbox").press("Enter");
   await member.getByRole("link", { name: TITLE }).click();
   await expect(member.getByRole("heading", { name: TITLE, level: 1 })).toBeVisible();
   const like = member.getByRole("button", { name: `Like ${TITLE}` });
   await like.click();
   await expect(like).toHaveAttribute("aria-pressed", "true");
-  await member.getByRole("link", { name: `organization-${mark}` }).click();
+  await member.getByRole("link", { name: `organization-${runId}` }).click();
   await member.getByRole("button", { name: "Follow", exact: true }).click();
   await expect(member.getByRole("button", { name: "1 follower" })).toBeVisible();
 });
 
 test(
-  "a member who goes back and chooses anew holds only those, and can give them up",
+  "changing the quantity replaces the ticket hold, and the member can release the hold",
   SMOKE,
   async () => {
     await member.goto(`${eventPath}/tickets`);
-    // There are two: three could not be held.
+    // Only two tickets exist, so the second checkout succeeds only if the first hold is released.
     for (const [change, price] of Object.entries({
       "One more": /^Pay 31/,
       "One less": /^Pay 15/,
@@ -97,43 +98,43 @@ test(
   },
 );
 
-test("a member declines once, comes back, pays, and has a code", SMOKE, async () => {
+test("a member pays after a declined payment and receives a QR code", SMOKE, async () => {
   await member.goto(eventPath);
   await member.getByRole("link", { name: "Get tickets" }).first().click();
   await member.getByRole("button", { name: "One more" }).click();
   await member.getByRole("button", { name: "Go to payment" }).click();
   await member.getByRole("button", { name: /decline/i }).click();
-  const another = await member.context().newPage();
-  await another.goto(eventPath);
-  // It is sold out, by the member's own hold.
-  await expect(another.getByRole("link", { name: "Continue to payment" })).toBeVisible();
-  await another.getByRole("link", { name: "Tickets", exact: true }).first().click();
-  await settled(another);
+  const secondTab = await member.context().newPage();
+  await secondTab.goto(eventPath);
+  // The member's own hold has sold out the event.
+  await expect(secondTab.getByRole("link", { name: "Continue to payment" })).toBeVisible();
+  await secondTab.getByRole("link", { name: "Tickets", exact: true }).first().click();
+  await waitUntilLoaded(secondTab);
   await organization.goto(`${eventPath}/sales`);
-  await settled(organization);
+  await waitUntilLoaded(organization);
   const guest = organization
     .getByRole("region", { name: /^Guest/ })
-    .getByText(`member-${mark}`)
+    .getByText(`member-${runId}`)
     .first();
   await expect(guest).toBeHidden();
   await member.getByRole("button", { name: /^Pay \d/ }).click();
   await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
     timeout: 30_000,
   });
-  await expect(another.getByRole("button", { name: "Show" }).first()).toBeVisible();
-  await another.close();
+  await expect(secondTab.getByRole("button", { name: "Show" }).first()).toBeVisible();
+  await secondTab.close();
   await expect(guest).toBeVisible({ timeout: 30_000 });
   await member.getByRole("button", { name: "Show" }).first().click();
   await expect(member.getByRole("img", { name: "Code for the door" })).toBeVisible();
 });
 
-test("a member asks, and the organization answers, both live", SMOKE, async () => {
+test("chat messages and presence update in real time for both participants", SMOKE, async () => {
   await member.goto(eventPath);
   await member.getByRole("link", { name: "Ask a question" }).click();
   await member.getByLabel(/^Write to/).fill("Is there a cloakroom?");
   await member.keyboard.press("Enter");
   await organization.getByRole("link", { name: "Chat" }).first().click();
-  await organization.getByRole("link", { name: `@member-${mark}` }).click();
+  await organization.getByRole("link", { name: `@member-${runId}` }).click();
   await organization.getByLabel(/^Write to/).fill("There is, for two euros.");
   await organization.keyboard.press("Enter");
   await expect(member.getByText("There is, for two euros.")).toBeVisible();
@@ -144,7 +145,7 @@ test("a member asks, and the organization answers, both live", SMOKE, async () =
   await expect(organization.getByText("Here now", { exact: true })).toBeVisible();
 });
 
-test("a change of a message that was not saved is not shown as made", SMOKE, async () => {
+test("a failed message edit shows an error and can be retried", SMOKE, async () => {
   const field = organization.getByRole("textbox", { name: "Change this message" });
   await organization.route("**/api/chat/**", (route) => route.abort());
   await organization.getByLabel("Change this message").click();
@@ -157,45 +158,45 @@ test("a change of a message that was not saved is not shown as made", SMOKE, asy
   await expect(organization.locator("article").getByText("Changed")).toBeVisible();
 });
 
-test("the door lets a ticket in once, on a bad line too", SMOKE, async () => {
-  const answer = await member.evaluate(async () => {
+test("check-in admits a ticket exactly once even when responses are lost", SMOKE, async () => {
+  const tickets = await member.evaluate(async () => {
     const session = await (await fetch("/api/users/session", { method: "PUT" })).json();
     const headers = { Authorization: `Bearer ${session.accessToken}` };
     return (await fetch(`/api/ticketing/users/${session.id}/tickets`, { headers })).json();
   });
-  const code = new URL(answer.items[0].code);
-  await loseAnswers(organization, "**/admission", 2);
+  const code = new URL(tickets.items[0].code);
+  await dropResponses(organization, "**/admission", 2);
   await organization.goto(code.pathname + code.search);
   await expect(organization.getByRole("button", { name: "Try again" })).toBeVisible();
-  // As when a phone's camera reads the code once more.
+  // Reloading simulates scanning the code again with the phone's camera app.
   await organization.reload();
   await organization.getByRole("button", { name: "Try again" }).click();
   await expect(organization.getByRole("heading", { name: "Come in" })).toBeVisible();
   await expect(organization.getByRole("status").getByText(/^Come in/)).toBeAttached();
-  const another = await organization.context().newPage();
-  await another.goto(code.pathname + code.search);
-  await expect(another.getByRole("heading", { name: "Already in" })).toBeVisible();
+  const secondTab = await organization.context().newPage();
+  await secondTab.goto(code.pathname + code.search);
+  await expect(secondTab.getByRole("heading", { name: "Already in" })).toBeVisible();
   await organization.getByRole("button", { name: "Undo check-in" }).click();
   await expect(organization.getByText("The ticket can be used again.").first()).toBeVisible();
-  await another.reload();
-  await expect(another.getByRole("heading", { name: "Come in" })).toBeVisible();
+  await secondTab.reload();
+  await expect(secondTab.getByRole("heading", { name: "Come in" })).toBeVisible();
 });
 
-test("a preference whose answer was lost is shown as it is stored", SMOKE, async () => {
+test("a preference shows its stored value after the save response is lost", SMOKE, async () => {
   await member.goto("/en/notifications");
   await member.getByRole("button", { name: "What reaches you" }).click();
-  const box = member.getByRole("checkbox", { name: /^Cancelled events/ }).last();
-  const checked = !(await box.isChecked());
-  await loseAnswers(member, "**/notifications/preferences");
-  await box.click();
+  const checkbox = member.getByRole("checkbox", { name: /^Cancelled events/ }).last();
+  const checked = !(await checkbox.isChecked());
+  await dropResponses(member, "**/notifications/preferences");
+  await checkbox.click();
   await expect(member.getByText(/^That could not be saved/).first()).toBeVisible();
-  await expect(box).toBeChecked({ checked });
+  await expect(checkbox).toBeChecked({ checked });
 });
 
-test("a new password says that the calendar's address stays as it is", SMOKE, async () => {
+test("changing the password warns that the calendar feed URL stays valid", SMOKE, async () => {
   await member.goto("/en/settings");
   await member.getByRole("button", { name: "Make an address" }).click();
-  // It is shown, and told to screen readers.
+  // The text appears twice: in the toast and in the screen reader announcement.
   await expect(member.getByText("The new address works now.").first()).toBeVisible();
   await member.getByLabel("Current password", { exact: true }).fill(PASSWORD);
   await member.getByLabel("New password", { exact: true }).fill(`${PASSWORD}2`);
@@ -203,20 +204,20 @@ test("a new password says that the calendar's address stays as it is", SMOKE, as
   await expect(member.getByText("Your calendar's address still works").first()).toBeVisible();
 });
 
-test("signing out in one tab leaves nothing in the other", SMOKE, async () => {
-  const other = await member.context().newPage();
-  await other.goto("/en/tickets");
-  await expect(other.getByText(TITLE)).toBeVisible();
+test("signing out in one tab clears personal data in other tabs", SMOKE, async () => {
+  const secondTab = await member.context().newPage();
+  await secondTab.goto("/en/tickets");
+  await expect(secondTab.getByText(TITLE)).toBeVisible();
   await member.getByRole("button", { name: "Your account" }).click();
   await member.getByRole("button", { name: "Sign out" }).click();
-  await expect(other.getByText(TITLE)).toBeHidden();
-  await expect(other.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
+  await expect(secondTab.getByText(TITLE)).toBeHidden();
+  await expect(secondTab.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
 });
 
-test("a cancellation whose answer was lost still leads to the refund", SMOKE, async () => {
+test("an event is cancelled even when the cancellation response is lost", SMOKE, async () => {
   await organization.goto(`${eventPath}/edit`);
   await organization.getByRole("button", { name: "Cancel event" }).click();
-  await loseAnswers(organization, "**/*ifStatus=PUBLISHED");
+  await dropResponses(organization, "**/*ifStatus=PUBLISHED");
   await organization.getByRole("dialog").getByRole("button", { name: "Cancel event" }).click();
   await expect(organization.getByText(/may be cancelled already/).first()).toBeVisible();
   await expect(organization.getByRole("button", { name: "Keep it" })).toBeHidden();

@@ -1,15 +1,22 @@
-/** What other languages do to a page: longer words, and lines from right to left. */
+/**
+ * Checks every page for untranslated text, and its layout with long words and right-to-left text.
+ */
 import { expect, test, type Page } from "@playwright/test";
-import { cutTexts, sideways, spokenTexts, unmirrored } from "./kit/layout";
+import {
+  clippedTexts,
+  horizontalOverflow,
+  userFacingTexts,
+  unmirroredElements,
+} from "./kit/layout";
 import { PAGES, visit } from "./kit/pages";
-import type { Role } from "./kit/people";
-import { speakPseudo } from "./kit/pseudo";
+import type { Role } from "./kit/accounts";
+import { enablePseudoLocale } from "./kit/pseudoLocale";
 
 const WIDTHS = [320, 1280];
-// The fullest header first: a page that several roles have is tried with that one.
+// Each page is tested once, as the first role that has it. Roles with a fuller header come first.
 const ROLES: Role[] = ["organization", "member", "visitor"];
-// Dates, times and money are written by the browser.
-const FORMATTED = new Set([
+// These words come from the browser's date, time and currency formatting, not from translations.
+const INTL_WORDS = new Set([
   ..."minute minutes hour hours day days ago yesterday tomorrow in GMT CET CEST WET WEST BST EET EEST US".split(
     " ",
   ),
@@ -21,8 +28,8 @@ const FORMATTED = new Set([
 ]);
 const seen = new Set<string>();
 
-/** Returns the texts of the services' answers to a page, as they come: names and titles are data. */
-function answered(page: Page, path: string): Set<string> {
+/** Collects the strings in API responses, such as names and titles, which need no translation. */
+function collectResponseStrings(page: Page, path: string): Set<string> {
   const texts = new Set(["EvenToNight", path.split("=").at(-1) ?? ""]);
   const gather = (value: unknown): void => {
     if (typeof value === "string") texts.add(value.trim().replace(/^https:\/\//, ""));
@@ -35,40 +42,44 @@ function answered(page: Page, path: string): Set<string> {
   return texts;
 }
 
-/** Returns whether part of a text is English that no translator sees: not accented, no data, no date. */
-function isBare(text: string, data: Set<string>): boolean {
+/**
+ * Returns whether a text contains English that is neither pseudo-localized, API data nor a date.
+ */
+function isUntranslated(text: string, data: Set<string>): boolean {
   const isKnown = (part: string) =>
-    data.has(part) || (part.match(/[a-z]{2,}/gi) ?? []).every((word) => FORMATTED.has(word));
-  // What a translator sees has values in it; what the app puts together has signs between the parts.
+    data.has(part) || (part.match(/[a-z]{2,}/gi) ?? []).every((word) => INTL_WORDS.has(word));
+  // The app joins independent strings with separators, so check each part on its own.
   return text
     .split(" · ")
     .some((part) => !part.includes("é") && !isKnown(part) && !part.split(", ").every(isKnown));
 }
 
 for (const role of ROLES) {
-  for (const path of PAGES[role].filter((one) => !seen.has(one) && seen.add(one))) {
+  for (const path of PAGES[role].filter(
+    (candidate) => !seen.has(candidate) && seen.add(candidate),
+  )) {
     test(`${role}: /${path}`, async ({ page }) => {
-      const data = answered(page, path);
-      await speakPseudo(page);
+      const data = collectResponseStrings(page, path);
+      await enablePseudoLocale(page);
       await visit(page, role, path);
-      const texts = await page.evaluate(spokenTexts);
+      const texts = await page.evaluate(userFacingTexts);
       expect
         .soft(
-          texts.filter((text) => isBare(text, data)),
+          texts.filter((text) => isUntranslated(text, data)),
           "not translated",
         )
         .toEqual([]);
       for (const width of WIDTHS) {
         await page.setViewportSize({ width, height: 900 });
-        const found = {
-          sideways: await page.evaluate(sideways),
-          cut: await page.evaluate(cutTexts),
-          unmirrored: await page.evaluate(unmirrored),
-          sidewaysFromRightToLeft: await page.evaluate(sideways),
+        const actual = {
+          overflow: await page.evaluate(horizontalOverflow),
+          clipped: await page.evaluate(clippedTexts),
+          unmirrored: await page.evaluate(unmirroredElements),
+          rtlOverflow: await page.evaluate(horizontalOverflow),
         };
         await page.evaluate(() => document.documentElement.removeAttribute("dir"));
-        const nothing = { sideways: 0, cut: [], unmirrored: [], sidewaysFromRightToLeft: 0 };
-        expect.soft(found, `${width} pixels wide`).toEqual(nothing);
+        const expected = { overflow: 0, clipped: [], unmirrored: [], rtlOverflow: 0 };
+        expect.soft(actual, `${width} pixels wide`).toEqual(expected);
       }
     });
   }

@@ -1,25 +1,25 @@
-/** At a door there often is no network: tickets open all the same, for whoever is signed in alone. */
+/** Tests that tickets are available offline, and only to the signed-in user. */
 import { readFile } from "node:fs/promises";
 import AxeBuilder from "@axe-core/playwright";
 import { expect, test, type Page } from "@playwright/test";
-import { signIn } from "./kit/people";
+import { signIn } from "./kit/accounts";
 
 test.use({ serviceWorkers: "allow" });
 
-/** Opens the app as a member, and waits until it could do without a network. */
-async function ready(page: Page): Promise<void> {
+/** Signs in as a member and waits until the app and the tickets are cached. */
+async function prepareForOffline(page: Page): Promise<void> {
   await signIn(page, "member");
   await page.goto("/en");
   await page.evaluate(() => navigator.serviceWorker.ready);
-  await expect.poll(() => kept(page)).toContain("own:tickets");
+  await expect.poll(() => storageKeys(page)).toContain("own:tickets");
 }
 
-function kept(page: Page): Promise<string[]> {
+function storageKeys(page: Page): Promise<string[]> {
   return page.evaluate(() => Object.keys(localStorage));
 }
 
-test("tickets open without a network, and say how old they are", async ({ page, context }) => {
-  await ready(page);
+test("tickets open offline and show when they were last updated", async ({ page, context }) => {
+  await prepareForOffline(page);
   await context.setOffline(true);
   await page.goto("/en/tickets");
   await expect(page.getByText(/^No connection\. These are your tickets as of/)).toBeVisible();
@@ -32,11 +32,8 @@ test("tickets open without a network, and say how old they are", async ({ page, 
   await expect(page.getByText(/^No connection\. These are your tickets/)).toBeHidden();
 });
 
-test("printed tickets that were saved once are there again without a network", async ({
-  page,
-  context,
-}) => {
-  await ready(page);
+test("a ticket PDF that was downloaded once is available offline", async ({ page, context }) => {
+  await prepareForOffline(page);
   await page.goto("/en/tickets");
   const button = page.getByRole("button", { name: "Save as PDF" }).first();
   const save = async () => {
@@ -44,21 +41,18 @@ test("printed tickets that were saved once are there again without a network", a
     return readFile(await download.path());
   };
   const before = await save();
-  await expect.poll(() => kept(page)).toContain("own:printed");
+  await expect.poll(() => storageKeys(page)).toContain("own:printed");
   await context.setOffline(true);
   await page.reload();
   expect(await save()).toEqual(before);
 });
 
-test("who signs out leaves nothing of theirs, with or without a network", async ({
-  page,
-  context,
-}) => {
-  await ready(page);
+test("signing out removes personal data from storage and caches", async ({ page, context }) => {
+  await prepareForOffline(page);
   await page.getByRole("button", { name: "Your account" }).click();
   await page.getByRole("button", { name: "Sign out" }).click();
   await expect(page.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
-  expect((await kept(page)).filter((name) => name.startsWith("own:"))).toEqual([]);
+  expect((await storageKeys(page)).filter((name) => name.startsWith("own:"))).toEqual([]);
   const personal = await page.evaluate(async () => {
     const caching = (await caches.keys()).map(async (name) => (await caches.open(name)).keys());
     return (await Promise.all(caching)).flat().filter(({ url }) => url.includes("/api/"));
@@ -69,11 +63,11 @@ test("who signs out leaves nothing of theirs, with or without a network", async 
   await expect(page.getByRole("heading", { name: "Sign in" })).toBeVisible();
 });
 
-test("a new version is told of, and comes with the next page", async ({ page }) => {
-  await ready(page);
+test("a new app version is announced and loads on the next navigation", async ({ page }) => {
+  await prepareForOffline(page);
   await page.evaluate(() => {
     Object.assign(window, { isOld: true });
-    // Another address is another worker, as another build's would be.
+    // Registering a different URL installs a new service worker, as a new build would.
     return navigator.serviceWorker.register("/sw.js?next");
   });
   await expect(page.getByText("There is a new version of this site.").first()).toBeVisible();
@@ -82,11 +76,11 @@ test("a new version is told of, and comes with the next page", async ({ page }) 
   expect(await page.evaluate(() => "isOld" in window)).toBe(false);
 });
 
-test("signing out without a network ends the session once there is one", async ({
+test("signing out offline ends the server session after reconnecting", async ({
   page,
   context,
 }) => {
-  await ready(page);
+  await prepareForOffline(page);
   const cookies = async () => (await context.cookies()).map(({ name }) => name);
   await context.setOffline(true);
   await page.getByRole("button", { name: "Your account" }).click();

@@ -1,15 +1,14 @@
 /**
- * What pages look like, in both themes and three widths, against the pictures in `screens`.
+ * Compares pages with the screenshots in `screens`, in both themes and at three widths.
  *
- * Data, time and fonts are the same everywhere: answers are recorded, the clock stands, and all
- * text is set in the family of the app's headings, since each machine has another one of its own.
- * `make web-screens` draws the pictures anew.
+ * For reproducible results, API responses are replayed, the clock is frozen, and the heading font
+ * replaces the system font. Run `make web-screens` to update the screenshots.
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "@playwright/test";
-import { settled } from "./kit/pages";
-import type { Role } from "./kit/people";
-import { keepRecording, revive } from "./kit/recorded";
+import { waitUntilLoaded } from "./kit/pages";
+import type { Role } from "./kit/accounts";
+import { saveRecording, openRecordedPage } from "./kit/recording";
 
 const SCREENS: [name: string, role: Role, path: string][] = [
   ["home", "visitor", ""],
@@ -30,21 +29,21 @@ const SIZES = [
   [820, 1100],
   [1440, 900],
 ] as const;
-// With every weight; the app brings only the bold one along.
+// Use the variable font because the app bundles only the bold weight.
 const FONT = new URL(
   "../node_modules/@fontsource-variable/bricolage-grotesque/files/bricolage-grotesque-latin-wght-normal.woff2",
   import.meta.url,
 );
 
-test.afterAll(keepRecording);
+test.afterAll(saveRecording);
 
 for (const [name, role, path] of SCREENS) {
   test(name, async ({ page }) => {
-    const unknown = await revive(page, role, path);
+    const unrecorded = await openRecordedPage(page, role, path);
     for (const [width, height] of SIZES) {
       await page.setViewportSize({ width, height });
       await page.reload();
-      await settled(page);
+      await waitUntilLoaded(page);
       await page.evaluate(
         async (bytes) => {
           const face = new FontFace("Text", new Uint8Array(bytes), { weight: "200 800" });
@@ -59,6 +58,9 @@ for (const [name, role, path] of SCREENS) {
         await expect.soft(page).toHaveScreenshot(`${name}-${width}-${colorScheme}.png`);
       }
     }
-    expect(unknown, "asked for what was not recorded: make web-screens").toEqual([]);
+    expect(
+      unrecorded,
+      "requests missing from the recording: run make web-screens record=1",
+    ).toEqual([]);
   });
 }

@@ -1,10 +1,8 @@
-/** Keys that lead somewhere, and text that outlives the session in which it was typed. */
+/** Tests keyboard shortcuts and the recovery of unsaved input. */
 import { expect, test } from "@playwright/test";
-import { PASSWORD, signIn } from "./kit/people";
+import { PASSWORD, signIn } from "./kit/accounts";
 
-test("single keys lead somewhere, unless somebody types or has switched them off", async ({
-  page,
-}) => {
+test("keyboard shortcuts work unless the user is typing or has disabled them", async ({ page }) => {
   await page.goto("/en/about");
   const list = page.getByRole("dialog", { name: "Keyboard shortcuts" });
   await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
@@ -26,7 +24,7 @@ test("single keys lead somewhere, unless somebody types or has switched them off
   await list.getByRole("checkbox").check();
 });
 
-test("what was typed into the profile is there after the session has ended", async ({ page }) => {
+test("unsaved profile edits survive session expiry but not sign-out", async ({ page }) => {
   await signIn(page, "member");
   await page.goto("/en/settings");
   const bio = page.getByLabel("About you");

@@ -1,107 +1,110 @@
 /*
- * The site's worker: it keeps the app's own files for doors without a network, and shows news that
- * is pushed while the site is closed.
+ * Service worker that caches the app for offline use and shows push notifications.
  *
- * Pages come from the network. Where none comes, the kept one stands in, always beside the files that
- * it was built with. Nothing of a person is in here: see `kit/ownStorage.ts`.
+ * Pages are served network-first and fall back to the cached app shell, which is stored with the
+ * assets of the same build. Personal data is never cached here: see `kit/userStorage.ts`.
  */
 
-// The build writes its own here.
+// build/worker.ts replaces the next line with the build's version and file list.
 const BUILD = { version: "", files: [] };
-// Any page is the whole app; this one names the scripts of what people need at a door.
+// Any page can serve as the app shell. This one preloads the scripts that show tickets.
 const SHELL = "/tickets";
-const PATIENCE_MS = 3_000;
+const NETWORK_TIMEOUT_MS = 3_000;
 const CACHE = `app-${BUILD.version}`;
 
 self.addEventListener("install", (event) => {
-  event.waitUntil(keepApp());
-  // Each version answers the pages of every other one, so there is nothing to wait for.
+  event.waitUntil(precache());
+  // Activate immediately, because any worker version can serve pages of any other version.
   void self.skipWaiting();
 });
 
 self.addEventListener("activate", (event) => {
-  event.waitUntil(Promise.all([forgetOldApps(), self.registration.navigationPreload?.enable()]));
+  event.waitUntil(Promise.all([deleteOldCaches(), self.registration.navigationPreload?.enable()]));
   event.waitUntil(self.clients.claim());
 });
 
 self.addEventListener("fetch", (event) => {
   const { pathname, origin } = new URL(event.request.url);
   if (origin !== location.origin || pathname.startsWith("/api/")) return;
-  if (event.request.mode === "navigate") event.respondWith(page(event));
+  if (event.request.mode === "navigate") event.respondWith(servePage(event));
   else if (BUILD.files.includes(pathname) || pathname.startsWith("/assets/"))
-    event.respondWith(file(event.request));
+    event.respondWith(serveAsset(event.request));
 });
 
-/** Keeps everything that this build consists of; what an earlier one had is not asked for again. */
-async function keepApp() {
+/** Caches the app shell and assets of this build, reusing assets cached by earlier builds. */
+async function precache() {
   const shell = await fetch(SHELL, { cache: "no-store" });
-  const named = (await shell.clone().text()).matchAll(/"(\/assets\/[^"]+)"/g);
-  // While a deployment is on its way, the next server may have another build.
-  if (!shell.ok || [...named].some(([, name]) => !BUILD.files.includes(name))) {
-    throw new Error("the page is of another build");
+  const referencedAssets = (await shell.clone().text()).matchAll(/"(\/assets\/[^"]+)"/g);
+  // During a rollout, the app shell may come from a replica that runs a different build.
+  if (!shell.ok || [...referencedAssets].some(([, name]) => !BUILD.files.includes(name))) {
+    throw new Error("the app shell belongs to a different build");
   }
   const cache = await caches.open(CACHE);
   await Promise.all(
     BUILD.files.map(async (name) => {
-      const kept = await caches.match(name);
-      await (kept ? cache.put(name, kept) : cache.add(name));
+      const cached = await caches.match(name);
+      await (cached ? cache.put(name, cached) : cache.add(name));
     }),
   );
   await cache.put(SHELL, shell);
 }
 
-/** Leaves the build before this one: pages that are open still load parts of it. */
-async function forgetOldApps() {
+/** Deletes the caches of old builds, except the previous build, which open tabs may still need. */
+async function deleteOldCaches() {
   const names = (await caches.keys()).filter((name) => name !== CACHE);
   await Promise.all(names.slice(0, -1).map((name) => caches.delete(name)));
 }
 
-async function file(request) {
+async function serveAsset(request) {
   return (await caches.match(request, { ignoreVary: true })) ?? fetch(request);
 }
 
-/** Returns a page of the network, or the kept one where that fails or takes too long. */
-async function page(event) {
-  const fresh = Promise.resolve(event.preloadResponse).then((one) => one ?? fetch(event.request));
-  event.waitUntil(fresh.catch(() => undefined));
+/**
+ * Fetches a page, falling back to the cached app shell on a network error, 5xx status or timeout.
+ */
+async function servePage(event) {
+  const networkResponse = Promise.resolve(event.preloadResponse).then(
+    (preloaded) => preloaded ?? fetch(event.request),
+  );
+  event.waitUntil(networkResponse.catch(() => undefined));
   const shell = await caches.match(SHELL, { cacheName: CACHE, ignoreVary: true });
-  if (!shell) return fresh;
-  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-  const found = await Promise.race([fresh.catch(() => undefined), late]);
-  return found && found.status < 500 ? found : shell;
+  if (!shell) return networkResponse;
+  const timeout = new Promise((resolve) => setTimeout(resolve, NETWORK_TIMEOUT_MS));
+  const response = await Promise.race([networkResponse.catch(() => undefined), timeout]);
+  return response && response.status < 500 ? response : shell;
 }
 
 self.addEventListener("push", (event) => {
-  const news = event.data?.json() ?? {};
+  const payload = event.data?.json() ?? {};
   const shown = self.registration.showNotification("EvenToNight", {
-    body: news.body,
-    tag: news.tag,
+    body: payload.body,
+    tag: payload.tag,
     icon: "/icon.svg",
-    data: addressOf(news),
+    data: notificationUrl(payload),
   });
   event.waitUntil(shown);
 });
 
 self.addEventListener("notificationclick", (event) => {
   event.notification.close();
-  event.waitUntil(open(event.notification.data));
+  event.waitUntil(openUrl(event.notification.data));
 });
 
-/** Returns where to read more; the site adds the reader's language. */
-function addressOf({ type, conversationId, eventId }) {
+/** Returns the path that a notification opens. The app adds the language prefix. */
+function notificationUrl({ type, conversationId, eventId }) {
   if (conversationId) return `/chat/${conversationId}`;
   if (type === "order-confirmed") return "/tickets";
   return eventId ? `/events/${eventId}` : "/notifications";
 }
 
-/** Shows a page in a window that is there, else in a new one; a door's scanner is left at work. */
-async function open(address) {
+/** Opens a URL in an existing window, or else in a new one. Check-in windows are never reused. */
+async function openUrl(url) {
   const pages = await self.clients.matchAll({ type: "window" });
   const page = pages.find(({ url }) => !url.includes("/verify/"));
   try {
-    await page.navigate(address);
+    await page.navigate(url);
     await page.focus();
   } catch {
-    await self.clients.openWindow(address);
+    await self.clients.openWindow(url);
   }
 }

@@ -1,10 +1,10 @@
-/** What Lighthouse says of the pages that strangers come to first, on a phone; medians of five runs. */
+/** Runs Lighthouse's mobile audit on the landing pages and reports the median of five runs. */
 import { createServer, type AddressInfo } from "node:net";
 import { chromium, expect, test } from "@playwright/test";
 import lighthouse from "lighthouse";
 import { throttling } from "lighthouse/core/config/constants.js";
-import { report, type Figure } from "./figures";
-import { processorShare } from "./machine";
+import { report, type Measurement } from "./report";
+import { cpuShare } from "./cpu";
 
 const RUNS = 5;
 const CATEGORIES = { accessibility: 100, "best-practices": 95, seo: 95, performance: undefined };
@@ -15,7 +15,7 @@ const AUDITS = {
   "total-blocking-time": undefined,
 };
 
-/** Returns a port that nothing uses. */
+/** Returns an unused TCP port. */
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
@@ -27,39 +27,39 @@ function freePort(): Promise<number> {
 
 for (const name of ["home", "explore", "event"]) {
   test(name, async ({ baseURL, launchOptions, request }) => {
-    const found = await request.get("/api/events/search?other=upcoming&limit=1");
-    const { eventId } = (await found.json()).items[0];
+    const response = await request.get("/api/events/search?other=upcoming&limit=1");
+    const { eventId } = (await response.json()).items[0];
     const paths: Record<string, string> = {
       home: "",
       explore: "explore",
       event: `events/${eventId}`,
     };
-    const figures = new Map<string, Figure>();
-    const note = (id: string, value: number, limit: Figure["limit"]) => {
-      if (!figures.has(id)) figures.set(id, { name: id, runs: [], limit });
-      figures.get(id)?.runs.push(value);
+    const measurements = new Map<string, Measurement>();
+    const record = (id: string, value: number, limit: Measurement["limit"]) => {
+      if (!measurements.has(id)) measurements.set(id, { name: id, runs: [], limit });
+      measurements.get(id)?.runs.push(value);
     };
     for (let run = 0; run < RUNS; run += 1) {
-      // Each visit is somebody's first.
+      // Start a new browser for each run, so that the cache is cold.
       const port = await freePort();
       const args = [`--remote-debugging-port=${port}`];
       const browser = await chromium.launch({ ...launchOptions, args });
-      const share = await processorShare(await browser.newPage());
+      const share = await cpuShare(await browser.newPage());
       const result = await lighthouse(`${baseURL}/en/${paths[name]}`, {
         port,
-        // A phone is four times slower than a machine at rest, not than one that others use, too.
+        // A phone is four times slower than an idle machine. Throttle less if the machine is busy.
         throttling: { ...throttling.mobileSlow4G, cpuSlowdownMultiplier: 4 * share },
       });
       await browser.close();
       expect(result?.lhr.runtimeError).toBeUndefined();
       for (const [id, min] of Object.entries(CATEGORIES)) {
-        note(id, Math.round((result?.lhr.categories[id]?.score ?? 0) * 100), { min });
+        record(id, Math.round((result?.lhr.categories[id]?.score ?? 0) * 100), { min });
       }
       for (const [id, max] of Object.entries(AUDITS)) {
-        note(id, result?.lhr.audits[id]?.numericValue ?? NaN, { max });
+        record(id, result?.lhr.audits[id]?.numericValue ?? NaN, { max });
       }
-      note("available CPU share", share, {});
+      record("available CPU share", share, {});
     }
-    report(`${name}, ${RUNS} runs`, [...figures.values()]);
+    report(`${name}, ${RUNS} runs`, [...measurements.values()]);
   });
 }

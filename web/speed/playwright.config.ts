@@ -1,7 +1,7 @@
 import { defineConfig } from "@playwright/test";
 import base from "../playwright.config";
 
-/** How fast the app is for who uses it: `make web-speed`. */
+/** Performance measurements of the web app. Run them with `make web-speed`. */
 export default defineConfig(base, {
   testDir: ".",
   outputDir: "../../.cache/speed",

@@ -3,38 +3,38 @@ import { onErrorCaptured, ref } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
 import LiveRegion from "@/kit/components/LiveRegion.vue";
-import MessageList from "@/kit/components/MessageList.vue";
+import ToastList from "@/kit/components/ToastList.vue";
 import { t } from "@/kit/language";
+import { pathWithoutLanguage } from "@/router";
 import AppFooter from "@/site/AppFooter.vue";
 import AppHeader from "@/site/AppHeader.vue";
-import FailedPage from "@/site/FailedPage.vue";
+import ErrorPage from "@/site/ErrorPage.vue";
 import KeyboardShortcuts from "@/site/KeyboardShortcuts.vue";
-import { useDevice } from "@/site/device";
+import { useOfflineSupport } from "@/site/offline";
+import { useCacheInvalidation } from "@/site/queryCache";
 import TabBar from "@/site/TabBar.vue";
-import { useCacheUpkeep } from "@/site/queryCache";
-import { pageOf } from "@/router";
 import { onSignOut, userId } from "@/users/session";
 
 const route = useRoute();
 const router = useRouter();
-const isLeaving = ref(false);
+const isNavigating = ref(false);
 const hasFailed = ref(false);
 const resets = ref(0);
 
-router.beforeEach(() => void (isLeaving.value = true));
-router.afterEach(() => void (isLeaving.value = hasFailed.value = false));
-router.onError(() => void (isLeaving.value = false));
+router.beforeEach(() => void (isNavigating.value = true));
+router.afterEach(() => void (isNavigating.value = hasFailed.value = false));
+router.onError(() => void (isNavigating.value = false));
 
-useDevice();
-useCacheUpkeep();
-// These are for everybody, but show more to their owner: a draft, hidden likes.
+useOfflineSupport();
+useCacheInvalidation();
+// Remount public pages that may show private data to their owner, such as a draft or hidden likes.
 onSignOut(() => {
   if (route.name === "event" || (route.name === "user" && !route.query.receipt)) resets.value += 1;
 });
 
-// A page that cannot be made or drawn says so; built, the app has numbers for where that was.
-onErrorCaptured((error, _page, where) => {
-  if (!/^setup|^render|runtime-[01]$/.test(where)) return true;
+// Show the error page for setup and render errors, which production builds report as codes 0 and 1.
+onErrorCaptured((error, _page, errorSource) => {
+  if (!/^setup|^render|runtime-[01]$/.test(errorSource)) return true;
   reportError(error);
   hasFailed.value = true;
   return false;
@@ -44,14 +44,14 @@ onErrorCaptured((error, _page, where) => {
 <template>
   <a href="#content" class="button main skip">{{ t("skip") }}</a>
   <AppHeader />
-  <main id="content" tabindex="-1" :class="{ leaving: isLeaving }">
-    <FailedPage v-if="hasFailed" @retry="router.go(0)" />
+  <main id="content" tabindex="-1" :class="{ leaving: isNavigating }">
+    <ErrorPage v-if="hasFailed" @retry="router.go(0)" />
     <DeferredContent v-else>
       <RouterView v-slot="{ Component }">
         <component
           :is="Component"
           v-if="userId || !route.meta.for"
-          :key="route.meta.full ? route.name : `${resets}${pageOf(route)}`"
+          :key="route.meta.full ? route.name : `${resets}${pathWithoutLanguage(route)}`"
         />
       </RouterView>
     </DeferredContent>
@@ -59,7 +59,7 @@ onErrorCaptured((error, _page, where) => {
   <AppFooter v-if="!route.meta.full" />
   <TabBar />
   <KeyboardShortcuts />
-  <MessageList />
+  <ToastList />
   <LiveRegion />
 </template>
 
@@ -69,12 +69,12 @@ main {
   outline: none;
 }
 
-/* It begins out of sight, so that nobody sees it move while a page comes. */
+/* Keep the footer below the fold, so that it does not visibly shift while a page loads. */
 main:has(+ footer) {
   min-block-size: calc(100dvh - var(--header));
 }
 
-/* On a slow line the next page takes a while: the click has to be seen. */
+/* Dim the page during a slow navigation to acknowledge the click. */
 .leaving {
   opacity: 0.5;
   transition: opacity 200ms 250ms;

@@ -1,20 +1,20 @@
-/** Which page an address shows, in which language, and to whom. */
+/** The router: language prefixes, access checks and scroll behaviour. */
 import {
   createRouter,
   createWebHistory,
   type RouteLocationNormalized,
   type Router,
 } from "vue-router";
-import { arrival } from "@/kit/arrival";
-import { isLanguage, LANGUAGES, preferred, speak } from "@/kit/language";
-import { loadLocale } from "@/kit/time";
+import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
+import { pagePosition } from "@/kit/pagePosition";
+import { warmUpIntl } from "@/kit/time";
 import { pages } from "@/routes";
-import { isOrganization, restore, userId } from "@/users/session";
+import { isOrganization, restoreSession, userId } from "@/users/session";
 
-const known = Object.keys(LANGUAGES).join("|");
+const languagePattern = Object.keys(LANGUAGES).join("|");
 let isBack = false;
 
-// Before the router listens: it may have gone back when its own listener ends.
+// Register this listener first, because the router's own listener may complete the navigation.
 window.addEventListener("popstate", () => {
   isBack = true;
 });
@@ -22,45 +22,49 @@ window.addEventListener("popstate", () => {
 export const router: Router = createRouter({
   history: createWebHistory(),
   routes: [
-    { path: `/:language(${known})`, children: pages },
-    // The code on a ticket, and whatever else names no language.
-    { path: "/:rest(.*)", redirect: (to) => `/${preferred()}${to.fullPath}`.replace(/\/$/, "") },
+    { path: `/:language(${languagePattern})`, children: pages },
+    // Add the preferred language to URLs without one, such as the URL in a ticket's QR code.
+    {
+      path: "/:rest(.*)",
+      redirect: (to) => `/${preferredLanguage()}${to.fullPath}`.replace(/\/$/, ""),
+    },
   ],
   async scrollBehavior(to, from) {
-    const isSame = pageOf(to) === pageOf(from) && from.matched.length > 0;
-    if (isSame && !to.hash && !(from.hash && arrival.isReturn())) return false;
-    const place = await arrival.resume();
-    if (place) return place;
-    // Meanwhile people may have gone on.
-    if (router.currentRoute.value !== to || (await arrival.scrollBack())) return false;
-    if (to.hash) await arrival.follow(to.hash);
-    // The first page is at its top already; saying so would hold it up.
+    const isSamePage =
+      pathWithoutLanguage(to) === pathWithoutLanguage(from) && from.matched.length > 0;
+    if (isSamePage && !to.hash && !(from.hash && pagePosition.isReturn())) return false;
+    const position = await pagePosition.restoreAnchor();
+    if (position) return position;
+    // The user may have navigated elsewhere in the meantime.
+    if (router.currentRoute.value !== to || (await pagePosition.restoreScroll())) return false;
+    if (to.hash) await pagePosition.scrollToFragment(to.hash);
+    // The initial page is already at the top, and scrolling would only delay its rendering.
     else if (from.matched.length) return { top: 0 };
     return false;
   },
 });
 
 router.beforeEach(async (to, from) => {
-  if (from.matched.length) arrival.leave();
-  const wanted = to.params.language;
-  if (isLanguage(wanted)) await speak(wanted);
-  if (!from.matched.length) await loadLocale();
-  if (to.meta.for) return allowed(to);
+  if (from.matched.length) pagePosition.save();
+  const language = to.params.language;
+  if (isLanguage(language)) await setLanguage(language);
+  if (!from.matched.length) await warmUpIntl();
+  if (to.meta.for) return checkAccess(to);
 });
 
 router.afterEach(() => {
-  arrival.reach(isBack);
+  pagePosition.afterNavigation(isBack);
   isBack = false;
 });
 
-/** Returns a page's address without its language: in another one it is the same, with all that was typed. */
-export function pageOf({ path }: { path: string }): string {
+/** Strips the language prefix, so that switching language keeps the page and its form state. */
+export function pathWithoutLanguage({ path }: { path: string }): string {
   return path.replace(/^\/\w+/, "");
 }
 
-/** Lets somebody in, or sends them to where they can become who may. */
-async function allowed(to: RouteLocationNormalized) {
-  await restore();
+/** Redirects visitors to the sign-in page, and users with the wrong role to the forbidden page. */
+async function checkAccess(to: RouteLocationNormalized) {
+  await restoreSession();
   if (!userId.value)
     return {
       name: "signIn",

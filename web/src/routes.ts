@@ -1,11 +1,11 @@
-/** Every page and its address, below that of the language. */
+/** The route table. Paths are relative to the language prefix. */
 import type { RouteRecordRaw } from "vue-router";
 
 declare module "vue-router" {
   interface RouteMeta {
-    /** Who may see the page; without it, everybody. */
+    /** The access that the page requires. Pages without it are public. */
     for?: "account" | "organization";
-    /** Pages that fill the screen by themselves. */
+    /** Whether the page fills the viewport and has no footer. */
     full?: boolean;
   }
 }
@@ -50,7 +50,7 @@ export const pages: RouteRecordRaw[] = [
   {
     path: "verify/:id",
     name: "verify",
-    component: () => import("@/ticketing/door/VerifyPage.vue"),
+    component: () => import("@/ticketing/check-in/CheckInPage.vue"),
     meta: forOrganization,
   },
   { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
@@ -107,7 +107,7 @@ export const pages: RouteRecordRaw[] = [
   {
     path: "forgotten-password",
     name: "forgotten",
-    component: () => import("@/users/sign-in/ForgottenPage.vue"),
+    component: () => import("@/users/sign-in/ForgotPasswordPage.vue"),
   },
   {
     path: ":topic(about|help|privacy|terms)",
@@ -117,10 +117,10 @@ export const pages: RouteRecordRaw[] = [
   {
     path: "platform/tonight",
     name: "tonight",
-    component: () => import("@/platform/TonightPage.vue"),
+    component: () => import("@/platform/SaleHealthPage.vue"),
     meta: forAccount,
   },
   { path: "style", name: "style", component: () => import("@/site/StylePage.vue") },
   { path: "forbidden", name: "forbidden", component: () => import("@/site/ForbiddenPage.vue") },
-  { path: ":rest(.+)", name: "missing", component: () => import("@/site/MissingPage.vue") },
+  { path: ":rest(.+)", name: "missing", component: () => import("@/site/NotFoundPage.vue") },
 ];

@@ -1,39 +1,39 @@
-/** Using a page as somebody does who has no mouse. */
+/** Helpers that operate a page with the keyboard only. */
 import { expect, type Locator, type Page } from "@playwright/test";
 
-const MOST_STEPS = 150;
+const MAX_TAB_PRESSES = 150;
 
-/** Goes on with Tab until something has the focus, which has to be plain to see then. */
+/** Presses Tab until the target has focus, and asserts that its focus outline is visible. */
 export async function tabTo(target: Locator): Promise<void> {
   await expect(target).toBeVisible();
   const page = target.page();
   const isFocused = () => target.evaluate((element) => element === document.activeElement);
   for (let steps = 0; !(await isFocused()); steps += 1) {
-    expect(steps, `steps to ${target}`).toBeLessThan(MOST_STEPS);
+    expect(steps, `steps to ${target}`).toBeLessThan(MAX_TAB_PRESSES);
     await page.keyboard.press("Tab");
   }
   const outline = await target.evaluate((element) => {
-    // What is drawn for a hidden radio button is around it.
-    const shown = [element, element.closest("label") ?? element];
-    return shown.some((one) => getComputedStyle(one).outlineStyle !== "none");
+    // A visually hidden radio button shows its focus outline on the enclosing label.
+    const candidates = [element, element.closest("label") ?? element];
+    return candidates.some((candidate) => getComputedStyle(candidate).outlineStyle !== "none");
   });
   expect(outline, `focus can be seen on ${target}`).toBe(true);
 }
 
-/** Goes to a link or a button, and uses it. */
-export async function use(target: Locator): Promise<void> {
+/** Tabs to a link or button and presses Enter. */
+export async function activate(target: Locator): Promise<void> {
   await tabTo(target);
   await target.page().keyboard.press("Enter");
 }
 
-/** Goes to a field, and types. */
-export async function type(target: Locator, text: string): Promise<void> {
+/** Tabs to a field and types the text. */
+export async function typeInto(target: Locator, text: string): Promise<void> {
   await tabTo(target);
   await target.page().keyboard.type(text);
 }
 
-/** Returns the parts of a page that are found by role, to write journeys in short lines. */
-export function parts(page: Page) {
+/** Returns shorthand locators for the links, buttons, fields and heading of a page. */
+export function locators(page: Page) {
   return {
     link: (name: string | RegExp) => page.getByRole("link", { name }).first(),
     button: (name: string | RegExp) => page.getByRole("button", { name }).first(),

@@ -1,8 +1,8 @@
-/** The pages that every check of the whole app goes through, and how one is opened. */
+/** The list of pages covered by app-wide checks, and navigation helpers. */
 import { expect, type Locator, type Page } from "@playwright/test";
-import { signIn, type Role } from "./people";
+import { signIn, type Role } from "./accounts";
 
-const OPEN = [
+const PUBLIC_PAGES = [
   "",
   "explore",
   "explore?view=map",
@@ -16,7 +16,7 @@ const OPEN = [
 
 export const PAGES: Record<Role, string[]> = {
   visitor: [
-    ...OPEN,
+    ...PUBLIC_PAGES,
     "about",
     "privacy",
     "terms",
@@ -26,7 +26,7 @@ export const PAGES: Record<Role, string[]> = {
     "none",
   ],
   member: [
-    ...OPEN,
+    ...PUBLIC_PAGES,
     "EVENT/tickets",
     "tickets",
     "orders",
@@ -37,7 +37,7 @@ export const PAGES: Record<Role, string[]> = {
     "forbidden",
   ],
   organization: [
-    ...OPEN,
+    ...PUBLIC_PAGES,
     "events/new",
     "insights",
     "invitations",
@@ -50,34 +50,36 @@ export const PAGES: Record<Role, string[]> = {
   platform: ["platform/tonight"],
 };
 
-/** Returns the address of a page that is about something of the demo. */
-export async function resolved(page: Page, path: string, userId: string): Promise<string> {
+/** Replaces the EVENT, ORGANIZER and MINE placeholders in a path with paths from the demo data. */
+export async function resolvePath(page: Page, path: string, userId: string): Promise<string> {
   const search = async (query: string) => {
     const response = await page.request.get(`/api/events/search?${query}`);
     return (await response.json()).items[0];
   };
-  const sold = await search("other=upcoming&price=1,Infinity");
-  const mine = path.includes("MINE") ? await search(`organizationId=${userId}`) : undefined;
+  const paidEvent = await search("other=upcoming&price=1,Infinity");
+  const ownEvent = path.includes("MINE") ? await search(`organizationId=${userId}`) : undefined;
   return path
-    .replace("EVENT", `events/${sold.eventId}`)
-    .replace("ORGANIZER", `users/${sold.creatorId}`)
-    .replace("MINE", `events/${mine?.eventId}`);
+    .replace("EVENT", `events/${paidEvent.eventId}`)
+    .replace("ORGANIZER", `users/${paidEvent.creatorId}`)
+    .replace("MINE", `events/${ownEvent?.eventId}`);
 }
 
-/** Waits until a page has everything that it asked for. */
-export async function settled(page: Page): Promise<void> {
+/** Waits until the page has a heading and no loading indicators. */
+export async function waitUntilLoaded(page: Page): Promise<void> {
   await expect(page.locator("h1")).toBeVisible();
   await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
 }
 
-/** Opens one of `PAGES` as somebody of the demo. */
+/** Opens a page as the demo user with the given role. */
 export async function visit(page: Page, role: Role, path: string): Promise<void> {
   const userId = await signIn(page, role);
-  await page.goto(`/en/${await resolved(page, path, userId)}`);
-  await settled(page);
+  await page.goto(`/en/${await resolvePath(page, path, userId)}`);
+  await waitUntilLoaded(page);
 }
 
-/** Follows a link by keyboard, and finds it on the way back with its focus, where it was. */
+/**
+ * Follows a link by keyboard, goes back, and asserts that focus and scroll position are restored.
+ */
 export async function leaveAndReturn(page: Page, link: Locator): Promise<void> {
   await link.focus();
   const top = () => link.evaluate((element) => element.getBoundingClientRect().top);

@@ -1,17 +1,17 @@
 /** One typed client per service, all on the page's own origin. */
 import createClient from "openapi-fetch";
-import { reach } from "@/api/answers";
-import { Failure, failure, NOT_RENEWED } from "@/api/failure";
-import { queued } from "@/api/queue";
+import { ApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
+import { enqueue } from "@/api/queue";
+import { sendRequest } from "@/api/request";
 import type { paths as ChatPaths } from "@/api/types/chat";
 import type { paths as EventPaths } from "@/api/types/events";
 import type { paths as InteractionPaths } from "@/api/types/interactions";
 import type { paths as NotificationPaths } from "@/api/types/notifications";
 import type { paths as TicketingPaths } from "@/api/types/ticketing";
 import type { paths as UserPaths } from "@/api/types/users";
-import { accessToken, renew, userId } from "@/users/session";
+import { accessToken, refreshAccessToken, userId } from "@/users/session";
 
-export { body } from "@/api/answers";
+export { body } from "@/api/request";
 
 export const chat = client<ChatPaths>("chat");
 export const events = client<EventPaths>("events");
@@ -25,42 +25,46 @@ function client<Paths extends object>(service: string) {
 }
 
 /**
- * Returns what the site itself answers beside its pages.
- * @throws {Failure} for every answer but a good one.
+ * Fetches JSON from a frontend endpoint that has no typed client.
+ * @throws {ApiError} if the request fails.
  */
-export async function beside<T>(path: string): Promise<T> {
+export async function fetchJson<T>(path: string): Promise<T> {
   const response = await send(new Request(path));
-  if (!response.ok) throw failure(response, await response.text());
+  if (!response.ok) throw toApiError(response, await response.text());
   return (await response.json()) as T;
 }
 
 /**
- * Queues a change of whoever is signed in, see `queued`.
- * @throws {Failure} 401 where they have signed out by its turn: it would be the next one's.
+ * Queues a write on behalf of the signed-in user. See `enqueue`.
+ * @throws {ApiError} 401 if the user signs out first, so the write is never sent as another user.
  */
-export function queuedForUser<T>(subject: string, change: () => Promise<T>): Promise<T> {
-  const author = userId.value;
-  return queued(`${author}:${subject}`, () =>
-    author === userId.value ? change() : Promise.reject(new Failure(401, "signed out")),
+export function queuedForUser<T>(queueKey: string, change: () => Promise<T>): Promise<T> {
+  const queuedBy = userId.value;
+  return enqueue(`${queuedBy}:${queueKey}`, () =>
+    queuedBy === userId.value ? change() : Promise.reject(new ApiError(401, "signed out")),
   );
 }
 
-/** Sends a request as whoever is signed in; once more with a new token where theirs is refused. */
+/** Sends a request with the user's access token. On 401, refreshes the token and retries once. */
 async function send(request: Request): Promise<Response> {
   const token = await accessToken();
-  if (!token) return userId.value ? sendUnrenewed(request) : reach(request);
-  const again = request.clone();
-  const response = await reach(request, token);
+  if (!token) return userId.value ? sendWithoutToken(request) : sendRequest(request);
+  const retryRequest = request.clone();
+  const response = await sendRequest(request, token);
   if (response.status !== 401) return response;
-  const renewed = await renew();
-  return renewed ? reach(again, renewed) : response;
+  const newToken = await refreshAccessToken();
+  return newToken ? sendRequest(retryRequest, newToken) : response;
 }
 
-/** Asks as a visitor for a user who gets no token just now; a visitor's refusal is not theirs. */
-async function sendUnrenewed(request: Request): Promise<Response> {
-  const response = await reach(request);
+/**
+ * Sends a signed-in user's request anonymously because the token could not be refreshed.
+ *
+ * A 401, 403 or 404 may be caused by the missing token, so it is reported as a transient 503.
+ */
+async function sendWithoutToken(request: Request): Promise<Response> {
+  const response = await sendRequest(request);
   if ([401, 403, 404].includes(response.status)) {
-    throw new Failure(503, "session: not renewed", "", NOT_RENEWED);
+    throw new ApiError(503, "session: not renewed", "", TOKEN_UNAVAILABLE);
   }
   return response;
 }

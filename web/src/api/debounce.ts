@@ -1,13 +1,13 @@
-/** What is typed into a search field is asked for after a pause, not at each letter. */
+/** Debounces search input, so that a request is not sent for every keystroke. */
 import { ref, watch, type Ref } from "vue";
 
-const PAUSE_MS = 250;
+const DEBOUNCE_MS = 250;
 
-/** Returns a text that follows a typed one, without outer space, once typing pauses. */
-export function useDebounced(typed: Ref<string>): Readonly<Ref<string>> {
-  const text = ref(typed.value.trim());
-  watch(typed, (now, _before, onCleanup) => {
-    const timer = setTimeout(() => (text.value = now.trim()), PAUSE_MS);
+/** Returns a trimmed copy of `input` that updates when the user stops typing. */
+export function useDebounced(input: Ref<string>): Readonly<Ref<string>> {
+  const text = ref(input.value.trim());
+  watch(input, (value, _previous, onCleanup) => {
+    const timer = setTimeout(() => (text.value = value.trim()), DEBOUNCE_MS);
     onCleanup(() => clearTimeout(timer));
   });
   return text;

@@ -1,49 +1,58 @@
-/** Optimistic updates: a change is shown at once, and taken back by itself if it is not saved. */
+/** Optimistic updates: a change is shown immediately and rolled back if saving fails. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 interface Options<Value, Change> {
-  /** Of the query that shows the value; it has the user's id in it. */
+  /** Returns the key of the query to update. The key must contain the user ID. */
   key: (change: Change) => string[];
-  /** Returns the value after a change; before the first read there is none. */
+  /** Returns the value with the change applied. `value` is undefined until the query has loaded. */
   apply: (value: Value | undefined, change: Change) => Value | undefined;
   send: (change: Change) => Promise<unknown>;
-  /** Whether a read costs too much to follow changes of which nothing is in doubt. */
-  isCostly?: boolean;
+  /** If true, the query is refetched only when the cached value may be wrong. */
+  isRefetchExpensive?: boolean;
   onSettled?: (change: Change) => void;
 }
 
-/** The changes of one value that are on their way, and what the service has without them. */
+/** The pending changes to a query, and the last value that the server confirmed. */
 interface InFlight<Value> {
   confirmed: Value | undefined;
   changes: Set<(value: Value | undefined) => Value | undefined>;
-  /** A read was cancelled, or a change failed, which may have arrived all the same. */
-  isInDoubt: boolean;
+  /**
+   * Set if a fetch was cancelled or a change failed. A failed change may still have been applied.
+   */
+  needsRefetch: boolean;
 }
 
-const byKey = new Map<string, unknown>();
+const inFlightByKey = new Map<string, unknown>();
 
-/** Shows the confirmed value with all unanswered changes, and reads it anew after the last one. */
+/** Returns a mutation that updates a query optimistically and refetches once all changes settle. */
 export function useOptimisticUpdate<Value, Change>(options: Options<Value, Change>) {
   const cache = useQueryCache();
 
   function inFlight(key: string[]): InFlight<Value> {
-    if (!byKey.has(key.join())) {
+    if (!inFlightByKey.has(key.join())) {
       const confirmed = cache.getQueryData<Value>(key);
-      byKey.set(key.join(), { confirmed, changes: new Set(), isInDoubt: confirmed === undefined });
+      inFlightByKey.set(key.join(), {
+        confirmed,
+        changes: new Set(),
+        needsRefetch: confirmed === undefined,
+      });
     }
-    return byKey.get(key.join()) as InFlight<Value>;
+    return inFlightByKey.get(key.join()) as InFlight<Value>;
   }
 
-  function show(key: string[], state: InFlight<Value>): void {
-    // The answer to a read that began earlier would undo it.
-    if (cache.get(key)?.pending) state.isInDoubt = true;
+  function updateCache(key: string[], state: InFlight<Value>): void {
+    // Cancel any fetch in progress, because its response would overwrite the optimistic value.
+    if (cache.get(key)?.pending) state.needsRefetch = true;
     cache.cancelQueries({ key, exact: true });
-    const shown = [...state.changes].reduce((value, apply) => apply(value), state.confirmed);
-    cache.setQueryData(key, shown);
-    if (!state.changes.size && (state.isInDoubt || !options.isCostly)) {
+    const optimisticValue = [...state.changes].reduce(
+      (value, apply) => apply(value),
+      state.confirmed,
+    );
+    cache.setQueryData(key, optimisticValue);
+    if (!state.changes.size && (state.needsRefetch || !options.isRefetchExpensive)) {
       cache.invalidateQueries({ key, exact: true }).catch(() => undefined);
     }
   }
@@ -55,19 +64,19 @@ export function useOptimisticUpdate<Value, Change>(options: Options<Value, Chang
       const state = inFlight(key);
       const apply = (value: Value | undefined) => options.apply(value, change);
       state.changes.add(apply);
-      show(key, state);
-      return { begun: { key, state, apply, author: userId.value } };
+      updateCache(key, state);
+      return { update: { key, state, apply, authorId: userId.value } };
     },
-    onSettled: (_answer, error, change, { begun }) => {
-      if (!begun) return;
-      const { key, state, apply, author } = begun;
+    onSettled: (_response, error, change, { update }) => {
+      if (!update) return;
+      const { key, state, apply, authorId } = update;
       state.changes.delete(apply);
-      if (!state.changes.size) byKey.delete(key.join());
-      if (error) state.isInDoubt = true;
+      if (!state.changes.size) inFlightByKey.delete(key.join());
+      if (error) state.needsRefetch = true;
       else state.confirmed = apply(state.confirmed);
-      if (author !== userId.value) return;
-      show(key, state);
-      if (error) tell(t("problem.notSaved"), "bad");
+      if (authorId !== userId.value) return;
+      updateCache(key, state);
+      if (error) showToast(t("problem.notSaved"), "bad");
       options.onSettled?.(change);
     },
   });

@@ -1,11 +1,11 @@
-/** Sends changes of one thing in the order in which they were made: the last one has to win. */
+/** Serializes writes to the same resource, so that the user's last change wins. */
 const tails = new Map<string, Promise<unknown>>();
 
-/** Calls `send` once all that was queued for `subject` before has ended, well or not. */
-export function queued<T>(subject: string, send: () => Promise<T>): Promise<T> {
-  const tail = (tails.get(subject) ?? Promise.resolve()).then(send, send);
-  tails.set(subject, tail);
-  const forget = () => tails.get(subject) === tail && tails.delete(subject);
-  tail.then(forget, forget);
+/** Calls `send` after all earlier calls with the same `queueKey` have succeeded or failed. */
+export function enqueue<T>(queueKey: string, send: () => Promise<T>): Promise<T> {
+  const tail = (tails.get(queueKey) ?? Promise.resolve()).then(send, send);
+  tails.set(queueKey, tail);
+  const cleanUp = () => tails.get(queueKey) === tail && tails.delete(queueKey);
+  tail.then(cleanUp, cleanUp);
   return tail;
 }

@@ -1,10 +1,10 @@
-/** Settings that a service reads and replaces as a whole. */
+/** Settings documents that the API reads and replaces as a whole. */
 import { useQuery } from "@pinia/colada";
 import { queuedForUser } from "@/api/client";
 import { useOptimisticUpdate } from "@/api/optimistic";
 import { userId } from "@/users/session";
 
-/** Reads a setting; `update` changes what is stored by then, as another window may have, too. */
+/** Queries a setting. `update` re-reads it before writing, to preserve changes from other tabs. */
 export function useSetting<T>(
   key: () => string[],
   read: () => Promise<T>,
@@ -16,9 +16,9 @@ export function useSetting<T>(
     apply: (value, change) => value && change(value),
     send: (change) =>
       queuedForUser("settings", async () => {
-        const author = userId.value;
+        const authorId = userId.value;
         const stored = await read();
-        if (author === userId.value) await write(change(stored));
+        if (authorId === userId.value) await write(change(stored));
       }),
   });
   return { query, update };

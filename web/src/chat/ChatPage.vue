@@ -1,49 +1,49 @@
 <script setup lang="ts">
-/** Conversations and the open one: side by side, on phones one after the other. */
+/** The conversation list and the open conversation. Phones show only one of them at a time. */
 import { computed, nextTick, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import ConversationList from "@/chat/ConversationList.vue";
 import ConversationThread from "@/chat/ConversationThread.vue";
 import { partnerOf, useConversation, useConversationWith, type Party } from "@/chat/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { useUser } from "@/users/queries";
 
 const route = useRoute();
 const router = useRouter();
 const id = computed(() => String(route.params.id ?? ""));
-const strangerId = computed(() => (id.value ? "" : String(route.query.with ?? "")));
+const recipientId = computed(() => (id.value ? "" : String(route.query.with ?? "")));
 const eventId = computed(() => String(route.query.event ?? ""));
-const isOpen = computed(() => Boolean(id.value || strangerId.value));
+const isOpen = computed(() => Boolean(id.value || recipientId.value));
 
 const conversation = useConversation(() => id.value);
-const known = useConversationWith(() => strangerId.value);
-const stranger = useUser(() => strangerId.value);
+const existingConversation = useConversationWith(() => recipientId.value);
+const recipient = useUser(() => recipientId.value);
 
 const partner = computed<Party | undefined>(() => {
   if (id.value) return conversation.data.value && partnerOf(conversation.data.value);
-  const user = stranger.data.value;
-  return known.data.value !== undefined && user
-    ? { id: strangerId.value, username: user.account.username, ...user.profile }
+  const user = recipient.data.value;
+  return existingConversation.data.value !== undefined && user
+    ? { id: recipientId.value, username: user.account.username, ...user.profile }
     : undefined;
 });
-/** The next message is about nothing again, unless it says so. */
-function forgetEvent(): void {
+/** Removes the event from the URL, so that only the first message refers to the event. */
+function clearEventContext(): void {
   if (eventId.value) void router.replace({ query: { ...route.query, event: undefined } });
 }
 
-watch(known.data, (found) => {
-  if (!found || !strangerId.value) return;
+watch(existingConversation.data, (conversationId) => {
+  if (!conversationId || !recipientId.value) return;
   const query = { event: eventId.value || undefined };
-  void router.replace({ name: "chat", params: { id: found }, query });
+  void router.replace({ name: "chat", params: { id: conversationId }, query });
 });
 
-// On phones the open conversation takes the place of the list, which has the focus again after it.
-watch(id, async (_now, before) => {
+// When a conversation is closed, return focus to its link in the list.
+watch(id, async (_id, previousId) => {
   await nextTick();
-  if (!isOpen.value && before) document.getElementById(`conversation-${before}`)?.focus();
+  if (!isOpen.value && previousId) document.getElementById(`conversation-${previousId}`)?.focus();
 });
 </script>
 
@@ -55,14 +55,14 @@ watch(id, async (_now, before) => {
       v-if="partner"
       :key="partner.id + (partner.name ? '' : id)"
       :partner="partner"
-      :conversation-id="id || (known.data.value ?? '')"
+      :conversation-id="id || (existingConversation.data.value ?? '')"
       :event-id="eventId"
-      @sent="forgetEvent"
+      @sent="clearEventContext"
     />
     <div v-else-if="isOpen" class="page">
-      <LoadedData v-if="id" :query="conversation" />
-      <LoadedData v-else-if="known.error.value" :query="known" />
-      <LoadedData v-else :query="stranger" />
+      <QueryResult v-if="id" :query="conversation" />
+      <QueryResult v-else-if="existingConversation.error.value" :query="existingConversation" />
+      <QueryResult v-else :query="recipient" />
     </div>
     <div v-else class="none"><EmptyNotice :text="t('chat.choose')" /></div>
   </div>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** One conversation in the list: with whom, its last words, when, and how many are unread. */
+/** A conversation list entry: the other user, the last message, its time and the unread count. */
 import { computed } from "vue";
-import { timeOrDay } from "@/chat/clock";
 import { partnerOf, type Conversation } from "@/chat/queries";
+import { formatTimeOrDay } from "@/chat/timestamps";
 import { t } from "@/kit/language";
-import UserAvatar from "@/users/UserAvatar.vue";
 import { userId } from "@/users/session";
+import UserAvatar from "@/users/UserAvatar.vue";
 
 const { conversation, open = false } = defineProps<{
   conversation: Conversation;
@@ -13,10 +13,12 @@ const { conversation, open = false } = defineProps<{
 }>();
 
 const partner = computed(() => partnerOf(conversation));
-const last = computed(() => (conversation.lastMessage?.content ? conversation.lastMessage : null));
-const words = computed(() => {
-  if (!last.value) return "";
-  const { content, senderId } = last.value;
+const lastMessage = computed(() =>
+  conversation.lastMessage?.content ? conversation.lastMessage : null,
+);
+const preview = computed(() => {
+  if (!lastMessage.value) return "";
+  const { content, senderId } = lastMessage.value;
   return senderId === userId.value ? t("chat.byYou", { words: content }) : content;
 });
 const to = computed(() =>
@@ -38,11 +40,11 @@ const to = computed(() =>
       <span v-if="partner.username" class="quiet small excerpt"
         ><bdi>{{ `@${partner.username}` }}</bdi></span
       >
-      <span class="quiet small excerpt">{{ words }}</span>
+      <span class="quiet small excerpt">{{ preview }}</span>
     </span>
     <span class="when small">
-      <time v-if="last" class="quiet" :datetime="last.timestamp">{{
-        timeOrDay(last.timestamp)
+      <time v-if="lastMessage" class="quiet" :datetime="lastMessage.timestamp">{{
+        formatTimeOrDay(lastMessage.timestamp)
       }}</time>
       <span v-if="conversation.unreadCount" class="count">
         <span aria-hidden="true">{{ conversation.unreadCount }}</span>

@@ -1,57 +1,60 @@
 <script setup lang="ts">
-/** Whom one writes with, the last written first; by a name also whom one could write to. */
+/** The user's conversations, most recent first. Searching by name also suggests new recipients. */
 import { computed, ref } from "vue";
 import { useDebounced } from "@/api/debounce";
 import ConversationLink from "@/chat/ConversationLink.vue";
 import { useConversations } from "@/chat/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 
 const { openId } = defineProps<{ openId: string }>();
 
-const typed = ref("");
-const name = useDebounced(typed);
-const found = useConversations(() => name.value);
-const everybody = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
-const mine = computed(() => everybody.value.filter((one) => one.id));
-const others = computed(() => everybody.value.filter((one) => !one.id));
+const searchText = ref("");
+const name = useDebounced(searchText);
+const list = useConversations(() => name.value);
+const conversations = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
+const existing = computed(() => conversations.value.filter((conversation) => conversation.id));
+const suggestions = computed(() => conversations.value.filter((conversation) => !conversation.id));
 </script>
 
 <template>
   <section class="conversations" :aria-label="t('chat.conversations')">
     <input
-      v-model="typed"
+      v-model="searchText"
       type="search"
       autocomplete="off"
       :aria-label="t('chat.search')"
       :placeholder="t('chat.search')"
     />
-    <LoadedData :query="found">
-      <ul v-if="mine.length" class="links">
-        <li v-for="one in mine" :key="one.id ?? ''">
-          <ConversationLink :conversation="one" :open="one.id === openId" />
+    <QueryResult :query="list">
+      <ul v-if="existing.length" class="links">
+        <li v-for="conversation in existing" :key="conversation.id ?? ''">
+          <ConversationLink :conversation="conversation" :open="conversation.id === openId" />
         </li>
       </ul>
-      <template v-if="others.length">
+      <template v-if="suggestions.length">
         <h2>{{ t("chat.begin") }}</h2>
         <ul class="links">
-          <li v-for="one in others" :key="one.organization.id + one.member.id">
-            <ConversationLink :conversation="one" />
+          <li
+            v-for="conversation in suggestions"
+            :key="conversation.organization.id + conversation.member.id"
+          >
+            <ConversationLink :conversation="conversation" />
           </li>
         </ul>
       </template>
       <EmptyNotice
-        v-if="!everybody.length"
+        v-if="!conversations.length"
         :text="t(name ? 'chat.nobody' : 'chat.empty', { name })"
       >
         <RouterLink v-if="!name" :to="{ name: 'explore' }" class="button">
           {{ t("nav.explore") }}
         </RouterLink>
       </EmptyNotice>
-    </LoadedData>
-    <MoreButton :list="found" />
+    </QueryResult>
+    <LoadMoreButton :list="list" />
   </section>
 </template>
 

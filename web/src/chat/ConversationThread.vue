@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What two people write to each other, and the field to write more. */
+/** The messages of one conversation and the field for writing a new message. */
 import { useQueryCache } from "@pinia/colada";
 import { computed, useTemplateRef, watch } from "vue";
 import MessageComposer from "@/chat/messages/MessageComposer.vue";
@@ -7,13 +7,13 @@ import MessageLog from "@/chat/messages/MessageLog.vue";
 import { useOutgoing } from "@/chat/outgoing";
 import { useTyping } from "@/chat/presence";
 import { useMessages, type Party } from "@/chat/queries";
-import { useTie } from "@/interactions/people/ties";
-import { firstUnread } from "@/chat/thread";
+import { firstUnreadId } from "@/chat/thread";
 import ThreadHeader from "@/chat/ThreadHeader.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import { useRelationship } from "@/interactions/people/relationships";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
-import { tellTabs, usePushes } from "@/notifications/live";
+import { announce } from "@/kit/toasts";
+import { broadcastRead, usePushes } from "@/notifications/realtime";
 import { useUser } from "@/users/queries";
 import { isOrganization, userId } from "@/users/session";
 
@@ -32,18 +32,18 @@ const messages = useMessages(() => conversationId);
 const received = computed(
   () => messages.data.value?.pages.flatMap((page) => page.items).reverse() ?? [],
 );
-const sending = useOutgoing(partner.id);
-const { isTyping, tell } = useTyping(partner.id);
-const { data: isBlocking } = useTie("blocks", () => partner.id);
+const outbox = useOutgoing(partner.id);
+const { isTyping, notifyTyping } = useTyping(partner.id);
+const { data: isBlocking } = useRelationship("blocks", () => partner.id);
 const { data: profile } = useUser(() => (partner.name && !conversationId ? partner.id : ""));
 
-const closed = computed(() => {
+const closedReason = computed(() => {
   if (!partner.name) return t("chat.gone");
   // An organization can still reply to a buyer it has blocked, so let the service decide.
-  const mayReply = isOrganization.value && !sending.isClosed.value;
+  const mayReply = isOrganization.value && !outbox.isClosed.value;
   if (isBlocking.value && !mayReply) return t("chat.blocked", { name: partner.name });
   if (profile.value?.role === "member" && !isOrganization.value) return t("chat.membersOnly");
-  if (sending.isClosed.value) return t("chat.closed", { name: partner.name });
+  if (outbox.isClosed.value) return t("chat.closed", { name: partner.name });
   return "";
 });
 
@@ -54,17 +54,17 @@ usePushes(({ event, data: { metadata } }) => {
 
 function send(content: string, eventId?: string, picture?: File): void {
   const after = received.value.at(-1)?.number ?? 0;
-  sending.send({ conversationId, content, eventId, picture, after });
+  outbox.send({ conversationId, content, eventId, picture, after });
   log.value?.showNewest();
   emit("sent");
 }
 
-// They are read by now, which the numbers elsewhere on the page do not know yet.
-watch(received, (now) => {
-  if (!firstUnread(now, userId.value)) return;
-  tellTabs("message");
-  for (const part of ["conversations", "unread"]) {
-    void cache.invalidateQueries({ key: ["chat", part] }).catch(() => undefined);
+// Fetching messages marks them as read, so refresh the unread counts.
+watch(received, (current) => {
+  if (!firstUnreadId(current, userId.value)) return;
+  broadcastRead("message");
+  for (const queryName of ["conversations", "unread"]) {
+    void cache.invalidateQueries({ key: ["chat", queryName] }).catch(() => undefined);
   }
 });
 </script>
@@ -73,24 +73,24 @@ watch(received, (now) => {
   <section class="thread" :aria-label="partner.name || t('chat.somebodyGone')">
     <ThreadHeader :partner="partner" />
     <MessageLog
-      v-if="!conversationId || messages.data.value || sending.outgoing.value.length"
+      v-if="!conversationId || messages.data.value || outbox.outgoing.value.length"
       ref="log"
       :partner="partner"
       :received="received"
-      :sending="sending"
+      :outbox="outbox"
       :older="messages"
-      @left="composer?.focus()"
+      @focus-lost="composer?.focus()"
     />
-    <div v-else class="waiting"><LoadedData :query="messages" /></div>
+    <div v-else class="waiting"><QueryResult :query="messages" /></div>
     <p class="typing small quiet">{{ isTyping ? t("chat.typing", { name: partner.name }) : "" }}</p>
-    <p v-if="closed" class="notice closed">{{ closed }}</p>
+    <p v-if="closedReason" class="notice closed">{{ closedReason }}</p>
     <MessageComposer
       v-else
       ref="composer"
       :partner="partner"
       :event-id="eventId"
       @send="send"
-      @typing="tell"
+      @typing="notifyTyping"
     />
   </section>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Whom one writes with, whether they are here, and on phones the way back to the list. */
+/** The chat partner's name and online status, with a back button on phones. */
 import { onMounted, useTemplateRef } from "vue";
 import { hasKeyboard } from "@/chat/device";
 import { useOnline } from "@/chat/presence";
@@ -12,7 +12,7 @@ const { partner } = defineProps<{ partner: Party }>();
 const { data: isOnline } = useOnline(partner.id);
 const heading = useTemplateRef("heading");
 
-// Elsewhere the field to write has it; a thumb's keyboard would hide what there is to read.
+// On touch devices, focus the heading. Focusing the input would open the on-screen keyboard.
 onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
 </script>
 

@@ -1,4 +1,4 @@
-/** What chat has to know of the reader's device. */
+/** Input device detection for the chat. */
 
-/** Whether Shift is at hand; where thumbs write, Enter is the only way to break a line. */
+/** Whether a physical keyboard is likely. Without one, Enter adds a line instead of sending. */
 export const hasKeyboard = matchMedia("(pointer: fine)").matches;

@@ -1,49 +1,51 @@
-/** Messages on their way: shown at once, one after the other, and again where that failed. */
+/** The queue of outgoing chat messages, which are shown immediately, sent in order and retried. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, shallowRef } from "vue";
 import { body, chat } from "@/api/client";
-import { Failure } from "@/api/failure";
-import { queued } from "@/api/queue";
+import { ApiError } from "@/api/errors";
+import { enqueue } from "@/api/queue";
 import type { Message } from "@/chat/queries";
-import type { Outgoing } from "@/chat/thread";
+import type { OutgoingMessage } from "@/chat/thread";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { onSignOut, userId } from "@/users/session";
 
-/** What a message with nothing but a picture says: services want words. */
-export const WORDLESS = "📷";
-const REFUSALS = [400, 404, 409, 413];
-const PAUSES_MS = [1_000, 2_000, 4_000, 8_000];
+/** The text of a picture-only message. The API rejects empty content. */
+export const PICTURE_ONLY_TEXT = "📷";
+const PERMANENT_ERROR_STATUSES = [400, 404, 409, 413];
+const RETRY_DELAYS_MS = [1_000, 2_000, 4_000, 8_000];
 
-const outgoing = shallowRef<Outgoing[]>([]);
-/** Conversations that began on this page, by partner. */
-const begun = new Map<string, string>();
+const outgoing = shallowRef<OutgoingMessage[]>([]);
+/** The IDs of conversations started since the page loaded, keyed by partner ID. */
+const newConversationIds = new Map<string, string>();
 
 onSignOut(() => {
   outgoing.value = [];
-  begun.clear();
+  newConversationIds.clear();
 });
 
-// They are in memory only.
+// Warn before unloading, because unsent messages exist only in memory.
 window.addEventListener("beforeunload", (event) => {
-  const isUnsent = ({ id, problem }: Outgoing) => !id && (!problem || problem === "lost");
+  const isUnsent = ({ id, problem }: OutgoingMessage) => !id && (!problem || problem === "lost");
   if (outgoing.value.some(isUnsent)) event.preventDefault();
 });
 
-/** Tells whether a message is still to be sent: not discarded, and its writer not signed out. */
-function isWanted({ key }: Outgoing): boolean {
-  return outgoing.value.some((one) => one.key === key);
+/** Returns whether a message is still queued. Discarding it or signing out removes it. */
+function isQueued({ key }: OutgoingMessage): boolean {
+  return outgoing.value.some((message) => message.key === key);
 }
 
-function note(key: string, change: Partial<Outgoing>): void {
-  outgoing.value = outgoing.value.map((one) => (one.key === key ? { ...one, ...change } : one));
+function updateMessage(key: string, change: Partial<OutgoingMessage>): void {
+  outgoing.value = outgoing.value.map((message) =>
+    message.key === key ? { ...message, ...change } : message,
+  );
 }
 
-async function store(one: Outgoing) {
-  const header = { "Idempotency-Key": one.key };
-  const text = { content: one.content, eventId: one.eventId };
+async function postMessage(message: OutgoingMessage) {
+  const header = { "Idempotency-Key": message.key };
+  const text = { content: message.content, eventId: message.eventId };
   const user = { user_id: userId.value };
-  const conversationId = one.conversationId || begun.get(one.partnerId);
+  const conversationId = message.conversationId || newConversationIds.get(message.partnerId);
   if (conversationId) {
     const path = { ...user, conversation_id: conversationId };
     return body(
@@ -56,20 +58,20 @@ async function store(one: Outgoing) {
   return body(
     chat.POST("/users/{user_id}/conversations", {
       params: { path: user, header },
-      body: { ...text, recipientId: one.partnerId },
+      body: { ...text, recipientId: message.partnerId },
     }),
   );
 }
 
-async function deliver(one: Outgoing): Promise<void> {
-  if (!isWanted(one)) return;
-  const { id, conversationId } = await store(one);
-  if (!isWanted(one)) return;
-  begun.set(one.partnerId, conversationId);
-  if (one.picture) {
-    note(one.key, { isPlaced: true });
+async function deliver(message: OutgoingMessage): Promise<void> {
+  if (!isQueued(message)) return;
+  const { id, conversationId } = await postMessage(message);
+  if (!isQueued(message)) return;
+  newConversationIds.set(message.partnerId, conversationId);
+  if (message.picture) {
+    updateMessage(message.key, { isTextStored: true });
     const form = new FormData();
-    form.set("picture", one.picture);
+    form.set("picture", message.picture);
     const path = { user_id: userId.value, conversation_id: conversationId, message_id: id };
     await body(
       chat.PUT("/users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture", {
@@ -78,100 +80,109 @@ async function deliver(one: Outgoing): Promise<void> {
         bodySerializer: () => form,
       }),
     ).catch((error: unknown) => {
-      if (!(error instanceof Failure && REFUSALS.includes(error.status))) throw error;
-      // The other has the words already: shown as not sent, they would be written twice.
-      note(one.key, { picture: undefined });
-      tell(t("chat.noPicture"), "bad");
+      if (!(error instanceof ApiError && PERMANENT_ERROR_STATUSES.includes(error.status)))
+        throw error;
+      // The text was delivered. Marking the message as failed would make the user send it twice.
+      updateMessage(message.key, { picture: undefined });
+      showToast(t("chat.noPicture"), "bad");
     });
   }
-  note(one.key, { id });
+  updateMessage(message.key, { id });
 }
 
-/** Delivers a message, again while the service is away for a moment: by its key it is stored once. */
-async function persist(one: Outgoing): Promise<void> {
-  for (const pause of PAUSES_MS) {
+/** Delivers a message, retrying during short outages. The idempotency key prevents duplicates. */
+async function deliverWithRetries(message: OutgoingMessage): Promise<void> {
+  for (const delay of RETRY_DELAYS_MS) {
     try {
-      return await deliver(one);
+      return await deliver(message);
     } catch (error) {
-      const isAway = error instanceof Failure && (error.status === 0 || error.status > 500);
-      if (!isAway || !navigator.onLine) throw error;
-      await new Promise((resolve) => setTimeout(resolve, pause));
+      const isUnavailable = error instanceof ApiError && (error.status === 0 || error.status > 500);
+      if (!isUnavailable || !navigator.onLine) throw error;
+      await new Promise((resolve) => setTimeout(resolve, delay));
     }
   }
-  return deliver(one);
+  return deliver(message);
 }
 
-function isInTheWay({ problem, isPlaced }: Outgoing): boolean {
-  return problem === "lost" && !isPlaced;
+function blocksQueue({ problem, isTextStored }: OutgoingMessage): boolean {
+  return problem === "lost" && !isTextStored;
 }
 
-/** Sends a message, or notes why not; it does not overtake one that has to be sent again. */
-async function dispatch(one: Outgoing): Promise<void> {
+/**
+ * Sends a message and records any error. A message never overtakes an earlier one awaiting retry.
+ */
+async function dispatch(message: OutgoingMessage): Promise<void> {
   const first = outgoing.value.find(
-    (other) => other.key === one.key || (other.partnerId === one.partnerId && isInTheWay(other)),
+    (other) =>
+      other.key === message.key || (other.partnerId === message.partnerId && blocksQueue(other)),
   );
-  if (first?.key !== one.key) return note(one.key, { problem: "lost" });
-  await persist(one).catch((error: unknown) => {
-    const status = error instanceof Failure ? error.status : 0;
-    note(one.key, {
-      problem: status === 403 ? "closed" : REFUSALS.includes(status) ? "refused" : "lost",
+  if (first?.key !== message.key) return updateMessage(message.key, { problem: "lost" });
+  await deliverWithRetries(message).catch((error: unknown) => {
+    const status = error instanceof ApiError ? error.status : 0;
+    updateMessage(message.key, {
+      problem:
+        status === 403 ? "closed" : PERMANENT_ERROR_STATUSES.includes(status) ? "refused" : "lost",
     });
-    const code = error instanceof Failure ? error.code : "";
-    if (code === "unanswered") tell(t("chat.waitForReply"), "bad");
-    if (["message-rate", "conversation-rate"].includes(code)) tell(t("chat.slowDown"), "bad");
+    const code = error instanceof ApiError ? error.code : "";
+    if (code === "unanswered") showToast(t("chat.waitForReply"), "bad");
+    if (["message-rate", "conversation-rate"].includes(code)) showToast(t("chat.slowDown"), "bad");
   });
 }
 
-/** What is on its way to somebody, and sending more. */
+/** Returns the pending messages to a partner, with functions to send, retry and discard them. */
 export function useOutgoing(partnerId: string) {
   const cache = useQueryCache();
   const { mutate } = useMutation({
-    mutation: (one: Outgoing) => queued("chat", () => dispatch(one)),
+    mutation: (message: OutgoingMessage) => enqueue("chat", () => dispatch(message)),
     onSettled: () => cache.invalidateQueries({ key: ["chat"] }).catch(() => undefined),
   });
-  const mine = computed(() => outgoing.value.filter((one) => one.partnerId === partnerId));
-  const isClosed = computed(() => mine.value.some((one) => one.problem === "closed"));
+  const pending = computed(() =>
+    outgoing.value.filter((message) => message.partnerId === partnerId),
+  );
+  const isClosed = computed(() => pending.value.some((message) => message.problem === "closed"));
 
-  function send(one: Omit<Outgoing, "key" | "partnerId" | "createdAt">): void {
+  function send(message: Omit<OutgoingMessage, "key" | "partnerId" | "createdAt">): void {
     const sent = {
-      ...one,
+      ...message,
       partnerId,
       key: crypto.randomUUID(),
       createdAt: new Date().toISOString(),
     };
-    mine.value.filter(isInTheWay).forEach(resend);
+    pending.value.filter(blocksQueue).forEach(resend);
     outgoing.value = [...outgoing.value, sent];
     mutate(sent);
   }
 
-  /** Sends all that was lost again, in the order in which it was written. */
+  /** Resends all messages that failed with a retryable error, in their original order. */
   function retry(): void {
-    mine.value.filter(({ problem }) => problem === "lost").forEach(resend);
+    pending.value.filter(({ problem }) => problem === "lost").forEach(resend);
   }
 
-  function resend(one: Outgoing): void {
-    note(one.key, { problem: undefined });
-    mutate(one);
+  function resend(message: OutgoingMessage): void {
+    updateMessage(message.key, { problem: undefined });
+    mutate(message);
   }
 
-  function discard({ key }: Outgoing): void {
-    outgoing.value = outgoing.value.filter((one) => one.key !== key);
+  function discard({ key }: OutgoingMessage): void {
+    outgoing.value = outgoing.value.filter((message) => message.key !== key);
   }
 
-  /** Forgets what was received: should it be taken back, it is not on its way again. */
-  function forget(received: Message[]): void {
+  /** Dequeues delivered messages, so that they do not reappear as pending after being deleted. */
+  function removeDelivered(received: Message[]): void {
     for (const { id, number } of received) {
-      const at = outgoing.value.findIndex((one) => one.id === id);
-      if (at < 0) continue;
-      // Or a later one with the same words would be taken for this one.
-      const later = outgoing.value.slice(at + 1).filter((one) => one.partnerId === partnerId);
-      for (const { key, after } of later) note(key, { after: Math.max(after, number) });
-      outgoing.value = outgoing.value.filter((one) => one.id !== id);
+      const index = outgoing.value.findIndex((message) => message.id === id);
+      if (index < 0) continue;
+      // Prevent a later pending message with the same text from matching this delivered message.
+      const later = outgoing.value
+        .slice(index + 1)
+        .filter((message) => message.partnerId === partnerId);
+      for (const { key, after } of later) updateMessage(key, { after: Math.max(after, number) });
+      outgoing.value = outgoing.value.filter((message) => message.id !== id);
     }
   }
 
   window.addEventListener("online", retry);
   onScopeDispose(() => window.removeEventListener("online", retry));
 
-  return { outgoing: mine, isClosed, send, retry, discard, forget };
+  return { outgoing: pending, isClosed, send, retry, discard, removeDelivered };
 }

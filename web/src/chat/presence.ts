@@ -1,16 +1,21 @@
-/** Whether somebody is here just now, and whether they are writing. */
+/** Online status and typing indicators. */
 import { useQuery, useQueryCache } from "@pinia/colada";
 import { onScopeDispose, ref } from "vue";
 import { body, notifications } from "@/api/client";
-import { signal, usePresenceSubscription, usePushes, useSignals } from "@/notifications/live";
+import {
+  sendSignal,
+  usePresenceSubscription,
+  usePushes,
+  useSignals,
+} from "@/notifications/realtime";
 
-const SHOWN_MS = 5_000;
-const TOLD_EVERY_MS = 3_000;
+const DISPLAY_MS = 5_000;
+const TYPING_THROTTLE_MS = 3_000;
 
-/** Whether somebody has this site open anywhere. */
+/** Queries whether a user is online, and updates the result in real time. */
 export function useOnline(id: string) {
   const cache = useQueryCache();
-  // Apart from what is fresh again with each push.
+  // The key is outside "chat", so that incoming messages do not refetch the online status.
   const key = ["presence", id];
   usePresenceSubscription(id);
   usePushes(({ event }) => {
@@ -20,7 +25,7 @@ export function useOnline(id: string) {
     }
   });
   useSignals(({ event, data }) => {
-    // They may have come or gone while this page had no socket.
+    // The online status may have changed while the socket was disconnected.
     if (event === "registered") cache.invalidateQueries({ key }).catch(() => undefined);
     if (data.userId !== id) return;
     if (event === "user-online") cache.setQueryData(key, true);
@@ -36,26 +41,26 @@ export function useOnline(id: string) {
   });
 }
 
-/** Whether somebody is writing to the signed-in user, and telling them of the other way round. */
+/** Tracks whether a partner is typing. `notifyTyping` sends the user's own typing indicator. */
 export function useTyping(id: string) {
   const isTyping = ref(false);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let toldAt = 0;
+  let lastSentAt = 0;
 
-  function show(typing: boolean): void {
+  function setTyping(typing: boolean): void {
     clearTimeout(timer);
     isTyping.value = typing;
-    if (typing) timer = setTimeout(() => (isTyping.value = false), SHOWN_MS);
+    if (typing) timer = setTimeout(() => (isTyping.value = false), DISPLAY_MS);
   }
 
-  function tell(): void {
-    if (Date.now() - toldAt < TOLD_EVERY_MS) return;
-    toldAt = Date.now();
-    signal("typing", { recipientId: id });
+  function notifyTyping(): void {
+    if (Date.now() - lastSentAt < TYPING_THROTTLE_MS) return;
+    lastSentAt = Date.now();
+    sendSignal("typing", { recipientId: id });
   }
 
-  useSignals(({ event, data }) => event === "typing" && data.userId === id && show(true));
-  usePushes(({ data }) => data.metadata?.senderId === id && show(false));
+  useSignals(({ event, data }) => event === "typing" && data.userId === id && setTyping(true));
+  usePushes(({ data }) => data.metadata?.senderId === id && setTyping(false));
   onScopeDispose(() => clearTimeout(timer));
-  return { isTyping, tell };
+  return { isTyping, notifyTyping };
 }

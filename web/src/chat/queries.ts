@@ -1,36 +1,38 @@
-/** Reading conversations and their messages. */
+/** Queries for conversations and messages. */
 import { useInfiniteQuery, useQuery, useQueryCache } from "@pinia/colada";
-import { useDocumentVisible } from "@/kit/media";
 import { body, chat } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/chat";
+import { useDocumentVisible } from "@/kit/media";
 import { userId } from "@/users/session";
 
 export type Conversation = components["schemas"]["ConversationView"];
 export type Message = components["schemas"]["MessageView"];
 export type Party = components["schemas"]["PartyView"];
 
-const CONVERSATIONS = 20;
-const MESSAGES = 50;
+const CONVERSATIONS_PER_PAGE = 20;
+const MESSAGES_PER_PAGE = 50;
 
-/** Returns whom somebody writes with in a conversation. */
+/** Returns the participant of a conversation who is not the signed-in user. */
 export function partnerOf({ organization, member }: Pick<Conversation, "organization" | "member">) {
   return organization.id === userId.value ? member : organization;
 }
 
-/** The conversations with people of a name, and after them whom one could write to; all for none. */
+/**
+ * Queries the user's conversations. A non-empty name filters them and adds suggested recipients.
+ */
 export function useConversations(name: () => string) {
   return useInfiniteQuery({
     key: () => ["chat", "conversations", userId.value, name()],
     query: ({ pageParam: offset, signal, entry }) => {
-      // By the key: a refetch of several pages may outlast what is asked for.
-      const sought = String(entry.key.at(-1));
+      // Read the name from the query key, because the input can change during a multi-page refetch.
+      const searchText = String(entry.key.at(-1));
       const path = { user_id: userId.value };
-      const query = { limit: CONVERSATIONS, offset };
-      return sought
+      const query = { limit: CONVERSATIONS_PER_PAGE, offset };
+      return searchText
         ? body(
             chat.GET("/users/{user_id}/conversations/search", {
-              params: { path, query: { ...query, name: sought } },
+              params: { path, query: { ...query, name: searchText } },
               signal,
             }),
           )
@@ -38,15 +40,17 @@ export function useConversations(name: () => string) {
     },
     initialPageParam: 0,
     getNextPageParam: (page) =>
-      // Suggestions are on the first page only, and count for no offset.
-      page.hasMore && page.items.every((one) => one.id) ? page.offset + page.items.length : null,
+      // Suggested recipients have no ID. They appear only on the first page and are not paginated.
+      page.hasMore && page.items.every((conversation) => conversation.id)
+        ? page.offset + page.items.length
+        : null,
     enabled: () => userId.value !== "",
   });
 }
 
 const conversationKey = (id: string) => ["chat", "conversation", id];
 
-/** One conversation, by an id that may change or be empty. */
+/** Queries a conversation. The query is disabled while the ID is empty. */
 export function useConversation(id: () => string) {
   return useQuery({
     key: () => conversationKey(id()),
@@ -60,7 +64,7 @@ export function useConversation(id: () => string) {
   });
 }
 
-/** The id of the conversation with somebody, empty where there is none yet. */
+/** Queries the ID of the conversation with a partner. The ID is empty if none exists yet. */
 export function useConversationWith(partnerId: () => string) {
   const cache = useQueryCache();
   return useQuery({
@@ -68,15 +72,21 @@ export function useConversationWith(partnerId: () => string) {
     query: async () => {
       const path = { organization_id: partnerId(), user_id: userId.value };
       try {
-        const found = await body(
+        const response = await body(
           chat.GET("/conversations/{organization_id}/{user_id}", { params: { path } }),
         );
-        const { id, organization, member } = found;
-        const known: Conversation = { id, organization, member, lastMessage: null, unreadCount: 0 };
-        cache.setQueryData(conversationKey(id), known);
+        const { id, organization, member } = response;
+        const conversation: Conversation = {
+          id,
+          organization,
+          member,
+          lastMessage: null,
+          unreadCount: 0,
+        };
+        cache.setQueryData(conversationKey(id), conversation);
         return id;
       } catch (error) {
-        if (error instanceof Failure && error.status === 404) return "";
+        if (error instanceof ApiError && error.status === 404) return "";
         throw error;
       }
     },
@@ -86,14 +96,14 @@ export function useConversationWith(partnerId: () => string) {
 
 export const messagesKey = (conversationId: string) => ["chat", "messages", conversationId];
 
-/** The messages of a conversation, newest first; they are read by that, so only while one looks. */
+/** Queries messages, newest first. Fetching marks them as read, so hidden tabs do not fetch. */
 export function useMessages(conversationId: () => string) {
   const isVisible = useDocumentVisible();
   return useInfiniteQuery({
     key: () => messagesKey(conversationId()),
     query: ({ pageParam, signal }) => {
       const path = { user_id: userId.value, conversation_id: conversationId() };
-      const query = { limit: MESSAGES, before: pageParam || undefined };
+      const query = { limit: MESSAGES_PER_PAGE, before: pageParam || undefined };
       return body(
         chat.GET("/users/{user_id}/conversations/{conversation_id}/messages", {
           params: { path, query },
@@ -104,7 +114,7 @@ export function useMessages(conversationId: () => string) {
     initialPageParam: 0,
     getNextPageParam: (page) => (page.hasMore ? (page.items.at(-1)?.number ?? null) : null),
     enabled: () => Boolean(userId.value && conversationId()) && isVisible.value,
-    // What is unread is so in the first answer only: an older one would say it again.
+    // Do not cache, or reopening the conversation would show read messages as unread.
     gcTime: 0,
   });
 }

@@ -1,10 +1,10 @@
-/** What a thread shows: messages that were received, those on their way, and their days. */
-import { dayOf } from "@/chat/clock";
+/** Combines stored and pending chat messages for display. */
 import type { Message } from "@/chat/queries";
-import { instant } from "@/kit/time";
+import { localDate } from "@/chat/timestamps";
+import { parseUtc } from "@/kit/time";
 
-/** A message on its way; the same `key` with every try. */
-export interface Outgoing {
+/** A message that is being sent. `key` is its idempotency key and is reused for retries. */
+export interface OutgoingMessage {
   key: string;
   partnerId: string;
   conversationId: string;
@@ -12,68 +12,78 @@ export interface Outgoing {
   eventId?: string;
   picture?: File;
   createdAt: string;
-  /** The number of the newest message when it was written: its own is higher. */
+  /** The number of the conversation's newest message at the time this message was written. */
   after: number;
-  /** Whether its words are stored; its picture may still be missing. */
-  isPlaced?: boolean;
-  /** Its id, once it is stored. */
+  /** Whether the server has stored the text. The picture may not be uploaded yet. */
+  isTextStored?: boolean;
+  /** The ID assigned by the server, set once delivery is complete. */
   id?: string;
-  /** Why it has to be sent again; where it is `refused` or the other has `closed`, in vain. */
+  /**
+   * Why sending failed. `lost` can be retried, while `refused` and `closed` (403) are permanent.
+   */
   problem?: "lost" | "refused" | "closed";
 }
 
-/** One message of a thread: received, or on its way. */
+/** An entry in a conversation: either a stored message or a pending one. */
 export type Line =
   | { key: string; createdAt: string; message: Message; outgoing?: undefined }
-  | { key: string; createdAt: string; outgoing: Outgoing; message?: undefined };
+  | { key: string; createdAt: string; outgoing: OutgoingMessage; message?: undefined };
 
-export interface Day {
-  /** As `2026-10-23`, by the reader's clock. */
+export interface DayGroup {
+  /** The date in the user's time zone, such as `2026-10-23`. */
   day: string;
   lines: Line[];
 }
 
 /**
- * Returns the lines of a thread, each message once.
+ * Merges stored and pending messages without duplicates.
  *
- * What was sent may come back before its sender hears that it is stored, or without them ever
- * hearing it. Until its picture is there, too, it is still on its way.
+ * A refetch can return a message before its send request completes, so messages without an ID are
+ * matched by sender and text. A message stays pending until its picture is uploaded.
  *
- * @param received oldest first.
+ * @param received The stored messages, oldest first.
  */
-export function merged(received: Message[], outgoing: Outgoing[], senderId: string): Line[] {
+export function mergeMessages(
+  received: Message[],
+  outgoing: OutgoingMessage[],
+  senderId: string,
+): Line[] {
   const arrived = new Set<string>();
   const incomplete = new Set<string>();
-  const waiting = outgoing.filter((one) => {
-    const twin = received.find((message) => !arrived.has(message.id) && isSame(message, one));
-    if (!twin) return true;
-    arrived.add(twin.id);
-    if (!one.picture || twin.hasPicture) return false;
-    incomplete.add(twin.id);
+  const waiting = outgoing.filter((pending) => {
+    const match = received.find((message) => !arrived.has(message.id) && isSame(message, pending));
+    if (!match) return true;
+    arrived.add(match.id);
+    if (!pending.picture || match.hasPicture) return false;
+    incomplete.add(match.id);
     return true;
   });
   return [
     ...received
       .filter(({ id }) => !incomplete.has(id))
       .map((message) => ({ key: message.id, createdAt: message.createdAt, message })),
-    ...waiting.map((one) => ({ key: one.key, createdAt: one.createdAt, outgoing: one })),
+    ...waiting.map((pending) => ({
+      key: pending.key,
+      createdAt: pending.createdAt,
+      outgoing: pending,
+    })),
   ];
 
-  function isSame(message: Message, one: Outgoing): boolean {
-    if (one.id) return message.id === one.id;
+  function isSame(message: Message, pending: OutgoingMessage): boolean {
+    if (pending.id) return message.id === pending.id;
     return (
       message.sender.id === senderId &&
-      message.number > one.after &&
-      message.content === one.content
+      message.number > pending.after &&
+      message.content === pending.content
     );
   }
 }
 
-/** Returns lines by the day of the reader's clock on which they were written. */
-export function byDay(lines: Line[]): Day[] {
-  const days: Day[] = [];
+/** Groups messages by date in the user's time zone. */
+export function groupByDay(lines: Line[]): DayGroup[] {
+  const days: DayGroup[] = [];
   for (const line of lines) {
-    const day = dayOf(instant(line.createdAt));
+    const day = localDate(parseUtc(line.createdAt));
     const last = days.at(-1);
     if (last?.day === day) last.lines.push(line);
     else days.push({ day, lines: [line] });
@@ -81,7 +91,7 @@ export function byDay(lines: Line[]): Day[] {
   return days;
 }
 
-/** Returns the id of the oldest message that its reader has not read, empty for none. */
-export function firstUnread(received: Message[], readerId: string): string {
-  return received.find((one) => !one.isRead && one.sender.id !== readerId)?.id ?? "";
+/** Returns the ID of the oldest unread incoming message, or an empty string. */
+export function firstUnreadId(received: Message[], readerId: string): string {
+  return received.find((message) => !message.isRead && message.sender.id !== readerId)?.id ?? "";
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Stands for cards that are still to come, in their size. */
+/** Loading placeholders with the size of event cards. */
 const { count = 8 } = defineProps<{ count?: number }>();
 </script>
 

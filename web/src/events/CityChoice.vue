@@ -1,13 +1,15 @@
 <script setup lang="ts">
-/** The city whose nights stand first on the home page; chosen once, it is kept. */
+/** Selects the preferred city, whose events are listed first on the home page. */
 import { computed } from "vue";
 import { city } from "@/events/city";
 import { useCities } from "@/events/queries";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 
-const found = useCities();
-const cities = computed(() => [...new Set([...found.value, city.value])].filter(Boolean).sort());
+const eventCities = useCities();
+const cities = computed(() =>
+  [...new Set([...eventCities.value, city.value])].filter(Boolean).sort(),
+);
 </script>
 
 <template>

@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** An event in a list: its poster leads, its night is on a stub torn from a ticket. */
+/** An event card with the poster, date, title and venue. */
 import { computed } from "vue";
 import EventPoster from "@/events/EventPoster.vue";
-import { place, type Event } from "@/events/queries";
+import { formatVenue, type Event } from "@/events/queries";
 import LikeButton from "@/interactions/LikeButton.vue";
 import { t } from "@/kit/language";
-import { day, hours } from "@/kit/time";
+import { formatDay, formatTimeRange } from "@/kit/time";
 
 const {
   event,
   first = false,
   list = "event",
-  // That of a grid, where it lies down on a phone.
+  // The default suits the grid, where cards are horizontal on phones.
   sizes = "(width < 33rem) 35vw, 18rem",
 } = defineProps<{
   event: Event;
   first?: boolean;
-  /** Tells it from its likes in other lists of the page. */
+  /** A prefix that keeps the link's ID unique if the event appears in several lists. */
   list?: string;
-  /** How wide its poster is, as browsers read it. */
+  /** The `sizes` attribute of the poster image. */
   sizes?: string;
 }>();
 const title = computed(() => event.title || t("event.untitled"));
@@ -27,7 +27,7 @@ const title = computed(() => event.title || t("event.untitled"));
 <template>
   <article>
     <EventPoster :url="event.poster ?? ''" :sizes="sizes" :first="first" />
-    <p v-if="event.date" class="stub">{{ day(event) }}</p>
+    <p v-if="event.date" class="stub">{{ formatDay(event) }}</p>
     <div class="row apart text">
       <div>
         <h3>
@@ -38,7 +38,9 @@ const title = computed(() => event.title || t("event.untitled"));
             {{ title }}
           </RouterLink>
         </h3>
-        <p class="quiet small">{{ [hours(event), place(event)].filter(Boolean).join(" · ") }}</p>
+        <p class="quiet small">
+          {{ [formatTimeRange(event), formatVenue(event)].filter(Boolean).join(" · ") }}
+        </p>
         <p v-if="event.status === 'CANCELLED'" class="small bad">{{ t("event.cancelled") }}</p>
         <p v-else-if="event.ongoing" class="small now">{{ t("event.ongoing") }}</p>
         <p v-else-if="event.isFree && event.status === 'PUBLISHED'" class="small">
@@ -95,7 +97,7 @@ h3 a {
   text-decoration: none;
 }
 
-/* The whole card leads to the event. */
+/* Stretch the link over the whole card. */
 h3 a::after {
   content: "";
   position: absolute;
@@ -110,7 +112,7 @@ h3 a:hover {
   z-index: 1;
 }
 
-/* One below the other, they lie down, so that several fit on a phone. */
+/* Use a horizontal card layout on phones, so that several cards fit on the screen. */
 @media (width < 33rem) {
   .grid article {
     grid-template-columns: 35% minmax(0, 1fr);

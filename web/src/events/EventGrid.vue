@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Events side by side, as many as fit. */
+/** A responsive grid of event cards. */
 import EventCard from "@/events/EventCard.vue";
 import type { Event } from "@/events/queries";
 
 const { events, picked = "" } = defineProps<{ events: Event[]; picked?: string }>();
-defineEmits<{ reach: [id: string] }>();
+defineEmits<{ highlight: [id: string] }>();
 </script>
 
 <template>
@@ -13,8 +13,8 @@ defineEmits<{ reach: [id: string] }>();
       v-for="(event, index) in events"
       :key="event.eventId"
       :class="{ picked: event.eventId === picked }"
-      @pointerenter="$emit('reach', event.eventId)"
-      @focusin="$emit('reach', event.eventId)"
+      @pointerenter="$emit('highlight', event.eventId)"
+      @focusin="$emit('highlight', event.eventId)"
     >
       <EventCard :event="event" :first="index === 0" />
     </li>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** An event's poster, in the size that the screen needs; the title stands beside it. */
-import { source, sources } from "@/kit/pictures";
+/** A responsive event poster. The alt text is empty because the title is shown next to it. */
+import { imageUrl, imageSrcset } from "@/kit/pictures";
 
 const {
   url,
@@ -11,8 +11,8 @@ const {
 
 <template>
   <img
-    :src="source(url, 640)"
-    :srcset="sources(url)"
+    :src="imageUrl(url, 640)"
+    :srcset="imageSrcset(url)"
     :sizes="sizes"
     alt=""
     width="4"
@@ -33,7 +33,7 @@ img {
   object-fit: cover;
 }
 
-/* Only pictures that did not come have one: it hides the browser's sign for them. */
+/* Covers the broken-image icon. Browsers render `::after` only on images that failed to load. */
 img::after {
   content: "";
   position: absolute;

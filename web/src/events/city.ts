@@ -1,14 +1,14 @@
-/** The city whose nights somebody wants to see first, as this device knows it. */
+/** The user's preferred city, stored in localStorage. */
 import { ref, watch } from "vue";
 import { onSignOut } from "@/users/session";
 
-const KEY = "city";
+const STORAGE_KEY = "city";
 
-/** An empty text for none. */
-export const city = ref(localStorage.getItem(KEY) ?? "");
+/** The name of the preferred city, or an empty string if none is selected. */
+export const city = ref(localStorage.getItem(STORAGE_KEY) ?? "");
 
-watch(city, (chosen) => {
-  if (chosen) localStorage.setItem(KEY, chosen);
-  else localStorage.removeItem(KEY);
+watch(city, (name) => {
+  if (name) localStorage.setItem(STORAGE_KEY, name);
+  else localStorage.removeItem(STORAGE_KEY);
 });
 onSignOut(() => (city.value = ""));

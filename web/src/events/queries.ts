@@ -1,30 +1,30 @@
-/** Reading events. */
+/** Queries for events. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, events } from "@/api/client";
-import { earlyAnswer } from "@/api/early";
-import type { components, operations } from "@/api/types/events";
+import { takeEmbeddedResponse } from "@/api/embeddedResponses";
+import type { components, paths } from "@/api/types/events";
 
 export type Event = components["schemas"]["EventView"];
-/** What a search can be narrowed down by, with how many events each would leave. */
+/** The available values of each search filter, with the number of matching events. */
 export type Facets = Record<string, components["schemas"]["FacetValue"][]>;
-export type Filters = NonNullable<operations["SearchSearch"]["parameters"]["query"]>;
-type Page = operations["SearchSearch"]["responses"][200]["content"]["application/json"];
+export type Filters = NonNullable<paths["/search"]["get"]["parameters"]["query"]>;
+type Page = paths["/search"]["get"]["responses"][200]["content"]["application/json"];
 
-const PAGE = 20;
+const PAGE_SIZE = 20;
 
-/** What a search finds, part by part; `filters` may change, and it may have to wait. */
+/** Searches events with cursor pagination. The search reruns when the filters change. */
 export function useSearch(filters: () => Filters, enabled = () => true) {
-  const asked = (by: Filters) => ({ limit: PAGE, ...by });
+  const withLimit = (params: Filters) => ({ limit: PAGE_SIZE, ...params });
   return useInfiniteQuery({
     key: () => ["events", "search", filters()],
     query: ({ pageParam, signal, entry }) => {
-      // By the key: a refetch of several pages may outlast what is asked for.
-      const query = { ...asked(entry.key.at(-1) as Filters), cursor: pageParam || undefined };
+      // Read the filters from the query key, because they can change during a multi-page refetch.
+      const query = { ...withLimit(entry.key.at(-1) as Filters), cursor: pageParam || undefined };
       return body(events.GET("/search", { params: { query }, signal }));
     },
     initialData: () => {
-      const page = earlyAnswer<Page>("/api/events/search", asked(filters()));
+      const page = takeEmbeddedResponse<Page>("/api/events/search", withLimit(filters()));
       return page && { pages: [page], pageParams: [""] };
     },
     initialPageParam: "",
@@ -33,12 +33,12 @@ export function useSearch(filters: () => Filters, enabled = () => true) {
   });
 }
 
-/** One event, by an id that may change. */
+/** Queries an event. The query is disabled while the ID is empty. */
 export function useEvent(id: () => string) {
   return useQuery({
     key: () => eventKey(id()),
-    query: () => eventOf(id()),
-    initialData: () => earlyAnswer<Event>(`/api/events/${id()}`),
+    query: () => fetchEvent(id()),
+    initialData: () => takeEmbeddedResponse<Event>(`/api/events/${id()}`),
     enabled: () => id() !== "",
   });
 }
@@ -47,11 +47,11 @@ export function eventKey(id: string) {
   return ["events", id];
 }
 
-export function eventOf(id: string): Promise<Event> {
+export function fetchEvent(id: string): Promise<Event> {
   return body(events.GET("/{event_id}", { params: { path: { event_id: id } } }));
 }
 
-/** Every tag that there is, by category. */
+/** Queries all event tags, grouped by category. */
 export function useTags() {
   return useQuery({
     key: ["events", "tags"],
@@ -60,7 +60,7 @@ export function useTags() {
   });
 }
 
-/** Names of the cities in which there are events. */
+/** Returns the names of the cities that have events. */
 export function useCities() {
   const { data } = useQuery({
     key: ["events", "cities"],
@@ -70,7 +70,7 @@ export function useCities() {
   return computed(() => data.value?.facets?.cities?.map(({ value }) => value) ?? []);
 }
 
-/** Returns where something is: its place and city. */
-export function place({ location }: Event): string {
+/** Formats an event's venue as `name, city`. */
+export function formatVenue({ location }: Event): string {
   return [location?.name, location?.city].filter(Boolean).join(", ");
 }

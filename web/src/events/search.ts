@@ -1,69 +1,77 @@
-/** What somebody searches for, as the address of the page has it. */
+/** Reads and updates the search filters in the URL's query string. */
 import { computed } from "vue";
 import { useRoute, type LocationQuery } from "vue-router";
 import type { Filters } from "@/events/queries";
 
-/** Filters whose value is a list in one text. */
-const LISTS = ["tags", "cities"] as const;
-const TEXTS = ["query", "when", "price", "near", "other", "startDate", "endDate"] as const;
-export type FilterName = (typeof LISTS)[number] | (typeof TEXTS)[number];
+/** Filters that hold several values in one query parameter. */
+const LIST_FILTERS = ["tags", "cities"] as const;
+const TEXT_FILTERS = ["query", "when", "price", "near", "other", "startDate", "endDate"] as const;
+export type FilterName = (typeof LIST_FILTERS)[number] | (typeof TEXT_FILTERS)[number];
 
-export interface Chosen {
+export interface ActiveFilter {
   name: FilterName;
   value: string;
-  /** The address without it. */
+  /** The URL query with this filter removed. */
   without: LocationQuery;
 }
 
 /** The currency of the price filter. The service converts ticket prices to it. */
 export const FILTER_CURRENCY = "EUR";
 
-/** Names of cities may have commas. */
-const BETWEEN = ";";
+/** List values are separated by semicolons, because city names can contain commas. */
+const SEPARATOR = ";";
 
 export function useFilters() {
   const route = useRoute();
   const query = computed(() => route.query);
 
   const filters = computed<Filters>(() => {
-    const found: Filters = { facets: "tags,cities,price", currency: FILTER_CURRENCY };
-    for (const name of TEXTS) found[name] = text(query.value[name]) || undefined;
-    for (const name of LISTS) found[name] = values(query.value[name]).map(quoted);
-    return found;
+    const result: Filters = { facets: "tags,cities,price", currency: FILTER_CURRENCY };
+    for (const name of TEXT_FILTERS) result[name] = firstValue(query.value[name]) || undefined;
+    for (const name of LIST_FILTERS)
+      result[name] = listValues(query.value[name]).map(quoteListValue);
+    return result;
   });
 
-  const chosen = computed<Chosen[]>(() => [
-    ...TEXTS.filter((name) => text(query.value[name])).map((name) => ({
+  const activeFilters = computed<ActiveFilter[]>(() => [
+    ...TEXT_FILTERS.filter((name) => firstValue(query.value[name])).map((name) => ({
       name,
-      value: text(query.value[name]),
+      value: firstValue(query.value[name]),
       without: { ...query.value, [name]: undefined } as unknown as LocationQuery,
     })),
-    ...LISTS.flatMap((name) =>
-      values(query.value[name]).map((value) => ({ name, value, without: toggled(name, value) })),
+    ...LIST_FILTERS.flatMap((name) =>
+      listValues(query.value[name]).map((value) => ({
+        name,
+        value,
+        without: toggleFilter(name, value),
+      })),
     ),
   ]);
 
-  /** Returns the address with a value of a list more, or less where it was in it. */
-  function toggled(name: (typeof LISTS)[number], value: string): LocationQuery {
-    const before = values(query.value[name]);
+  /** Returns the URL query with a value added to a list filter, or removed if already present. */
+  function toggleFilter(name: (typeof LIST_FILTERS)[number], value: string): LocationQuery {
+    const before = listValues(query.value[name]);
     const after = before.includes(value)
-      ? before.filter((one) => one !== value)
+      ? before.filter((item) => item !== value)
       : [...before, value];
-    return { ...query.value, [name]: after.join(BETWEEN) || undefined } as unknown as LocationQuery;
+    return {
+      ...query.value,
+      [name]: after.join(SEPARATOR) || undefined,
+    } as unknown as LocationQuery;
   }
 
-  return { query, filters, chosen, toggled };
+  return { query, filters, activeFilters, toggleFilter };
 }
 
-function text(value: LocationQuery[string] | undefined): string {
+function firstValue(value: LocationQuery[string] | undefined): string {
   return (Array.isArray(value) ? value[0] : value) ?? "";
 }
 
-function values(value: LocationQuery[string] | undefined): string[] {
-  return text(value).split(BETWEEN).filter(Boolean);
+function listValues(value: LocationQuery[string] | undefined): string[] {
+  return firstValue(value).split(SEPARATOR).filter(Boolean);
 }
 
-/** Returns a value as one of a list: names of cities may have commas. */
-export function quoted(value: string): string {
+/** Quotes a value that contains commas, for use in the API's comma-separated lists. */
+export function quoteListValue(value: string): string {
   return value.includes(",") ? `"${value.replaceAll('"', '""')}"` : value;
 }

@@ -1,4 +1,4 @@
-/** Tags in the reader's language; services know them by their English names. */
+/** Translates event tags, which the API identifies by their English names. */
 import { tOr } from "@/kit/language";
 
 export function tagName(tag: string): string {

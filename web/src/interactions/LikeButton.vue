@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Likes an event; who is not signed in is asked to first. */
+/** Likes or unlikes an event. Visitors are redirected to the sign-in page. */
 import { computed } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { useLikes, useLikeToggle } from "@/interactions/likes";

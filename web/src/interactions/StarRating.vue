@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** Stars, which are also said in words; an average fills a part of one. */
-import { rounded } from "@/interactions/ratings";
+/** A read-only star rating with a text alternative. A fractional rating fills part of a star. */
+import { formatRating } from "@/interactions/ratings";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 
@@ -12,7 +12,9 @@ const { rating } = defineProps<{ rating: number }>();
     class="stars"
     role="img"
     :aria-label="
-      t('interactions.ratingStars', { rating: Number.isInteger(rating) ? rating : rounded(rating) })
+      t('interactions.ratingStars', {
+        rating: Number.isInteger(rating) ? rating : formatRating(rating),
+      })
     "
   >
     <span class="line"><AppIcon v-for="star in 5" :key="star" name="star" /></span>

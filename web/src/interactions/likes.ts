@@ -1,40 +1,40 @@
-/** What the signed-in user likes: read once, and changed here at once. */
+/** The signed-in user's likes, loaded as one list and updated optimistically. */
 import { defineQuery, useQuery, useQueryCache } from "@pinia/colada";
 import { body, interactions, queuedForUser } from "@/api/client";
 import { useOptimisticUpdate } from "@/api/optimistic";
-import { passIfDone } from "@/interactions/refusals";
+import { ignoreNoChange } from "@/interactions/errors";
 import { userId } from "@/users/session";
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 const MAX_LIKES = 5_000;
 
 const key = () => ["likes", userId.value];
 
-async function everyLike(): Promise<string[]> {
-  const found: string[] = [];
-  for (let hasMore = true; hasMore && found.length < MAX_LIKES;) {
+async function fetchAllLikes(): Promise<string[]> {
+  const eventIds: string[] = [];
+  for (let hasMore = true; hasMore && eventIds.length < MAX_LIKES;) {
     const params = {
       path: { user_id: userId.value },
-      query: { limit: PAGE, offset: found.length },
+      query: { limit: PAGE_SIZE, offset: eventIds.length },
     };
     const page = await body(interactions.GET("/users/{user_id}/likes", { params }));
-    found.push(...page.items);
+    eventIds.push(...page.items);
     hasMore = page.hasMore;
   }
-  return found;
+  return eventIds;
 }
 
 /** The ids of all liked events. */
 export const useLikes = defineQuery(() =>
-  useQuery({ key, query: everyLike, enabled: () => userId.value !== "" }),
+  useQuery({ key, query: fetchAllLikes, enabled: () => userId.value !== "" }),
 );
 
-/** Likes an event, or takes that back; shown before the service has answered. */
+/** Returns a mutation that likes or unlikes an event optimistically. */
 export function useLikeToggle() {
   const cache = useQueryCache();
   return useOptimisticUpdate<string[], { eventId: string; liked: boolean }>({
     key,
-    isCostly: true,
+    isRefetchExpensive: true,
     apply: (likes = [], { eventId, liked }) => {
       const others = likes.filter((id) => id !== eventId);
       return liked ? [...others, eventId] : others;
@@ -44,11 +44,11 @@ export function useLikeToggle() {
       return queuedForUser<unknown>(eventId, () =>
         liked
           ? body(interactions.POST("/events/{event_id}/likes", { params: { path } })).catch(
-              passIfDone,
+              ignoreNoChange,
             )
           : body(
               interactions.DELETE("/events/{event_id}/likes/{user_id}", { params: { path } }),
-            ).catch(passIfDone),
+            ).catch(ignoreNoChange),
       );
     },
     onSettled: ({ eventId }) => {

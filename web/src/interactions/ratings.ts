@@ -1,4 +1,4 @@
-/** What ratings say: stars in words, and how large a part each of them has. */
+/** Formats star ratings and their distribution. */
 import { locale, t, type Key } from "@/kit/language";
 
 export const RATINGS = [5, 4, 3, 2, 1] as const;
@@ -10,7 +10,7 @@ export interface Statistics {
   totalReviews: number;
 }
 
-const WORDS: Record<Rating, Key> = {
+const LABELS: Record<Rating, Key> = {
   1: "interactions.rating1",
   2: "interactions.rating2",
   3: "interactions.rating3",
@@ -18,20 +18,20 @@ const WORDS: Record<Rating, Key> = {
   5: "interactions.rating5",
 };
 
-/** Returns what a number of stars means: `Very good`. */
-export function meaning(rating: Rating): string {
-  return t(WORDS[rating]);
+/** Returns the label of a star rating, such as `Very good`. */
+export function ratingLabel(rating: Rating): string {
+  return t(LABELS[rating]);
 }
 
-/** Returns an average as it is read, with one decimal: `4.3`. */
-export function rounded(average: number): string {
+/** Formats an average rating with one decimal, such as `4.3`. */
+export function formatRating(average: number): string {
   const digits = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
   return new Intl.NumberFormat(locale.value, digits).format(average);
 }
 
-/** Returns how many gave each rating, best first, with their share of all from 0 to 1. */
-export function shares(distribution: Record<string, number>) {
+/** Returns the count and share (0 to 1) of each star rating, highest rating first. */
+export function ratingShares(distribution: Record<string, number>) {
   const counts = RATINGS.map((rating) => ({ rating, count: distribution[rating] ?? 0 }));
   const total = counts.reduce((sum, { count }) => sum + count, 0);
-  return counts.map((one) => ({ ...one, share: total ? one.count / total : 0 }));
+  return counts.map((entry) => ({ ...entry, share: total ? entry.count / total : 0 }));
 }

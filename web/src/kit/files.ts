@@ -1,11 +1,11 @@
-/** Files that only their owner gets, and so no plain link leads to. */
+/** Downloads for files that need an access token and therefore cannot use a plain link. */
 
-/** Saves a file under a name, as a link to it would. */
-export function save(content: Blob, name: string): void {
+/** Starts a browser download of a blob under the given file name. */
+export function saveFile(content: Blob, name: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(content);
   link.download = name;
   link.click();
-  // Some browsers read it only after the click.
+  // Revoke the URL later, because some browsers read it only after `click()` returns.
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }

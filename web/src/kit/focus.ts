@@ -1,12 +1,12 @@
-/** Where the focus goes when what had it is gone. */
+/** Keeps keyboard focus from being lost when the focused element is removed. */
 import { onBeforeUpdate, onUpdated, type ShallowRef } from "vue";
 
-/** Gives the focus to a part of the page, which has a tabindex, when a change of it removed what had it. */
-export function useKeptFocus(part: Readonly<ShallowRef<HTMLElement | null>>): void {
-  const isInside = () => part.value?.contains(document.activeElement) ?? false;
+/** Focuses the container, which needs a tabindex, if an update removes its focused descendant. */
+export function useFocusFallback(container: Readonly<ShallowRef<HTMLElement | null>>): void {
+  const isInside = () => container.value?.contains(document.activeElement) ?? false;
   let wasInside = false;
   onBeforeUpdate(() => (wasInside = isInside()));
   onUpdated(() => {
-    if (wasInside && !isInside()) part.value?.focus();
+    if (wasInside && !isInside()) container.value?.focus();
   });
 }

@@ -1,21 +1,21 @@
-/** What the screen is like, where styles alone cannot follow it. */
+/** Reactive wrappers for media queries and page visibility. */
 import { onScopeDispose, readonly, ref, type Ref } from "vue";
 
-/** Whether a media query holds, now and later. */
-export function useMedia(query: string): Readonly<Ref<boolean>> {
+/** Returns a ref that tracks whether a media query matches. */
+export function useMediaQuery(query: string): Readonly<Ref<boolean>> {
   const list = matchMedia(query);
-  const holds = ref(list.matches);
-  const follow = () => (holds.value = list.matches);
-  list.addEventListener("change", follow);
-  onScopeDispose(() => list.removeEventListener("change", follow));
-  return readonly(holds);
+  const matches = ref(list.matches);
+  const update = () => (matches.value = list.matches);
+  list.addEventListener("change", update);
+  onScopeDispose(() => list.removeEventListener("change", update));
+  return readonly(matches);
 }
 
-/** Whether somebody can see this page just now. */
+/** Returns a ref that tracks whether the browser tab is visible. */
 export function useDocumentVisible(): Ref<boolean> {
   const isVisible = ref(!document.hidden);
-  const note = () => (isVisible.value = !document.hidden);
-  document.addEventListener("visibilitychange", note);
-  onScopeDispose(() => document.removeEventListener("visibilitychange", note));
+  const update = () => (isVisible.value = !document.hidden);
+  document.addEventListener("visibilitychange", update);
+  onScopeDispose(() => document.removeEventListener("visibilitychange", update));
   return isVisible;
 }

@@ -1,20 +1,21 @@
-/** Amounts as people write and read them. */
+/** Formats and parses amounts of money. */
 import { locale } from "@/kit/language";
 
-/** Returns an amount with its currency, without empty cents: `€15`, `15,50 €`. */
-export function money(amount: number, currency: string): string {
+/** Formats an amount with its currency, omitting zero cents: `€15`, `15,50 €`. */
+export function formatMoney(amount: number, currency: string): string {
   return new Intl.NumberFormat(locale.value, {
     style: "currency",
     currency,
-    // Browsers would round forints and rupiahs, which are charged with two digits.
+    // By default, browsers round HUF and IDR to whole units, but both are charged with two
+    // decimals.
     minimumFractionDigits: 2,
     maximumFractionDigits: 2,
     trailingZeroDisplay: "stripIfInteger",
   }).format(amount);
 }
 
-/** Returns a number as it is typed in the page's language: `15,5`. */
-export function typed(amount: number): string {
+/** Formats a number for an input field in the current locale, such as `15,5`. */
+export function formatAmount(amount: number): string {
   return new Intl.NumberFormat(locale.value, {
     maximumFractionDigits: 3,
     useGrouping: false,
@@ -22,26 +23,27 @@ export function typed(amount: number): string {
 }
 
 /**
- * Returns the number that somebody typed, `null` for no number.
+ * Parses an amount entered by the user. Returns `null` if the text is not a number.
  *
- * The last of several different marks is the decimal one, whatever the language; a single one is if
- * it cannot part thousands, or is the language's own.
+ * If both `.` and `,` occur, the last one is the decimal separator. A single separator is decimal
+ * unless exactly three digits follow it and it is not the locale's decimal separator.
  */
-export function amount(text: string): number | null {
-  const bare = text.replace(/[\s\u00a0\u202f'’]/g, "");
-  if (!/^\d[\d.,]*$/.test(bare)) return null;
-  const marks = bare.replace(/\d/g, "");
-  const last = marks.at(-1) ?? "";
-  const digits = bare.length - bare.lastIndexOf(last) - 1;
+export function parseAmount(text: string): number | null {
+  const compact = text.replace(/[\s\u00a0\u202f'’]/g, "");
+  if (!/^\d[\d.,]*$/.test(compact)) return null;
+  const separators = compact.replace(/\d/g, "");
+  const last = separators.at(-1) ?? "";
+  const digits = compact.length - compact.lastIndexOf(last) - 1;
   const isDecimal =
-    new Set(marks).size === 2 || (marks.length === 1 && (digits !== 3 || last === decimalMark()));
-  const thousands = isDecimal ? marks.replace(last, "").at(0) : last;
-  const plain = thousands ? bare.replaceAll(thousands, "") : bare;
-  const found = Number(plain.replace(",", "."));
-  return Number.isNaN(found) ? null : found;
+    new Set(separators).size === 2 ||
+    (separators.length === 1 && (digits !== 3 || last === decimalSeparator()));
+  const thousands = isDecimal ? separators.replace(last, "").at(0) : last;
+  const plain = thousands ? compact.replaceAll(thousands, "") : compact;
+  const value = Number(plain.replace(",", "."));
+  return Number.isNaN(value) ? null : value;
 }
 
-function decimalMark(): string {
+function decimalSeparator(): string {
   const parts = new Intl.NumberFormat(locale.value).formatToParts(1.5);
   return parts.find((part) => part.type === "decimal")?.value ?? ".";
 }

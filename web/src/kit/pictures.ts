@@ -1,27 +1,27 @@
-/** Pictures in the sizes in which media has them, from the page's own origin. */
+/** Builds same-origin URLs for the resized images of the media service. */
 import { reactive } from "vue";
 
 const WIDTHS = [320, 640, 1280] as const;
 
-/** When pictures were replaced from this page, by the id in their path. */
-const replaced = reactive(new Map<string, number>());
+/** When each image was replaced from this tab, keyed by event or user ID. */
+const replacedAt = reactive(new Map<string, number>());
 
-/** Has the pictures of an event or user asked for anew: a page keeps what it has by its address. */
-export function noteReplaced(id: string): void {
-  replaced.set(id, Date.now());
+/** Changes the image URLs of an event or user, so that the browser fetches the new image. */
+export function bustImageCache(id: string): void {
+  replacedAt.set(id, Date.now());
 }
 
-/** Returns where a picture of media is; others stay where they are. */
-export function source(url: string, width: (typeof WIDTHS)[number]): string {
+/** Returns the URL of a media service image at a given width. Other URLs are returned unchanged. */
+export function imageUrl(url: string, width: (typeof WIDTHS)[number]): string {
   const { hostname, pathname, searchParams } = new URL(url, location.href);
   if (!hostname.startsWith("media.")) return url;
   searchParams.set("width", String(width));
-  const version = replaced.get(pathname.split("/")[2] ?? "");
+  const version = replacedAt.get(pathname.split("/")[2] ?? "");
   if (version) searchParams.set("v", String(version));
   return `/api/media${pathname}?${searchParams}`;
 }
 
-/** Returns what browsers choose from: every width that there is. */
-export function sources(url: string): string {
-  return WIDTHS.map((width) => `${source(url, width)} ${width}w`).join(", ");
+/** Returns a `srcset` value with all available image widths. */
+export function imageSrcset(url: string): string {
+  return WIDTHS.map((width) => `${imageUrl(url, width)} ${width}w`).join(", ");
 }

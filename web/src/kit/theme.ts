@@ -1,19 +1,19 @@
-/** Light, dark, or as the system has it. */
+/** The colour theme: light, dark or the system setting. */
 import { ref, watch } from "vue";
-import { chosen, keep } from "@/kit/choices";
+import { getCookie, setCookie } from "@/kit/cookies";
 
 export const THEMES = ["system", "dark", "light"] as const;
 export type Theme = (typeof THEMES)[number];
 
 const { dataset } = document.documentElement;
 
-/** The theme of the page; a change of it is kept where the next page is made, so that none flashes. */
-export const theme = ref<Theme>(THEMES.find((one) => one === chosen("theme")) ?? "system");
+/** The current theme. It is saved in a cookie so that the server can apply it without a flash. */
+export const theme = ref<Theme>(THEMES.find((name) => name === getCookie("theme")) ?? "system");
 
-// A page that was kept for times without a network has the theme of back then.
+// The offline app shell may have been cached with a different theme.
 dataset.theme = theme.value;
 
-watch(theme, (wanted) => {
-  dataset.theme = wanted;
-  keep("theme", wanted);
+watch(theme, (newTheme) => {
+  dataset.theme = newTheme;
+  setCookie("theme", newTheme);
 });

@@ -1,14 +1,16 @@
 /**
- * Moments as people read them.
+ * Formats dates and times.
  *
- * What happens at a place is told by the clock on its wall, wherever the reader is. A night belongs
- * to the day on which it began.
+ * Event times are shown in the venue's time zone, wherever the user is. An event that starts after
+ * midnight is listed under the previous day, its night-of date.
  */
 import { nextTask } from "@/kit/frames";
 import { locale } from "@/kit/language";
 
-/** When something happens at a place, as services tell it; `date` is in UTC, `nightOf` a day. */
-export interface Night {
+/**
+ * An event's times from the API. `date` and `endDate` are in UTC, and `nightOf` is a local date.
+ */
+export interface EventTimes {
   date?: string | null;
   endDate?: string | null;
   nightOf?: string | null;
@@ -22,44 +24,45 @@ const UNITS = [
   ["minute", 1],
 ] as const;
 
-const formats = new Map<string, Intl.DateTimeFormat>();
+const formatters = new Map<string, Intl.DateTimeFormat>();
 
-/** Returns a format; making one takes longer than the rest of a card in a list. */
-function format(
+/** Returns a cached date formatter. Creating one costs more than rendering an event card. */
+function getFormatter(
   options: Intl.DateTimeFormatOptions,
-  writtenAs = locale.value,
+  formatLocale = locale.value,
 ): Intl.DateTimeFormat {
-  const key = writtenAs + JSON.stringify(options);
-  const found = formats.get(key) ?? new Intl.DateTimeFormat(writtenAs, options);
-  formats.set(key, found);
-  return found;
+  const key = formatLocale + JSON.stringify(options);
+  const formatter = formatters.get(key) ?? new Intl.DateTimeFormat(formatLocale, options);
+  formatters.set(key, formatter);
+  return formatter;
 }
 
 /**
- * Has the browser load its data of locales and zones, each in a task of its own.
+ * Makes the browser load its locale and time zone data in separate tasks.
  *
- * The first formats of a page take a phone 80 ms, which would be added to the making of a list.
+ * The first date formatting takes about 80 ms on a phone, which would otherwise block the first
+ * list render.
  */
-export async function loadLocale(): Promise<void> {
+export async function warmUpIntl(): Promise<void> {
   await nextTask();
   Intl.DateTimeFormat.supportedLocalesOf(locale.value);
   await nextTask();
-  day({ date: new Date().toISOString() });
+  formatDay({ date: new Date().toISOString() });
   await nextTask();
 }
 
-/** Returns a moment of a service, which is in UTC whether or not it says so. */
-export function instant(text: string): Date {
+/** Parses an API timestamp. A timestamp without an offset is treated as UTC. */
+export function parseUtc(text: string): Date {
   return new Date(/(Z|[+-]\d\d:\d\d)$/.test(text) ? text : `${text}Z`);
 }
 
-/** Returns the day of a night: `Fri, 23 Oct`, with the year if it is not this one. */
-export function day(night: Night, style: "short" | "long" = "short"): string {
-  const text = night.nightOf ?? night.date?.slice(0, 10);
+/** Formats an event's night-of date, such as `Fri, 23 Oct`. The current year is omitted. */
+export function formatDay(event: EventTimes, style: "short" | "long" = "short"): string {
+  const text = event.nightOf ?? event.date?.slice(0, 10);
   if (!text) return "";
   const midnight = new Date(`${text}T00:00:00Z`);
   const isThisYear = midnight.getUTCFullYear() === new Date().getFullYear();
-  return format({
+  return getFormatter({
     weekday: style,
     day: "numeric",
     month: style,
@@ -69,66 +72,68 @@ export function day(night: Night, style: "short" | "long" = "short"): string {
 }
 
 /**
- * Returns when a night begins and ends on the place's wall: `22:00 – 05:00 CET`.
+ * Formats an event's start and end in the venue's time zone, such as `22:00 – 05:00 CET`.
  *
- * Both ends have their zone where clocks change between them. A begin after midnight has its
- * weekday, an end after a day or more its date.
+ * Both times show their zone if daylight saving changes between them. A start after midnight
+ * includes the weekday. The end includes its date if the event lasts 24 hours or more.
  */
-export function hours(night: Night): string {
-  if (!night.date) return "";
-  const timeZone = night.timeZone ?? "UTC";
-  const begin = instant(night.date);
-  const clock = (at: Date, more?: Intl.DateTimeFormatOptions) =>
-    format({ ...more, hour: "2-digit", minute: "2-digit", timeZone }).format(at);
-  const date = Number(format({ day: "numeric", timeZone }, "en").format(begin));
-  const isAfterMidnight = night.nightOf && date !== Number(night.nightOf.slice(-2));
-  const from = clock(begin, isAfterMidnight ? { weekday: "short" } : {});
-  const zone = zoneName(begin, timeZone);
-  if (!night.endDate) return `${from} ${zone}`;
-  const end = instant(night.endDate);
-  const isLong = end.getTime() - begin.getTime() >= 1_440 * MINUTE;
+export function formatTimeRange(event: EventTimes): string {
+  if (!event.date) return "";
+  const timeZone = event.timeZone ?? "UTC";
+  const start = parseUtc(event.date);
+  const clock = (time: Date, options?: Intl.DateTimeFormatOptions) =>
+    getFormatter({ ...options, hour: "2-digit", minute: "2-digit", timeZone }).format(time);
+  const date = Number(getFormatter({ day: "numeric", timeZone }, "en").format(start));
+  const isAfterMidnight = event.nightOf && date !== Number(event.nightOf.slice(-2));
+  const from = clock(start, isAfterMidnight ? { weekday: "short" } : {});
+  const zone = zoneName(start, timeZone);
+  if (!event.endDate) return `${from} ${zone}`;
+  const end = parseUtc(event.endDate);
+  const isLong = end.getTime() - start.getTime() >= 1_440 * MINUTE;
   const until = clock(end, isLong ? { weekday: "short", day: "numeric", month: "short" } : {});
   const endZone = zoneName(end, timeZone);
   return `${from}${endZone === zone ? "" : ` ${zone}`} – ${until} ${endZone}`;
 }
 
-/** Returns the time of day by the reader's own clock: `21:30`. */
-export function timeOf(text: string): string {
-  return format({ timeStyle: "short" }).format(instant(text));
+/** Formats the time of day in the user's time zone, such as `21:30`. */
+export function formatTime(text: string): string {
+  return getFormatter({ timeStyle: "short" }).format(parseUtc(text));
 }
 
-/** Returns a moment by the reader's own clock, which is named: a place's may stand beside it. */
-export function moment(text: string, withDay = true): string {
-  const at = instant(text);
-  const shown = format({ dateStyle: withDay ? "medium" : undefined, timeStyle: "short" });
-  return `${shown.format(at)} ${zoneName(at)}`;
+/**
+ * Formats a timestamp in the user's time zone, naming the zone to distinguish it from the venue's.
+ */
+export function formatDateTime(text: string, withDay = true): string {
+  const time = parseUtc(text);
+  const formatter = getFormatter({ dateStyle: withDay ? "medium" : undefined, timeStyle: "short" });
+  return `${formatter.format(time)} ${zoneName(time)}`;
 }
 
-/** Returns how long ago something was: `5 minutes ago`; after a week, its day. */
-export function ago(text: string, now = Date.now()): string {
-  const minutes = Math.round((instant(text).getTime() - now) / MINUTE);
+/** Formats a relative time such as `5 minutes ago`, or the date if it is over a week from now. */
+export function formatRelativeTime(text: string, now = Date.now()): string {
+  const minutes = Math.round((parseUtc(text).getTime() - now) / MINUTE);
   if (Math.abs(minutes) > 7 * 1_440) {
-    return format({ dateStyle: "medium" }).format(instant(text));
+    return getFormatter({ dateStyle: "medium" }).format(parseUtc(text));
   }
   const [unit, length] = UNITS.find(([, size]) => Math.abs(minutes) >= size) ?? ["minute", 1];
-  const words = new Intl.RelativeTimeFormat(locale.value, { numeric: "auto" });
-  const count = unit === "day" ? -daysAgo(instant(text), now) : Math.trunc(minutes / length);
-  return words.format(count, unit);
+  const formatter = new Intl.RelativeTimeFormat(locale.value, { numeric: "auto" });
+  const count = unit === "day" ? -daysAgo(parseUtc(text), now) : Math.trunc(minutes / length);
+  return formatter.format(count, unit);
 }
 
-/** Returns how many of the reader's midnights have passed since a moment: 1 for yesterday. */
-export function daysAgo(at: Date, now = Date.now()): number {
-  const midnight = (of: Date | number) => new Date(of).setHours(0, 0, 0, 0);
-  // Where clocks change, a day has an hour more or less.
-  return Math.round((midnight(now) - midnight(at)) / (1_440 * MINUTE));
+/** Returns the number of calendar days since a time, in the user's time zone. Yesterday is 1. */
+export function daysAgo(time: Date, now = Date.now()): number {
+  const midnight = (date: Date | number) => new Date(date).setHours(0, 0, 0, 0);
+  // Round, because a day with a daylight saving change has 23 or 25 hours.
+  return Math.round((midnight(now) - midnight(time)) / (1_440 * MINUTE));
 }
 
-/** Returns the time zone of the reader's device: `Europe/Rome`. */
-export function ownZone(): string {
+/** Returns the device's IANA time zone, such as `Europe/Rome`. */
+export function deviceTimeZone(): string {
   return Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
-function zoneName(at: Date, timeZone?: string): string {
-  const parts = format({ timeZone, timeZoneName: "short" }).formatToParts(at);
+function zoneName(time: Date, timeZone?: string): string {
+  const parts = getFormatter({ timeZone, timeZoneName: "short" }).formatToParts(time);
   return parts.find((part) => part.type === "timeZoneName")?.value ?? "";
 }

@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** One notification in words; it leads to what it is about. */
+/** One notification, as a link to the related event, user or order. */
 import { computed } from "vue";
 import { useEvent } from "@/events/queries";
 import AppIcon, { type Icon } from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { ago, moment } from "@/kit/time";
+import { formatRelativeTime, formatDateTime } from "@/kit/time";
+import { messageValues, notificationContent } from "@/notifications/content";
 import type { Kind, Notification } from "@/notifications/queries";
-import { filled, wording } from "@/notifications/wording";
-import UserAvatar from "@/users/UserAvatar.vue";
 import { useUser } from "@/users/queries";
+import UserAvatar from "@/users/UserAvatar.vue";
 
-const { told } = defineProps<{ told: Notification }>();
+const { notification } = defineProps<{ notification: Notification }>();
 
 const ICONS: Partial<Record<Kind, Icon>> = {
   "event-cancelled": "cross",
@@ -21,30 +21,38 @@ const ICONS: Partial<Record<Kind, Icon>> = {
   "tickets-sold": "chart",
   "tickets-refunded": "chart",
 };
-const about = computed(() => wording(told));
-const person = useUser(() => (about.value.names.person ? "" : about.value.personId));
-const event = useEvent(() => (about.value.names.event ? "" : about.value.eventId));
+const content = computed(() => notificationContent(notification));
+const person = useUser(() => (content.value.names.person ? "" : content.value.personId));
+const event = useEvent(() => (content.value.names.event ? "" : content.value.eventId));
 
-const isWaiting = computed(
+const isLoading = computed(
   () => person.asyncStatus.value === "loading" || event.asyncStatus.value === "loading",
 );
-const avatar = computed(() => about.value.avatar || person.data.value?.profile.avatar);
-const words = computed(() => {
+const avatar = computed(() => content.value.avatar || person.data.value?.profile.avatar);
+const text = computed(() => {
   const name = person.data.value?.profile.name ?? t("notifications.somebody");
   const title = event.data.value?.title ?? t("notifications.anEvent");
-  return t(about.value.key, filled(about.value, told.others ?? 0, name, title));
+  return t(content.value.key, messageValues(content.value, notification.others ?? 0, name, title));
 });
 </script>
 
 <template>
-  <RouterLink :id="`told-${told.id}`" :to="about.to" :class="{ fresh: !told.read }">
+  <RouterLink
+    :id="`told-${notification.id}`"
+    :to="content.to"
+    :class="{ fresh: !notification.read }"
+  >
     <UserAvatar v-if="avatar" :url="avatar" />
-    <span v-else class="icon"><AppIcon :name="ICONS[told.type] ?? 'calendar'" /></span>
+    <span v-else class="icon"><AppIcon :name="ICONS[notification.type] ?? 'calendar'" /></span>
     <span>
-      <span v-if="!told.read" class="unseen">{{ t("notifications.new") }}</span>
-      <span :class="['words', { waiting: isWaiting }]">{{ words }}</span>
-      <time class="quiet small" :datetime="told.createdAt" :title="moment(told.createdAt)">
-        {{ ago(told.createdAt) }}
+      <span v-if="!notification.read" class="unseen">{{ t("notifications.new") }}</span>
+      <span :class="['words', { waiting: isLoading }]">{{ text }}</span>
+      <time
+        class="quiet small"
+        :datetime="notification.createdAt"
+        :title="formatDateTime(notification.createdAt)"
+      >
+        {{ formatRelativeTime(notification.createdAt) }}
       </time>
     </span>
   </RouterLink>
@@ -80,7 +88,7 @@ time {
   display: block;
 }
 
-/* Its room is kept until all names are here. */
+/* Reserve the text's space until the user and event names have loaded. */
 .waiting {
   visibility: hidden;
 }

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** What somebody is told, and how: each choice counts at once. */
+/** The notification preferences. Each change is saved immediately. */
 import { computed } from "vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import DeviceSwitch from "@/notifications/DeviceSwitch.vue";
-import KindTable from "@/notifications/KindTable.vue";
+import ChannelTable from "@/notifications/ChannelTable.vue";
 import { usePreferences } from "@/notifications/queries";
 import QuietHours from "@/notifications/QuietHours.vue";
+import WebPushToggle from "@/notifications/WebPushToggle.vue";
 
 const { query: preferences, change } = usePreferences();
 const isDaily = computed({
@@ -16,10 +16,10 @@ const isDaily = computed({
 </script>
 
 <template>
-  <LoadedData v-slot="{ data }" :query="preferences">
+  <QueryResult v-slot="{ data }" :query="preferences">
     <div class="stack large">
-      <DeviceSwitch />
-      <KindTable :preferences="data" @change="change" />
+      <WebPushToggle />
+      <ChannelTable :preferences="data" @change="change" />
       <label class="row choice">
         <input v-model="isDaily" type="checkbox" />
         <span>
@@ -33,7 +33,7 @@ const isDaily = computed({
         @change="(quietHours) => change(() => ({ quietHours }))"
       />
     </div>
-  </LoadedData>
+  </QueryResult>
 </template>
 
 <style scoped>

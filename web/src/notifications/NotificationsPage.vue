@@ -1,45 +1,45 @@
 <script setup lang="ts">
-/** What the signed-in user was told, and how they want to be. */
+/** The signed-in user's notifications, with a dialog for the preferences. */
 import { computed, onUnmounted, ref, watch } from "vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import NotificationItem from "@/notifications/NotificationItem.vue";
 import NotificationPreferences from "@/notifications/NotificationPreferences.vue";
-import { useNotifications, useReading } from "@/notifications/queries";
+import { useNotifications, useMarkRead } from "@/notifications/queries";
 
-// As long as it takes to look over a list.
-const SEEN_MS = 2_000;
-const isChoosing = ref(false);
+// Notifications are marked as read once the user has had time to glance at the list.
+const MARK_READ_DELAY_MS = 2_000;
+const isPreferencesOpen = ref(false);
 const list = useNotifications();
-const { read, forgetList } = useReading();
+const { read, invalidateList } = useMarkRead();
 const items = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
 const newest = computed(() => items.value[0]?.number ?? 0);
-const hasNew = computed(() => items.value.some((one) => !one.read));
+const hasNew = computed(() => items.value.some((notification) => !notification.read));
 
 function readAll(): void {
   read(newest.value);
-  void forgetList(true);
+  void invalidateList(true);
 }
 
 watch(
   [newest, hasNew],
-  ([number, isNew], _before, onCleanup) => {
+  ([number, isNew], _previous, onCleanup) => {
     if (!isNew) return;
     const timer = setInterval(() => {
       if (document.hidden) return;
       clearInterval(timer);
       read(number);
-    }, SEEN_MS);
+    }, MARK_READ_DELAY_MS);
     onCleanup(() => clearInterval(timer));
   },
   { immediate: true },
 );
-onUnmounted(() => forgetList(false));
+onUnmounted(() => invalidateList(false));
 </script>
 
 <template>
@@ -54,24 +54,26 @@ onUnmounted(() => forgetList(false));
           type="button"
           class="button"
           :aria-label="t('notifications.preferences')"
-          @click="isChoosing = true"
+          @click="isPreferencesOpen = true"
         >
           <AppIcon name="settings" />
         </button>
       </p>
     </header>
-    <LoadedData :query="list">
+    <QueryResult :query="list">
       <ul v-if="items.length" class="list">
-        <li v-for="one in items" :key="one.id"><NotificationItem :told="one" /></li>
+        <li v-for="notification in items" :key="notification.id">
+          <NotificationItem :notification="notification" />
+        </li>
       </ul>
       <EmptyNotice v-else :text="t('notifications.empty')">
         <RouterLink :to="{ name: 'explore' }" class="button main">
           {{ t("nav.explore") }}
         </RouterLink>
       </EmptyNotice>
-    </LoadedData>
-    <MoreButton :list="list" />
-    <ModalDialog v-model="isChoosing" :title="t('notifications.preferences')">
+    </QueryResult>
+    <LoadMoreButton :list="list" />
+    <ModalDialog v-model="isPreferencesOpen" :title="t('notifications.preferences')">
       <NotificationPreferences />
     </ModalDialog>
   </div>

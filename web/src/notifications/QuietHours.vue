@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** From which hour until which one nothing is mailed or pushed, by the reader's clock. */
+/** Sets the quiet hours, in the user's time zone, during which no email or push is sent. */
 import { computed } from "vue";
 import { locale, t } from "@/kit/language";
-import { ownZone } from "@/kit/time";
+import { deviceTimeZone } from "@/kit/time";
 import type { Preferences } from "@/notifications/queries";
 
 type Hours = Preferences["quietHours"];
@@ -10,14 +10,17 @@ type Hours = Preferences["quietHours"];
 const { hours, timeZone } = defineProps<{ hours: Hours; timeZone: string }>();
 const emit = defineEmits<{ change: [hours: Hours] }>();
 
-const NIGHT = { begin: 23, end: 8 };
-const names = computed(() => {
-  const clock = new Intl.DateTimeFormat(locale.value, { timeStyle: "short", timeZone: "UTC" });
-  return Array.from({ length: 24 }, (_, hour) => clock.format(Date.UTC(2026, 0, 1, hour)));
+const DEFAULT_HOURS = { begin: 23, end: 8 };
+const hourLabels = computed(() => {
+  const formatter = new Intl.DateTimeFormat(locale.value, { timeStyle: "short", timeZone: "UTC" });
+  return Array.from({ length: 24 }, (_, hour) => formatter.format(Date.UTC(2026, 0, 1, hour)));
 });
 
-function choose(end: "begin" | "end", { target }: Event): void {
-  emit("change", { ...(hours ?? NIGHT), [end]: Number((target as HTMLSelectElement).value) });
+function setHour(boundary: "begin" | "end", { target }: Event): void {
+  emit("change", {
+    ...(hours ?? DEFAULT_HOURS),
+    [boundary]: Number((target as HTMLSelectElement).value),
+  });
 }
 </script>
 
@@ -28,20 +31,20 @@ function choose(end: "begin" | "end", { target }: Event): void {
       <input
         type="checkbox"
         :checked="hours !== null"
-        @change="emit('change', hours ? null : NIGHT)"
+        @change="emit('change', hours ? null : DEFAULT_HOURS)"
       />
       {{ t("notifications.quiet") }}
     </label>
     <p v-if="hours" class="row small">
-      <label v-for="end in ['begin', 'end'] as const" :key="end" class="row small">
-        {{ t(`notifications.quiet.${end}`) }}
-        <select :value="hours[end]" @change="choose(end, $event)">
-          <option v-for="(name, hour) in names" :key="hour" :value="hour">{{ name }}</option>
+      <label v-for="boundary in ['begin', 'end'] as const" :key="boundary" class="row small">
+        {{ t(`notifications.quiet.${boundary}`) }}
+        <select :value="hours[boundary]" @change="setHour(boundary, $event)">
+          <option v-for="(name, hour) in hourLabels" :key="hour" :value="hour">{{ name }}</option>
         </select>
       </label>
     </p>
     <p class="quiet small">
-      {{ t("notifications.quietHint", { zone: hours ? timeZone : ownZone() }) }}
+      {{ t("notifications.quietHint", { zone: hours ? timeZone : deviceTimeZone() }) }}
     </p>
   </fieldset>
 </template>

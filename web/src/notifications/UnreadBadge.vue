@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** How many messages or notifications nobody has read yet, where there are any. */
+/** A badge with the number of unread messages or notifications. Hidden at zero. */
 import { useQuery } from "@pinia/colada";
 import { body, chat, notifications } from "@/api/client";
 import { t } from "@/kit/language";
@@ -7,7 +7,7 @@ import { userId } from "@/users/session";
 
 const { of } = defineProps<{ of: "chat" | "notifications" }>();
 
-async function count(): Promise<number> {
+async function fetchUnreadCount(): Promise<number> {
   if (of === "notifications") {
     const query = { limit: 1 };
     return (await body(notifications.GET("/v2/notifications", { params: { query } }))).unreadCount;
@@ -18,7 +18,7 @@ async function count(): Promise<number> {
 
 const { data: unread } = useQuery({
   key: () => [of, "unread", userId.value],
-  query: count,
+  query: fetchUnreadCount,
   enabled: () => userId.value !== "",
 });
 </script>

@@ -1,25 +1,25 @@
-/** What the signed-in user was told, and how they want to be. */
+/** Queries for the signed-in user's notifications and notification preferences. */
 import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, notifications } from "@/api/client";
 import { useSetting } from "@/api/settings";
 import type { components } from "@/api/types/notifications";
-import { ownZone } from "@/kit/time";
-import { tellTabs } from "@/notifications/live";
+import { deviceTimeZone } from "@/kit/time";
+import { broadcastRead } from "@/notifications/realtime";
 import { userId } from "@/users/session";
 
-export type Notification = components["schemas"]["NewerView"];
+export type Notification = components["schemas"]["NotificationViewV2"];
 export type Kind = Notification["type"];
 export type Preferences = components["schemas"]["PreferencesView"];
 
-const PAGE = 20;
+const PAGE_SIZE = 20;
 const listKey = () => ["notifications", "list", userId.value];
 
-/** The list, newest first; the newest of several that say the same stands for all. */
+/** Queries notifications, newest first. Similar notifications are grouped into one entry. */
 export function useNotifications() {
   return useInfiniteQuery({
     key: listKey,
     query: ({ pageParam, signal }) => {
-      const query = { grouped: "true" as const, limit: PAGE, before: pageParam || undefined };
+      const query = { grouped: "true" as const, limit: PAGE_SIZE, before: pageParam || undefined };
       return body(notifications.GET("/v2/notifications", { params: { query }, signal }));
     },
     initialPageParam: 0,
@@ -28,33 +28,34 @@ export function useNotifications() {
   });
 }
 
-/** Notes that everything up to a number was read; the list says what was new until it is left. */
-export function useReading() {
+/** Marks notifications as read up to a number. The list keeps its highlights until invalidated. */
+export function useMarkRead() {
   const cache = useQueryCache();
-  const forget = (part: string, refetch = true) =>
-    cache.invalidateQueries({ key: ["notifications", part] }, refetch).catch(() => undefined);
+  const invalidate = (queryName: string, refetch = true) =>
+    cache.invalidateQueries({ key: ["notifications", queryName] }, refetch).catch(() => undefined);
   const { mutate: read } = useMutation({
     mutation: (upTo: number) =>
       body(notifications.PUT("/v2/notifications/read", { body: { upTo } })),
     onSuccess: () => {
-      tellTabs("news");
-      return forget("unread");
+      broadcastRead("notification");
+      return invalidate("unread");
     },
   });
-  return { read, forgetList: (refetch: boolean) => forget("list", refetch) };
+  return { read, invalidateList: (refetch: boolean) => invalidate("list", refetch) };
 }
 
-/** Returns the preferences that are to differ from those that there are. */
+/** A function that takes the current preferences and returns the fields to change. */
 export type PreferencesChange = (current: Preferences) => Partial<Preferences>;
 
-/** Reads and changes preferences; hours are always those of where the reader is. */
+/** Queries and updates notification preferences. Each update also saves the device's time zone. */
 export function usePreferences() {
   const { query, update } = useSetting(
     () => ["preferences", userId.value],
     () => body(notifications.GET("/v2/notifications/preferences")),
-    (all) => body(notifications.PUT("/v2/notifications/preferences", { body: all })),
+    (preferences) =>
+      body(notifications.PUT("/v2/notifications/preferences", { body: preferences })),
   );
   const change = (changes: PreferencesChange) =>
-    update((current) => ({ ...current, ...changes(current), timeZone: ownZone() }));
+    update((current) => ({ ...current, ...changes(current), timeZone: deviceTimeZone() }));
   return { query, change };
 }

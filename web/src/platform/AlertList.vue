@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** Alerts that are on, the worst first, each with the page that says what to do. */
+/** The active alerts, most severe first, each linked to its runbook. */
 import { t } from "@/kit/language";
-import { ago } from "@/kit/time";
-import type { Alert } from "@/platform/tonight";
+import { formatRelativeTime } from "@/kit/time";
+import type { Alert } from "@/platform/saleHealth";
 
 const { alerts } = defineProps<{ alerts: Alert[] }>();
 
@@ -17,17 +17,17 @@ function kind({ hasRecovered, isFiring, severity }: Alert) {
     <h2>{{ t("tonight.alerts") }}</h2>
     <ul v-if="alerts.length" class="stack small">
       <li
-        v-for="(one, index) in alerts"
+        v-for="(alert, index) in alerts"
         :key="index"
         class="notice"
-        :class="{ bad: kind(one) === 'critical' }"
+        :class="{ bad: kind(alert) === 'critical' }"
       >
-        <!-- Rules have their words in English alone. -->
-        <a v-if="one.page" :href="one.page" lang="en">{{ one.summary }}</a>
-        <span v-else lang="en">{{ one.summary }}</span>
+        <!-- Alert summaries exist only in English. -->
+        <a v-if="alert.page" :href="alert.page" lang="en">{{ alert.summary }}</a>
+        <span v-else lang="en">{{ alert.summary }}</span>
         <p class="quiet small">
-          {{ t(`tonight.${kind(one)}`) }} · {{ ago(one.since) }} ·
-          {{ one.name }}
+          {{ t(`tonight.${kind(alert)}`) }} · {{ formatRelativeTime(alert.since) }} ·
+          {{ alert.name }}
         </p>
       </li>
     </ul>

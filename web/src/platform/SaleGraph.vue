@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** One figure of the last hours as a line; in words for who does not see it. */
+/** A line graph of one sales metric over the last hours, with a text alternative. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import { HEIGHT, most, path, WIDTH, type Values } from "@/platform/graph";
-import type { GraphName } from "@/platform/tonight";
+import { HEIGHT, maxValue, svgPath, WIDTH, type Values } from "@/platform/graph";
+import type { GraphName } from "@/platform/saleHealth";
 
 const { name, values } = defineProps<{ name: GraphName; values: Values }>();
 
-const now = computed(() => values.at(-1) ?? null);
-const words = computed(() => {
-  const highest = most(values);
+const latest = computed(() => values.at(-1) ?? null);
+const summary = computed(() => {
+  const highest = maxValue(values);
   return highest === null
     ? t("tonight.noValues")
     : t("tonight.most", { count: Math.round(highest) });
@@ -20,17 +20,17 @@ const words = computed(() => {
   <figure class="panel stack small number">
     <figcaption class="row apart">
       <h3>{{ t(`tonight.${name}`) }}</h3>
-      <strong class="now">{{ now === null ? "–" : Math.round(now) }}</strong>
+      <strong class="now">{{ latest === null ? "–" : Math.round(latest) }}</strong>
     </figcaption>
     <svg
       :viewBox="`0 0 ${WIDTH} ${HEIGHT}`"
       preserveAspectRatio="none"
       role="img"
-      :aria-label="`${t(`tonight.${name}`)}: ${words}`"
+      :aria-label="`${t(`tonight.${name}`)}: ${summary}`"
     >
-      <path :d="path(values)" />
+      <path :d="svgPath(values)" />
     </svg>
-    <p class="quiet small" aria-hidden="true">{{ words }}</p>
+    <p class="quiet small" aria-hidden="true">{{ summary }}</p>
   </figure>
 </template>
 

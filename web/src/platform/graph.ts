@@ -1,27 +1,27 @@
-/** A graph as a line, drawn to scale. */
+/** Converts a time series to an SVG line. */
 
-/** A value for each step until now; `null` where nobody knows. */
+/** One value per time step, oldest first. `null` marks missing data. */
 export type Values = readonly (number | null)[];
 
 export const WIDTH = 200;
 export const HEIGHT = 60;
 
-/** Returns the highest value, `null` where there is none. */
-export function most(values: Values): number | null {
+/** Returns the highest value, or `null` if there is no data. */
+export function maxValue(values: Values): number | null {
   const known = values.filter((value) => value !== null);
   return known.length ? Math.max(...known) : null;
 }
 
-/** Returns a graph as a path of `WIDTH` by `HEIGHT`; it has gaps where nobody knows. */
-export function path(values: Values): string {
-  const end = most(values) || 1;
+/** Returns an SVG path scaled to `WIDTH` by `HEIGHT`, with gaps for missing data. */
+export function svgPath(values: Values): string {
+  const yMax = maxValue(values) || 1;
   const width = WIDTH / Math.max(values.length - 1, 1);
   return values
     .map((value, index) => {
       if (value === null) return "";
-      const place = `${round(index * width)} ${round(HEIGHT * (1 - value / end))}`;
-      // A line of no length is a dot.
-      return (values[index - 1] ?? null) === null ? `M${place}h0` : `L${place}`;
+      const point = `${round(index * width)} ${round(HEIGHT * (1 - value / yMax))}`;
+      // The zero-length segment `h0` draws an isolated value as a dot.
+      return (values[index - 1] ?? null) === null ? `M${point}h0` : `L${point}`;
     })
     .join("");
 }

@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** Below every page: help in the same place everywhere, and the language. */
+/** The footer, with help links and the language selector. */
 import { useRoute, useRouter } from "vue-router";
 import { language, LANGUAGES, t } from "@/kit/language";
 import { useAccountChange } from "@/users/account";
-import { isListOpen } from "@/site/shortcuts";
+import { isShortcutListOpen } from "@/site/shortcuts";
 import { userId } from "@/users/session";
 
 const route = useRoute();
 const router = useRouter();
-const { mutate: keep } = useAccountChange();
+const { mutate: saveAccount } = useAccountChange();
 
-function turn(event: Event): void {
-  const wanted = (event.target as HTMLSelectElement).value;
-  const params = { ...route.params, language: wanted };
-  if (userId.value) keep({ account: { language: wanted } });
+function changeLanguage(event: Event): void {
+  const newLanguage = (event.target as HTMLSelectElement).value;
+  const params = { ...route.params, language: newLanguage };
+  if (userId.value) saveAccount({ account: { language: newLanguage } });
   void router.push({ name: route.name ?? "home", params, query: route.query });
 }
 </script>
@@ -28,13 +28,13 @@ function turn(event: Event): void {
       >
         {{ t(`${topic}.title`) }}
       </RouterLink>
-      <button type="button" class="keys" @click="isListOpen = true">
+      <button type="button" class="keys" @click="isShortcutListOpen = true">
         {{ t("shortcuts.title") }}
       </button>
     </nav>
     <label class="row small">
       {{ t("language") }}
-      <select :value="language" @change="turn">
+      <select :value="language" @change="changeLanguage">
         <option v-for="(name, code) in LANGUAGES" :key="code" :value="code" :lang="code">
           {{ name }}
         </option>
@@ -70,7 +70,7 @@ a,
   cursor: pointer;
 }
 
-/* A phone has no keys to take a short way with. */
+/* Hide the keyboard shortcuts button on touch devices. */
 @media (hover: none) {
   .keys {
     display: none;

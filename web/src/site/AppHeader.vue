@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The bar above every page: name, main places, and who is signed in. */
+/** The header, with the logo, main navigation and account menu. */
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import UnreadBadge from "@/notifications/UnreadBadge.vue";
@@ -86,7 +86,7 @@ nav .router-link-active {
   color: var(--accent);
 }
 
-/* Where little is seen at once, zoomed in say, it goes with the page. */
+/* In short or zoomed viewports, the header scrolls with the page to save space. */
 @media (height < 32rem) {
   header {
     position: relative;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What was asked for is for organizations. */
+/** Shown when a member opens a page that is only for organizations. */
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";

@@ -1,47 +1,52 @@
 <script setup lang="ts">
-/** The list of keyboard shortcuts, what they do, and the switch that turns them off. */
+/** Handles keyboard shortcuts, and shows the dialog that lists them and can disable them. */
 import { computed, nextTick, onScopeDispose } from "vue";
 import { useRouter } from "vue-router";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { areOn, isForPage, isListOpen, shortcutsOf } from "@/site/shortcuts";
+import {
+  shortcutsEnabled,
+  isGlobalKeyPress,
+  isShortcutListOpen,
+  shortcutsOf,
+} from "@/site/shortcuts";
 import { session } from "@/users/session";
 
 const router = useRouter();
 const shortcuts = computed(() => shortcutsOf(session.value?.role));
 
-async function search(): Promise<void> {
+async function focusSearch(): Promise<void> {
   const field = () => document.querySelector<HTMLElement>("main [type=search]");
   if (!field()) await router.push({ name: "explore" });
   await nextTick();
   field()?.focus();
 }
 
-function press(event: KeyboardEvent): void {
+function onKeydown(event: KeyboardEvent): void {
   const pressed = shortcuts.value.find(({ key }) => key === event.key);
-  if (!areOn.value || !pressed || !isForPage(event)) return;
+  if (!shortcutsEnabled.value || !pressed || !isGlobalKeyPress(event)) return;
   event.preventDefault();
   if (pressed.page) void router.push({ name: pressed.page });
-  else if (pressed.key === "/") void search();
-  else isListOpen.value = true;
+  else if (pressed.key === "/") void focusSearch();
+  else isShortcutListOpen.value = true;
 }
 
-document.addEventListener("keydown", press);
-onScopeDispose(() => document.removeEventListener("keydown", press));
+document.addEventListener("keydown", onKeydown);
+onScopeDispose(() => document.removeEventListener("keydown", onKeydown));
 </script>
 
 <template>
-  <ModalDialog v-model="isListOpen" :title="t('shortcuts.title')">
+  <ModalDialog v-model="isShortcutListOpen" :title="t('shortcuts.title')">
     <dl>
-      <div v-for="one in shortcuts" :key="one.key" class="row apart">
-        <dt>{{ t(one.label) }}</dt>
+      <div v-for="shortcut in shortcuts" :key="shortcut.key" class="row apart">
+        <dt>{{ t(shortcut.label) }}</dt>
         <dd>
-          <kbd>{{ one.key }}</kbd>
+          <kbd>{{ shortcut.key }}</kbd>
         </dd>
       </div>
     </dl>
     <label class="row small">
-      <input v-model="areOn" type="checkbox" />
+      <input v-model="shortcutsEnabled" type="checkbox" />
       {{ t("shortcuts.on") }}
     </label>
   </ModalDialog>

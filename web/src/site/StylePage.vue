@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** The look of the app in one place: whoever adds a page finds its parts here. */
+/** A style guide for developers that shows the app's colours, type scale and components. */
 import { ref } from "vue";
 import AppIcon, { ICONS } from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
 import { theme, THEMES } from "@/kit/theme";
+import { showToast } from "@/kit/toasts";
 
 const COLOURS = ["ground", "raised", "sunken", "ink", "quiet", "line", "edge", "lamp", "accent"];
 const isOpen = ref(false);
@@ -18,14 +18,14 @@ const isOpen = ref(false);
     <PageTitle :title="t('style.title')" />
     <p class="row small">
       <button
-        v-for="one in THEMES"
-        :key="one"
+        v-for="option in THEMES"
+        :key="option"
         type="button"
         class="chip"
-        :aria-pressed="theme === one"
-        @click="theme = one"
+        :aria-pressed="theme === option"
+        @click="theme = option"
       >
-        {{ t(`theme.${one}`) }}
+        {{ t(`theme.${option}`) }}
       </button>
     </p>
     <section class="stack" aria-labelledby="colours">
@@ -54,7 +54,7 @@ const isOpen = ref(false);
         <button type="button" class="button main" @click="isOpen = true">
           {{ t("style.dialog") }}
         </button>
-        <button type="button" class="button" @click="tell(t('style.message'))">
+        <button type="button" class="button" @click="showToast(t('style.message'))">
           {{ t("style.message") }}
         </button>
         <button type="button" class="button danger">{{ t("style.danger") }}</button>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The main places at the thumb's end of a phone. */
+/** The bottom navigation bar on phones. */
 import { computed } from "vue";
 import AppIcon, { type Icon } from "@/kit/components/AppIcon.vue";
 import { t, type Key } from "@/kit/language";

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Pages of text: help, about, privacy, terms. Each is questions with their answers. */
+/** The static help, about, privacy and terms pages. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";

@@ -1,27 +1,29 @@
-/** Keeps what the app has read true: read anew after a push, and gone after a sign-out. */
+/** Invalidates cached queries on real-time notifications, and clears the cache on sign-out. */
 import { useQueryCache } from "@pinia/colada";
-import { changesTickets, usePushes } from "@/notifications/live";
+import { affectsTickets, usePushes } from "@/notifications/realtime";
 import { onSignOut } from "@/users/session";
 
-const PAUSES_MS = [1_000, 3_000, 10_000, 30_000];
+const RETRY_DELAYS_MS = [1_000, 3_000, 10_000, 30_000];
 
-export function useCacheUpkeep(): void {
+export function useCacheInvalidation(): void {
   const cache = useQueryCache();
   const retries = new Map<string, ReturnType<typeof setTimeout>>();
 
-  /** Reads again what fails, too: the push that told of a change does not come twice. */
-  function refetch(about: string, tries = 0): void {
-    const filter = tries ? { key: [about], status: "error" as const } : { key: [about] };
+  /**
+   * Refetches queries and retries failures with backoff, because a notification arrives only once.
+   */
+  function refetch(keyPrefix: string, tries = 0): void {
+    const filter = tries ? { key: [keyPrefix], status: "error" as const } : { key: [keyPrefix] };
     cache.invalidateQueries(filter).catch(() => {
-      clearTimeout(retries.get(about));
-      const pause = PAUSES_MS[tries];
-      if (pause) retries.set(about, setTimeout(refetch, pause, about, tries + 1));
+      clearTimeout(retries.get(keyPrefix));
+      const delay = RETRY_DELAYS_MS[tries];
+      if (delay) retries.set(keyPrefix, setTimeout(refetch, delay, keyPrefix, tries + 1));
     });
   }
 
   usePushes((push) => {
     refetch(push.event.startsWith("message") ? "chat" : "notifications");
-    if (!changesTickets(push)) return;
+    if (!affectsTickets(push)) return;
     const key = ["events", String(push.data.metadata?.eventId)];
     cache.invalidateQueries({ key, exact: true }).catch(() => undefined);
     refetch("ticketing");
@@ -30,7 +32,7 @@ export function useCacheUpkeep(): void {
   onSignOut(() => {
     for (const entry of cache.getEntries()) {
       cache.cancel(entry);
-      // Its timer removes by key, and would hit the entry of the same person's next session.
+      // Disable the entry's GC timer. It removes by key and would evict the next session's entry.
       entry.options &&= { ...entry.options, gcTime: false };
       cache.remove(entry);
     }

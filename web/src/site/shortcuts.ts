@@ -1,11 +1,11 @@
-/** Keys that lead somewhere from any page, unless somebody has switched them off. */
+/** Global single-key shortcuts, which the user can disable. */
 import { ref, watch } from "vue";
 import type { Key } from "@/kit/language";
 
 export interface Shortcut {
   key: string;
   label: Key;
-  /** The page that it opens; without one, it is the search field or the list of these. */
+  /** The name of the route to open. The search and help shortcuts have none. */
   page?: string;
   for?: "member" | "organization" | "account";
 }
@@ -18,20 +18,24 @@ export const SHORTCUTS: Shortcut[] = [
   { key: "c", label: "nav.chat", page: "chat", for: "account" },
   { key: "n", label: "nav.notifications", page: "notifications", for: "account" },
 ];
-const OFF = "shortcuts-off";
+const DISABLED_KEY = "shortcuts-off";
 
-export const isListOpen = ref(false);
-export const areOn = ref(!localStorage.getItem(OFF));
+export const isShortcutListOpen = ref(false);
+export const shortcutsEnabled = ref(!localStorage.getItem(DISABLED_KEY));
 
-watch(areOn, (isOn) => (isOn ? localStorage.removeItem(OFF) : localStorage.setItem(OFF, "yes")));
+watch(shortcutsEnabled, (isOn) =>
+  isOn ? localStorage.removeItem(DISABLED_KEY) : localStorage.setItem(DISABLED_KEY, "yes"),
+);
 
-/** Returns those that do something for somebody of a role, which visitors have none of. */
+/** Returns the shortcuts available to a role. Pass `undefined` for a visitor. */
 export function shortcutsOf(role: string | undefined): Shortcut[] {
-  return SHORTCUTS.filter((one) => !one.for || one.for === role || (one.for === "account" && role));
+  return SHORTCUTS.filter(
+    (shortcut) => !shortcut.for || shortcut.for === role || (shortcut.for === "account" && role),
+  );
 }
 
-/** Tells whether a key was meant for the page: nothing is being typed, no dialog is open. */
-export function isForPage(event: KeyboardEvent): boolean {
+/** Returns whether a key was pressed outside fields and dialogs, without Ctrl, Alt or Meta. */
+export function isGlobalKeyPress(event: KeyboardEvent): boolean {
   const target = event.target as Element;
   const isTaken = event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey;
   return !isTaken && !target.closest("input, textarea, select, dialog, [contenteditable]");

@@ -1,13 +1,13 @@
-/** Documents of ticketing, saved on the reader's device. */
-import { save as saveFile } from "@/kit/files";
+/** Downloads ticket PDFs and attendee lists. */
+import { saveFile } from "@/kit/files";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 
-/** Saves a document under a name; says so where there is none. */
-export async function save(document: Promise<Blob>, name: string): Promise<void> {
+/** Saves a document under a file name, or shows an error if fetching the document fails. */
+export async function downloadDocument(document: Promise<Blob>, name: string): Promise<void> {
   try {
     saveFile(await document, name);
   } catch {
-    tell(t("ticketing.noFile"), "bad");
+    showToast(t("ticketing.noFile"), "bad");
   }
 }

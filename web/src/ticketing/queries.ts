@@ -1,18 +1,14 @@
-/** Reading what is sold, and what the signed-in user has bought. */
+/** Queries for ticket types and for the signed-in user's tickets and orders. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
-import type { components } from "@/api/types/ticketing";
-import { isPaid } from "@/ticketing/states";
+import { isPaid } from "@/ticketing/ticketStatus";
+import type { Order, Ticket } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
-export type TicketType = components["schemas"]["TicketTypeView"];
-export type Ticket = components["schemas"]["TicketView"];
-export type Order = components["schemas"]["OrderView"];
-
 const MAX_LISTED = 1_000;
-const NIGHTS = 10;
+const EVENTS_PER_PAGE = 10;
 
-/** What is sold for an event. */
+/** Queries the ticket types of an event. */
 export function useTicketTypes(eventId: () => string) {
   return useQuery({
     key: () => ["ticketing", "types", eventId()],
@@ -26,66 +22,73 @@ export function useTicketTypes(eventId: () => string) {
   });
 }
 
-/** How many tickets of an event are paid, of one type or of all. */
-export function useSold(eventId: () => string) {
+/** Returns `sold(typeId?)`, which counts an event's paid tickets of one type or of all types. */
+export function useSoldCount(eventId: () => string) {
   const { data, refetch } = useTicketTypes(eventId);
   const sold = (typeId?: string) =>
     (data.value ?? [])
       .filter(({ id }) => typeId === undefined || id === typeId)
-      // Those that wait for their payment count as sold there.
+      // The API's `soldQuantity` includes tickets held for unpaid orders.
       .reduce((sum, type) => sum + type.soldQuantity - type.heldQuantity, 0);
   return { sold, refetch };
 }
 
-type NightStatus = "PUBLISHED" | "COMPLETED" | "CANCELLED";
+type EventStatus = "PUBLISHED" | "COMPLETED" | "CANCELLED";
 
-/** Ids of the events that the user has tickets of, the first first; past ones the other way round. */
-export function useNights(status: NightStatus) {
+/**
+ * Queries the IDs of events the user has tickets for: published ones soonest first, others latest
+ * first.
+ */
+export function useTicketedEvents(status: EventStatus) {
   return useInfiniteQuery({
-    key: () => nightsKey(status),
-    query: ({ pageParam }) => nightsOf(status, pageParam),
+    key: () => ticketedEventsKey(status),
+    query: ({ pageParam }) => fetchTicketedEvents(status, pageParam),
     initialPageParam: 0,
     getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
   });
 }
 
-/** The user's tickets of an event, the last bought first. */
+/** Queries the user's tickets for an event, most recently bought first. */
 export function useTickets(eventId: () => string) {
   return useQuery({
     key: () => ticketsKey(eventId()),
-    query: () => ticketsOf(eventId()),
+    query: () => fetchTickets(eventId()),
   });
 }
 
-/** Ids of the events whose tickets were all paid back to the user. */
-export function useReturnedNights() {
+/** Queries the IDs of events for which all of the user's tickets were refunded or cancelled. */
+export function useRefundedEvents() {
   return useQuery({
     key: () => ["ticketing", "returned", userId.value],
     query: async () => {
-      const tickets = (await ticketsOf()).filter(isPaid);
-      const isBack = ({ status, isDisputed }: Ticket) =>
+      const tickets = (await fetchTickets()).filter(isPaid);
+      const isRefunded = ({ status, isDisputed }: Ticket) =>
         !isDisputed && ["REFUNDED", "CANCELLED"].includes(status.value);
-      const good = new Set(tickets.filter((one) => !isBack(one)).map(({ eventId }) => eventId));
-      const back = tickets.filter(isBack).map(({ eventId }) => eventId);
-      return [...new Set(back)].filter((id) => !good.has(id));
+      const activeEventIds = new Set(
+        tickets.filter((ticket) => !isRefunded(ticket)).map(({ eventId }) => eventId),
+      );
+      const refundedEventIds = tickets.filter(isRefunded).map(({ eventId }) => eventId);
+      return [...new Set(refundedEventIds)].filter((id) => !activeEventIds.has(id));
     },
   });
 }
 
-/** Orders whose payment takes some days: their tickets are kept, and not there yet. */
-export function useSlowOrders() {
+/** Queries the user's orders with a delayed payment, whose tickets are held until it arrives. */
+export function useProcessingOrders() {
   return useQuery({
     key: () => ["ticketing", "slow", userId.value],
     query: async () => {
-      const unpaid = (await ticketsOf()).filter(({ status }) => status.value === "PENDING_PAYMENT");
+      const unpaid = (await fetchTickets()).filter(
+        ({ status }) => status.value === "PENDING_PAYMENT",
+      );
       const ids = new Set(unpaid.map(({ orderId }) => orderId));
-      const orders = await Promise.all([...ids].map(order));
+      const orders = await Promise.all([...ids].map(fetchOrder));
       return orders.filter(({ isProcessing }) => isProcessing);
     },
   });
 }
 
-export function nightsKey(status: NightStatus) {
+export function ticketedEventsKey(status: EventStatus) {
   return ["ticketing", "nights", userId.value, status];
 }
 
@@ -93,25 +96,27 @@ export function ticketsKey(eventId: string) {
   return ["ticketing", "tickets", userId.value, eventId];
 }
 
-export function nightsOf(status: NightStatus, offset = 0) {
+export function fetchTicketedEvents(status: EventStatus, offset = 0) {
   const order = status === "PUBLISHED" ? "asc" : "desc";
-  const query = { status, order, limit: NIGHTS, offset } as const;
+  const query = { status, order, limit: EVENTS_PER_PAGE, offset } as const;
   const path = { user_id: userId.value };
   return body(ticketing.GET("/users/{user_id}/events", { params: { path, query } }));
 }
 
-/** Returns the user's tickets of an event, those given up among them; without one, the latest. */
-export async function ticketsOf(eventId?: string): Promise<Ticket[]> {
-  const found: Ticket[] = [];
+/**
+ * Fetches the user's tickets for an event in any status, or the latest page if no event is given.
+ */
+export async function fetchTickets(eventId?: string): Promise<Ticket[]> {
+  const tickets: Ticket[] = [];
   for (;;) {
-    const query = { eventId, offset: found.length || undefined };
+    const query = { eventId, offset: tickets.length || undefined };
     const params = { path: { user_id: userId.value }, query };
     const { items, hasMore } = await body(ticketing.GET("/users/{user_id}/tickets", { params }));
-    found.push(...items);
-    if (!eventId || !hasMore || found.length >= MAX_LISTED) return found;
+    tickets.push(...items);
+    if (!eventId || !hasMore || tickets.length >= MAX_LISTED) return tickets;
   }
 }
 
-export function order(orderId: string): Promise<Order> {
+export function fetchOrder(orderId: string): Promise<Order> {
   return body(ticketing.GET("/orders/{order_id}", { params: { path: { order_id: orderId } } }));
 }

@@ -1,8 +1,8 @@
-/** Keeps the screen on at a door, where nobody touches it. */
+/** Keeps the screen on while a ticket or the check-in page is shown. */
 import { watchEffect } from "vue";
 import { useDocumentVisible } from "@/kit/media";
 
-/** Holds a wake lock while it is needed; browsers take it away whenever the page is hidden. */
+/** Holds a screen wake lock while needed, and reacquires it when the tab becomes visible again. */
 export function useWakeLock(isNeeded: () => boolean): void {
   const isVisible = useDocumentVisible();
 

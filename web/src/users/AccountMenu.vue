@@ -1,34 +1,34 @@
 <script setup lang="ts">
-/** Who is signed in, with what is theirs; for a visitor, the way in. */
+/** The account menu of the signed-in user, or a sign-in link for visitors. */
 import { computed, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import UserAvatar from "@/users/UserAvatar.vue";
-import { isOrganization, isPlatform, onSignOut, session, signOut } from "@/users/session";
+import { isOrganization, isPlatformAdmin, onSignOut, session, signOut } from "@/users/session";
 
-const ENTRIES = new Set(["signIn", "signUp", "forgotten"]);
+const AUTH_ROUTES = new Set(["signIn", "signUp", "forgotten"]);
 const route = useRoute();
 const router = useRouter();
 const menu = useTemplateRef("menu");
 
-// After signing in, people go on where they were.
-const entry = computed(() =>
-  ENTRIES.has(String(route.name)) ? route.query : { next: route.fullPath },
+// After signing in, the user returns to the current page.
+const signInQuery = computed(() =>
+  AUTH_ROUTES.has(String(route.name)) ? route.query : { next: route.fullPath },
 );
 
-async function leave(): Promise<void> {
+async function signOutAndGoHome(): Promise<void> {
   await signOut();
   await router.push({ name: "home" });
 }
 
-// Wherever they signed out, nobody stays on a page that is only for them.
+// Leave protected pages on sign-out, including a sign-out in another tab.
 onSignOut(() => {
   if (route.meta.for) void router.replace({ name: "signIn", query: { next: route.fullPath } });
 });
 </script>
 
 <template>
-  <RouterLink v-if="!session" :to="{ name: 'signIn', query: entry }" class="button main">
+  <RouterLink v-if="!session" :to="{ name: 'signIn', query: signInQuery }" class="button main">
     {{ t("signIn") }}
   </RouterLink>
   <div v-else>
@@ -53,9 +53,11 @@ onSignOut(() => {
       <RouterLink v-if="isOrganization" :to="{ name: 'invitations' }">{{
         t("invitations.title")
       }}</RouterLink>
-      <RouterLink v-if="isPlatform" :to="{ name: 'tonight' }">{{ t("tonight.title") }}</RouterLink>
+      <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{
+        t("tonight.title")
+      }}</RouterLink>
       <RouterLink :to="{ name: 'settings' }">{{ t("nav.settings") }}</RouterLink>
-      <button type="button" class="button" @click="leave">{{ t("signOut") }}</button>
+      <button type="button" class="button" @click="signOutAndGoHome">{{ t("signOut") }}</button>
     </nav>
   </div>
 </template>

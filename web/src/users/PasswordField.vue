@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A password, which its owner may look at while typing. */
+/** A password input with a show/hide toggle. */
 import { ref } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** Somebody's picture; their name stands beside it, so it says nothing by itself. */
-import { source } from "@/kit/pictures";
+/** A user's avatar. The alt text is empty because the name is shown next to it. */
+import { imageUrl } from "@/kit/pictures";
 
 const { url, size = 44 } = defineProps<{ url: string; size?: number }>();
 </script>
 
 <template>
-  <img :src="source(url, 320)" alt="" :width="size" :height="size" loading="lazy" />
+  <img :src="imageUrl(url, 320)" alt="" :width="size" :height="size" loading="lazy" />
 </template>
 
 <style scoped>
@@ -18,7 +18,7 @@ img {
   object-fit: cover;
 }
 
-/* Only pictures that did not come have one: it hides the browser's sign for them. */
+/* Covers the broken-image icon. Browsers render `::after` only on images that failed to load. */
 img::after {
   content: "";
   position: absolute;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Who somebody is, by id alone: picture, name, and the way to their page. */
+/** Loads a user by ID and shows the avatar and name as a link to the profile. */
 import UserAvatar from "@/users/UserAvatar.vue";
 import { useUser } from "@/users/queries";
 
@@ -24,7 +24,7 @@ a {
   font-weight: 650;
 }
 
-/* What follows stays where it is when the name comes. */
+/* Reserve the height to avoid a layout shift when the name loads. */
 .waiting {
   display: inline-flex;
   min-block-size: 2.25rem;

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Lets the user verify their email address without leaving the page that requires it. */
 import { t } from "@/kit/language";
-import { renew, session } from "@/users/session";
+import { refreshAccessToken, session } from "@/users/session";
 import { useVerificationEmail } from "@/users/verification";
 
 const emit = defineEmits<{ retry: [] }>();
@@ -9,7 +9,7 @@ const { mutate: sendEmail, isLoading } = useVerificationEmail();
 
 async function retry(): Promise<void> {
   // Services read the verification status from the access token.
-  await renew().catch(() => undefined);
+  await refreshAccessToken().catch(() => undefined);
   emit("retry");
 }
 </script>

@@ -1,9 +1,9 @@
-/** Changing one's own account and profile: shown at once, and taken back if it is not saved. */
+/** Optimistic updates to the signed-in user's account and profile. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { toRaw } from "vue";
 import { body, queuedForUser, users } from "@/api/client";
 import type { components } from "@/api/types/users";
-import { changed, session, userId } from "@/users/session";
+import { updateSession, session, userId } from "@/users/session";
 
 type Schemas = components["schemas"];
 export interface Change {
@@ -13,41 +13,41 @@ export interface Change {
 
 async function save({ account, profile }: Change): Promise<void> {
   const params = { path: { user_id: userId.value } };
-  // The service replaces everything, and another device may have changed the rest.
-  const now = await body(users.GET("/{user_id}", { params }));
+  // Read first, because PUT replaces all fields and another device may have changed some.
+  const current = await body(users.GET("/{user_id}", { params }));
   const accountDTO = {
-    darkMode: now.account.darkMode ?? false,
-    language: now.account.language ?? "en",
-    birthDate: now.account.birthDate,
-    gender: now.account.gender,
-    interests: now.account.interests,
+    darkMode: current.account.darkMode ?? false,
+    language: current.account.language ?? "en",
+    birthDate: current.account.birthDate,
+    gender: current.account.gender,
+    interests: current.account.interests,
     ...account,
   };
-  const { name, bio, contacts } = now.profile;
+  const { name, bio, contacts } = current.profile;
   const profileDTO = { name, bio, contacts, ...profile };
   await body(users.PUT("/{user_id}", { params, body: { accountDTO, profileDTO } }));
 }
 
-/** Changes some values and leaves the others as they are. */
+/** Returns a mutation that updates only the given account and profile fields. */
 export function useAccountChange() {
   const cache = useQueryCache();
   return useMutation({
     mutation: (change: Change) => queuedForUser("account", () => save(change)),
     onMutate: ({ account, profile }: Change) => {
-      const before = session.value;
-      if (!before) return { before };
-      changed({
-        account: { ...before.account, ...account },
-        profile: { ...before.profile, ...profile },
+      const previous = session.value;
+      if (!previous) return { previous };
+      updateSession({
+        account: { ...previous.account, ...account },
+        profile: { ...previous.profile, ...profile },
       });
-      return { before };
+      return { previous };
     },
-    onError: (_error, { account, profile }, { before }) => {
-      const now = session.value;
-      if (!before || now?.id !== before.id) return;
-      changed({
-        account: undone(now.account, before.account, account),
-        profile: undone(now.profile, before.profile, profile),
+    onError: (_error, { account, profile }, { previous }) => {
+      const current = session.value;
+      if (!previous || current?.id !== previous.id) return;
+      updateSession({
+        account: revertChange(current.account, previous.account, account),
+        profile: revertChange(current.profile, previous.profile, profile),
       });
     },
     onSettled: () =>
@@ -55,10 +55,13 @@ export function useAccountChange() {
   });
 }
 
-/** Returns values without one change; what later changes have set stays. */
-function undone<T extends object>(now: T, before: T, change: object = {}): T {
-  const own = Object.entries(change).filter(
-    ([name, value]) => toRaw(now[name as keyof T]) === toRaw(value),
+/** Reverts the fields of a failed change, except those that a later change has overwritten. */
+function revertChange<T extends object>(current: T, previous: T, change: object = {}): T {
+  const stillApplied = Object.entries(change).filter(
+    ([name, value]) => toRaw(current[name as keyof T]) === toRaw(value),
   );
-  return { ...now, ...Object.fromEntries(own.map(([name]) => [name, before[name as keyof T]])) };
+  return {
+    ...current,
+    ...Object.fromEntries(stillApplied.map(([name]) => [name, previous[name as keyof T]])),
+  };
 }

@@ -1,4 +1,4 @@
-/** Returns where Keycloak has somebody's sign-in: devices, second factors, steps to finish. */
-export function accountPage(): string {
+/** Returns the URL of Keycloak's account console, for devices, two-factor and required actions. */
+export function accountConsoleUrl(): string {
   return `${location.protocol}//auth.${location.host}/realms/eventonight/account`;
 }

@@ -1,11 +1,11 @@
-/** Reading profiles. */
+/** Queries for user profiles. */
 import { useQuery } from "@pinia/colada";
 import { body, users } from "@/api/client";
 import type { components } from "@/api/types/users";
 
 export type User = components["schemas"]["UserView"];
 
-/** Somebody's profile, by an id that may change or be empty. */
+/** Queries a user's profile. The query is disabled while the ID is empty. */
 export function useUser(id: () => string) {
   return useQuery({
     key: () => ["users", id()],

@@ -1,192 +1,197 @@
 /**
- * Who is signed in on this page.
+ * The signed-in user's session.
  *
- * The refresh token is in a cookie that no script can read; the access token is in memory only. All
- * tabs share the cookie and tell each other when somebody signs in or out. Without a network, a page
- * goes on with who it was last, and has no token.
+ * The refresh token is in an HttpOnly cookie, and the access token is in memory only. Tabs share
+ * the cookie and broadcast sign-ins and sign-outs to each other. Offline, the app restores the last
+ * user without a token.
  */
 import createClient from "openapi-fetch";
 import { computed, readonly, shallowRef } from "vue";
-import { body, reach } from "@/api/answers";
-import { queued } from "@/api/queue";
+import { enqueue } from "@/api/queue";
+import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/users";
-import { forgetAllOwn, keepOwn, own } from "@/kit/ownStorage";
+import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
 
 export type Session = components["schemas"]["SessionView"];
 export type Registration = components["schemas"]["RegistrationRequest"];
 export type Credentials = components["schemas"]["LoginRequest"];
 
-const RENEW_EARLIER_MS = 30_000;
+const REFRESH_MARGIN_MS = 30_000;
 const TIMEOUT_MS = 4_000;
-const LAST = "session";
-// Says only that there may be a cookie, so that strangers' pages need not ask.
-const HINT = "signed-in";
-// Says that there is a cookie which ought to be gone; only the service can take it.
-const UNFINISHED = "signing-out";
+const LAST_SESSION_KEY = "session";
+// Marks that a session cookie may exist, so that visitors can skip the refresh request.
+const SIGNED_IN_KEY = "signed-in";
+// Marks a sign-out that has not reached the server. Only the server can delete the cookie.
+const PENDING_SIGN_OUT_KEY = "signing-out";
 
-const api = createClient<paths>({ baseUrl: "/api/users", fetch: (request) => reach(request) });
+const api = createClient<paths>({
+  baseUrl: "/api/users",
+  fetch: (request) => sendRequest(request),
+});
 const tabs = new BroadcastChannel("session");
 const current = shallowRef<Session | null>(null);
-let endsAt = 0;
-/** Counts sign-ins and sign-outs: what was asked before one says nothing about the time after. */
+let expiresAt = 0;
+/** Incremented on each sign-in and sign-out, so that responses to older requests are ignored. */
 let generation = 0;
-let renewal: Promise<string> | undefined;
+let pendingRefresh: Promise<string> | undefined;
 let restoring: Promise<void> | undefined;
-const leaving = new Set<() => unknown>();
-const leavingForGood = new Set<() => unknown>();
+const signOutListeners = new Set<() => unknown>();
+const deliberateSignOutListeners = new Set<() => unknown>();
 
-/** The session, `null` for a visitor. */
+/** The current session, or `null` for a visitor. */
 export const session = readonly(current) as Readonly<typeof current>;
 export const userId = computed(() => current.value?.id ?? "");
 export const isOrganization = computed(() => current.value?.role === "organization");
 
-/** Whether they run the product. That only opens a way: services look at the token themselves. */
-export const isPlatform = computed(() => {
+/** Whether the user has the `platform` role. This affects only the UI: services check the token. */
+export const isPlatformAdmin = computed(() => {
   const [, claims] = (current.value?.accessToken ?? "").split(".");
   if (!claims) return false;
   const text = atob(claims.replaceAll("-", "+").replaceAll("_", "/"));
   return Boolean(JSON.parse(text).realm_access?.roles?.includes("platform"));
 });
 
-/** Has something done whenever somebody signs out, here or in another tab. */
-export function onSignOut(call: () => unknown): void {
-  leaving.add(call);
+/** Registers a listener for the end of the session, by expiry or by a sign-out in any tab. */
+export function onSignOut(listener: () => unknown): void {
+  signOutListeners.add(listener);
 }
 
-/** As `onSignOut`, but not where a session only expires. */
-export function onDeliberateSignOut(call: () => unknown): void {
-  leavingForGood.add(call);
+/** Registers a listener for explicit sign-outs. It is not called when a session expires. */
+export function onDeliberateSignOut(listener: () => unknown): void {
+  deliberateSignOutListeners.add(listener);
 }
 
-/** Returns a token that is good for a while, an empty text for visitors; waits for `restore`. */
+/** Returns an access token, refreshing it shortly before expiry. Returns "" for visitors. */
 export async function accessToken(): Promise<string> {
-  if (!current.value) return renewal ?? "";
-  return Date.now() < endsAt - RENEW_EARLIER_MS ? current.value.accessToken : renew();
+  if (!current.value) return pendingRefresh ?? "";
+  return Date.now() < expiresAt - REFRESH_MARGIN_MS
+    ? current.value.accessToken
+    : refreshAccessToken();
 }
 
-/** Returns a new access token, or an empty text where the session has ended. */
-export function renew(): Promise<string> {
-  const askedIn = generation;
-  renewal ??= renewOnce().finally(() => {
-    if (askedIn === generation) renewal = undefined;
+/** Refreshes the access token. Returns an empty string if the server does not issue one. */
+export function refreshAccessToken(): Promise<string> {
+  const requestGeneration = generation;
+  pendingRefresh ??= requestAccessToken().finally(() => {
+    if (requestGeneration === generation) pendingRefresh = undefined;
   });
-  return renewal;
+  return pendingRefresh;
 }
 
-async function renewOnce(): Promise<string> {
-  const askedIn = generation;
+async function requestAccessToken(): Promise<string> {
+  const requestGeneration = generation;
   const { data, response } = await api.PUT("/session");
-  if (askedIn !== generation) return "";
-  if (data) return enter(data);
-  // A queue at a door shares one address, and with it the gateway's limit.
-  if (response.status < 500 && ![408, 429].includes(response.status)) leave();
+  if (requestGeneration !== generation) return "";
+  if (data) return setSession(data);
+  // Stay signed in on transient errors. Attendees at a venue can share one IP and its rate limit.
+  if (response.status < 500 && ![408, 429].includes(response.status)) clearSession();
   return "";
 }
 
-/** Whether somebody is signed in, or will be once `restore` has ended. */
+/** Returns whether a user is signed in, or may be once `restoreSession` completes. */
 export function mayBeSignedIn(): boolean {
-  return localStorage.getItem(HINT) !== null;
+  return localStorage.getItem(SIGNED_IN_KEY) !== null;
 }
 
-/** Goes on with the session of an earlier page, if there was one; the first call does it for all. */
-export function restore(): Promise<void> {
+/** Restores the session from the cookie, if there is one. All callers share one attempt. */
+export function restoreSession(): Promise<void> {
   restoring ??= restoreOnce();
   return restoring;
 }
 
 async function restoreOnce(): Promise<void> {
-  if (mayBeSignedIn() && localStorage.getItem(UNFINISHED)) leaveForGood();
+  if (mayBeSignedIn() && localStorage.getItem(PENDING_SIGN_OUT_KEY)) clearAllUserData();
   if (!mayBeSignedIn()) return void finishSignOut();
-  await unlessLate(renew().catch(() => ""));
-  if (mayBeSignedIn()) current.value ??= own<Session>(LAST);
+  await withTimeout(refreshAccessToken().catch(() => ""));
+  if (mayBeSignedIn()) current.value ??= getUserItem<Session>(LAST_SESSION_KEY);
 }
 
 /**
- * Signs somebody in.
- * @throws {Failure} 401 for wrong credentials, 403 where a step at Keycloak is missing.
+ * Signs a user in.
+ * @throws {ApiError} 401 for wrong credentials, or 403 if a Keycloak required action is pending.
  */
 export async function signIn(credentials: Credentials): Promise<void> {
   await finishSignOut();
-  enter(await body(api.POST("/session", { body: credentials })), true);
+  setSession(await body(api.POST("/session", { body: credentials })), true);
 }
 
 /**
- * Makes an account and signs it in.
- * @throws {Failure} 400 with the field that is refused.
+ * Creates an account and signs the user in.
+ * @throws {ApiError} 400 with the name of the invalid field.
  */
 export async function register(registration: Registration): Promise<void> {
   await finishSignOut();
-  enter(await body(api.POST("/session/registration", { body: registration })), true);
+  setSession(await body(api.POST("/session/registration", { body: registration })), true);
 }
 
-/** Ends the session everywhere; without a connection, on this machine, and the rest once there is one. */
+/** Signs out in all tabs. If offline, the server session is ended after reconnecting. */
 export async function signOut(): Promise<void> {
-  localStorage.setItem(UNFINISHED, "yes");
-  await unlessLate(finishSignOut());
-  leaveForGood();
+  localStorage.setItem(PENDING_SIGN_OUT_KEY, "yes");
+  await withTimeout(finishSignOut());
+  clearAllUserData();
   tabs.postMessage("left");
 }
 
-/** Waits for a request, but not on a connection that stalls. */
-function unlessLate(request: Promise<unknown>): Promise<unknown> {
+/** Waits for a request, but resolves after `TIMEOUT_MS` if the connection stalls. */
+function withTimeout(request: Promise<unknown>): Promise<unknown> {
   return Promise.race([request, new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS))]);
 }
 
-/** Has the cookie and its session ended, if that is still to do; one request at a time. */
+/** Sends a pending sign-out to the server, which ends the session and deletes the cookie. */
 function finishSignOut(): Promise<unknown> {
-  return queued("session", async () => {
-    if (!localStorage.getItem(UNFINISHED)) return;
-    const answer = await api.DELETE("/session").catch(() => undefined);
-    if (answer?.response.ok) localStorage.removeItem(UNFINISHED);
+  return enqueue("session", async () => {
+    if (!localStorage.getItem(PENDING_SIGN_OUT_KEY)) return;
+    const result = await api.DELETE("/session").catch(() => undefined);
+    if (result?.response.ok) localStorage.removeItem(PENDING_SIGN_OUT_KEY);
   });
 }
 
-/** Leaves nothing behind for the next one at this device, what was typed included. */
-function leaveForGood(): void {
-  leave();
+/** Clears the session and all unsaved input, so that the device's next user sees none of it. */
+function clearAllUserData(): void {
+  clearSession();
   sessionStorage.clear();
-  for (const call of leavingForGood) call();
+  for (const listener of deliberateSignOutListeners) listener();
 }
 
-/** Shows a changed profile at once. */
-export function changed(part: Partial<Pick<Session, "account" | "profile">>): void {
-  if (current.value) current.value = { ...current.value, ...part };
+/** Updates the account or profile in the local session, without a request. */
+export function updateSession(changes: Partial<Pick<Session, "account" | "profile">>): void {
+  if (current.value) current.value = { ...current.value, ...changes };
 }
 
-function enter(found: Session, isNew = false): string {
-  // Somebody else signed in in another tab: nothing on this page is theirs.
-  if (current.value && current.value.id !== found.id) location.reload();
-  if (own<Session>(LAST)?.id !== found.id) forgetAllOwn();
-  endsAt = Date.now() + found.expiresIn * 1_000;
-  current.value = found;
-  keepOwn(LAST, { ...found, accessToken: "", expiresIn: 0 } satisfies Session);
-  localStorage.setItem(HINT, "yes");
+function setSession(newSession: Session, isNew = false): string {
+  // A different user signed in from another tab. Reload to drop the previous user's data.
+  if (current.value && current.value.id !== newSession.id) location.reload();
+  if (getUserItem<Session>(LAST_SESSION_KEY)?.id !== newSession.id) clearUserItems();
+  expiresAt = Date.now() + newSession.expiresIn * 1_000;
+  current.value = newSession;
+  setUserItem(LAST_SESSION_KEY, { ...newSession, accessToken: "", expiresIn: 0 } satisfies Session);
+  localStorage.setItem(SIGNED_IN_KEY, "yes");
   if (isNew) {
     nextGeneration();
-    localStorage.removeItem(UNFINISHED);
+    localStorage.removeItem(PENDING_SIGN_OUT_KEY);
     tabs.postMessage("entered");
   }
-  return found.accessToken;
+  return newSession.accessToken;
 }
 
 function nextGeneration(): void {
   generation += 1;
-  renewal = undefined;
+  pendingRefresh = undefined;
 }
 
-function leave(): void {
+function clearSession(): void {
   nextGeneration();
-  localStorage.removeItem(HINT);
-  forgetAllOwn();
+  localStorage.removeItem(SIGNED_IN_KEY);
+  clearUserItems();
   if (!current.value) return;
   current.value = null;
-  for (const call of leaving) call();
+  for (const listener of signOutListeners) listener();
 }
 
 window.addEventListener("online", () => void finishSignOut());
-// The hint of another tab may come later than its message.
+// Do not check `mayBeSignedIn` here: a tab's message can arrive before its localStorage write.
 tabs.onmessage = ({ data }) => {
-  if (data === "left") return leaveForGood();
+  if (data === "left") return clearAllUserData();
   nextGeneration();
-  void renew().catch(() => "");
+  void refreshAccessToken().catch(() => "");
 };

@@ -1,10 +1,10 @@
 /** Requests the email that verifies the signed-in user's address. */
 import { useMutation } from "@pinia/colada";
 import { body, users } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import { toldOf } from "@/users/sending";
+import { showToast } from "@/kit/toasts";
+import { toFormErrors } from "@/users/formSubmit";
 import { userId } from "@/users/session";
 
 export function useVerificationEmail() {
@@ -13,12 +13,15 @@ export function useVerificationEmail() {
       const params = { path: { user_id: userId.value } };
       return body(users.POST("/{user_id}/verification", { params }));
     },
-    onSuccess: () => tell(t("users.mailSent")),
+    onSuccess: () => showToast(t("users.mailSent")),
     onError: (error) =>
-      tell((error instanceof Failure && toldOf(error)[""]) || t("problem.other"), "bad"),
+      showToast(
+        (error instanceof ApiError && toFormErrors(error)[""]) || t("problem.other"),
+        "bad",
+      ),
   });
 }
 
 export function needsVerification(error: unknown): boolean {
-  return error instanceof Failure && error.code === "email-not-verified";
+  return error instanceof ApiError && error.code === "email-not-verified";
 }

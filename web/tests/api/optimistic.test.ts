@@ -5,7 +5,7 @@ import { createApp, effectScope } from "vue";
 
 vi.mock("@/users/session", () => ({ userId: { value: "ada" } }));
 vi.mock("@/kit/language", () => ({ t: String }));
-vi.mock("@/kit/messages", () => ({ tell: vi.fn() }));
+vi.mock("@/kit/toasts", () => ({ showToast: vi.fn() }));
 vi.useFakeTimers();
 
 import { useOptimisticUpdate } from "@/api/optimistic";
@@ -13,8 +13,8 @@ import { useOptimisticUpdate } from "@/api/optimistic";
 const after = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const failsAfter = (ms: number) => after(ms).then(() => Promise.reject(new Error()));
 
-/** A list that is read, and empty, with the means to add to it. */
-async function list(send: (item: string) => Promise<unknown>) {
+/** Sets up a loaded, empty list query with an optimistic `add` mutation. */
+async function setUpList(send: (item: string) => Promise<unknown>) {
   const read = vi.fn<() => Promise<string[]>>().mockResolvedValue([]);
   const key = () => ["likes", "ada"];
   const use = () => ({
@@ -23,17 +23,17 @@ async function list(send: (item: string) => Promise<unknown>) {
       key,
       apply: (items = [], item) => [...items, item],
       send,
-      isCostly: true,
+      isRefetchExpensive: true,
     }).mutate,
   });
   const app = createApp({}).use(createPinia()).use(PiniaColada, {});
-  const used = effectScope().run(() => app.runWithContext(use)) as ReturnType<typeof use>;
-  await used.refresh();
-  return { ...used, read };
+  const composables = effectScope().run(() => app.runWithContext(use)) as ReturnType<typeof use>;
+  await composables.refresh();
+  return { ...composables, read };
 }
 
-it("takes back each change that fails, and no other, without a network", async () => {
-  const { data, add, read } = await list((item) => failsAfter(item === "first" ? 10 : 20));
+it("rolls back only the failed change when refetching also fails", async () => {
+  const { data, add, read } = await setUpList((item) => failsAfter(item === "first" ? 10 : 20));
   read.mockRejectedValue(new Error());
   add("first");
   add("second");
@@ -43,16 +43,16 @@ it("takes back each change that fails, and no other, without a network", async (
   expect(data.value).toEqual([]);
 });
 
-it("shows a change that arrived though its answer did not", async () => {
-  const { data, add, read } = await list(() => failsAfter(10));
+it("shows a change that was saved although its response was lost", async () => {
+  const { data, add, read } = await setUpList(() => failsAfter(10));
   read.mockResolvedValue(["night"]);
   add("night");
   await vi.advanceTimersByTimeAsync(10);
   expect(data.value).toEqual(["night"]);
 });
 
-it("lets no earlier read undo a change, and makes up for that read", async () => {
-  const { data, add, read, refetch } = await list(() => after(20));
+it("cancels a fetch that would overwrite a change, and refetches afterwards", async () => {
+  const { data, add, read, refetch } = await setUpList(() => after(20));
   read.mockReturnValueOnce(after(10).then(() => ["other"])).mockResolvedValue(["other", "night"]);
   void refetch();
   add("night");
@@ -62,8 +62,8 @@ it("lets no earlier read undo a change, and makes up for that read", async () =>
   expect(data.value).toEqual(["other", "night"]);
 });
 
-it("does not read what is costly after a change that went well", async () => {
-  const { data, add, read } = await list(() => after(10));
+it("skips an expensive refetch after a successful change", async () => {
+  const { data, add, read } = await setUpList(() => after(10));
   add("night");
   await vi.advanceTimersByTimeAsync(10);
   expect(data.value).toEqual(["night"]);

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { queued } from "@/api/queue";
+import { enqueue } from "@/api/queue";
 
-test("a change waits for the one before it of the same thing, even one that fails, and for no other", async () => {
+test("a write waits only for earlier writes with the same key, even if they fail", async () => {
   const sent: string[] = [];
   let fail = (): void => undefined;
   const slow = new Promise<void>((_resolve, reject) => (fail = reject));
-  const first = queued("a", () => slow).catch(() => undefined);
-  const second = queued("a", async () => sent.push("a"));
-  await queued("b", async () => sent.push("b"));
+  const first = enqueue("a", () => slow).catch(() => undefined);
+  const second = enqueue("a", async () => sent.push("a"));
+  await enqueue("b", async () => sent.push("b"));
   expect(sent).toEqual(["b"]);
   fail();
   await Promise.all([first, second]);

@@ -1,8 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
 import type { Message } from "@/chat/queries";
-import { byDay, firstUnread, merged, type Outgoing } from "@/chat/thread";
+import { groupByDay, firstUnreadId, mergeMessages, type OutgoingMessage } from "@/chat/thread";
 
-vi.mock("@/chat/clock", () => ({ dayOf: (moment: Date) => moment.toISOString().slice(0, 10) }));
+vi.mock("@/chat/timestamps", () => ({
+  localDate: (moment: Date) => moment.toISOString().slice(0, 10),
+}));
 
 const ME = "me";
 const YOU = "you";
@@ -21,7 +23,7 @@ function message(number: number, change: Partial<Message> = {}, sender = ME): Me
   };
 }
 
-function outgoing(change: Partial<Outgoing> = {}): Outgoing {
+function outgoing(change: Partial<OutgoingMessage> = {}): OutgoingMessage {
   return {
     key: "key",
     partnerId: YOU,
@@ -33,51 +35,51 @@ function outgoing(change: Partial<Outgoing> = {}): Outgoing {
   };
 }
 
-const keys = (received: Message[], sent: Outgoing[]) =>
-  merged(received, sent, ME).map((line) => line.key);
+const keys = (received: Message[], sent: OutgoingMessage[]) =>
+  mergeMessages(received, sent, ME).map((line) => line.key);
 
-describe("merged", () => {
-  it("puts what is on its way last", () => {
+describe("mergeMessages", () => {
+  it("lists pending messages last", () => {
     expect(keys([message(1)], [outgoing()])).toEqual(["message-1", "key"]);
   });
 
-  it("shows a message once that came back before its sender heard of it", () => {
+  it("does not duplicate a message that is fetched before its send completes", () => {
     expect(keys([message(1), message(2)], [outgoing()])).toEqual(["message-1", "message-2"]);
   });
 
-  it("takes the same words of before, or of the other one, for another message", () => {
+  it("does not match an older or incoming message with the same text", () => {
     expect(keys([message(2)], [outgoing({ after: 2 })])).toEqual(["message-2", "key"]);
     expect(keys([message(2, {}, YOU)], [outgoing()])).toEqual(["message-2", "key"]);
   });
 
-  it("shows the same words twice that were sent twice", () => {
+  it("shows both messages when the same text is sent twice", () => {
     const twice = [outgoing(), outgoing({ key: "again" })];
     expect(keys([message(2)], twice)).toEqual(["message-2", "again"]);
   });
 
-  it("goes by the id of a stored message, whatever became of its words", () => {
+  it("matches a stored message by ID even if its text was edited", () => {
     const changed = message(2, { content: "other words" });
     expect(keys([changed], [outgoing({ id: "message-2" })])).toEqual(["message-2"]);
   });
 
-  it("has a message on its way until its picture is there", () => {
-    const pictured = outgoing({ picture: new File([], "picture.png") });
-    expect(keys([message(2)], [pictured])).toEqual(["key"]);
-    expect(keys([message(2, { hasPicture: true })], [pictured])).toEqual(["message-2"]);
+  it("keeps a message pending until its picture is uploaded", () => {
+    const withPicture = outgoing({ picture: new File([], "picture.png") });
+    expect(keys([message(2)], [withPicture])).toEqual(["key"]);
+    expect(keys([message(2, { hasPicture: true })], [withPicture])).toEqual(["message-2"]);
   });
 });
 
-it("parts lines by day", () => {
+it("groups messages by day", () => {
   const late = message(1, { createdAt: "2026-10-23T23:59:00.000Z" });
   const early = message(2, { createdAt: "2026-10-24T00:01:00.000Z" });
-  const days = byDay(merged([late, early, { ...early, id: "message-3" }], [], ME));
+  const days = groupByDay(mergeMessages([late, early, { ...early, id: "message-3" }], [], ME));
   expect(days.map(({ day, lines }) => [day, lines.length])).toEqual([
     ["2026-10-23", 1],
     ["2026-10-24", 2],
   ]);
 });
 
-it("finds where somebody left off", () => {
+it("finds the first unread incoming message", () => {
   const unread = { isRead: false };
   const received = [
     message(1),
@@ -85,6 +87,6 @@ it("finds where somebody left off", () => {
     message(3, unread, YOU),
     message(4, unread, YOU),
   ];
-  expect(firstUnread(received, ME)).toBe("message-3");
-  expect(firstUnread([message(1)], ME)).toBe("");
+  expect(firstUnreadId(received, ME)).toBe("message-3");
+  expect(firstUnreadId([message(1)], ME)).toBe("");
 });

@@ -2,9 +2,9 @@ import { expect, it, vi } from "vitest";
 
 const { device, onSignOut } = vi.hoisted(() => ({ device: new Map(), onSignOut: vi.fn() }));
 vi.mock("@/users/session", () => ({ userId: { value: "me" }, onSignOut }));
-vi.mock("@/kit/ownStorage", () => ({
-  keepOwn: device.set.bind(device),
-  own: device.get.bind(device),
+vi.mock("@/kit/userStorage", () => ({
+  setUserItem: device.set.bind(device),
+  getUserItem: device.get.bind(device),
 }));
 const tab = new Map();
 vi.stubGlobal("sessionStorage", {
@@ -13,16 +13,16 @@ vi.stubGlobal("sessionStorage", {
   removeItem: tab.delete.bind(tab),
 });
 
-import { keep, kept, type Backup } from "@/events/editor/saving/backup";
+import { saveBackup, loadBackup, type Backup } from "@/events/editor/saving/backup";
 
 const expire = onSignOut.mock.lastCall?.[0];
 
-it("brings back what was typed after an expired session, not after another tab saved it", () => {
-  const backup = { typed: { title: "Luna" } } as Backup;
-  keep("night", backup);
+it("restores a backup after session expiry, but not after another tab saved the event", () => {
+  const backup = { edited: { title: "Luna" } } as Backup;
+  saveBackup("night", backup);
   device.clear();
   expire();
-  expect(kept("night")).toEqual(backup);
+  expect(loadBackup("night")).toEqual(backup);
   device.clear();
-  expect(kept("night")).toBeNull();
+  expect(loadBackup("night")).toBeNull();
 });

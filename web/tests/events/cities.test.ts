@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { citiesCalled, loadCities, suggested } from "@/events/editor/where/cities";
+import { findCitiesByName, loadCities, suggestCities } from "@/events/editor/venue/cities";
 
 const cities = await loadCities();
 
@@ -8,11 +8,11 @@ test.each([
   ["Zurich", ["Europe/Zurich"]],
   ["London", ["Europe/London", "America/Toronto", "America/New_York"]],
   ["Berl", []],
-])("%s lies in %s", (name, expected) => {
-  expect(citiesCalled(cities, name).map(({ timeZone }) => timeZone)).toEqual(expected);
+])("the city name %s resolves to the time zones %s", (name, expected) => {
+  expect(findCitiesByName(cities, name).map(({ timeZone }) => timeZone)).toEqual(expected);
 });
 
-test("the largest cities are suggested first, and none for nothing", () => {
-  expect(suggested(cities, "ber")[0]).toBe("Berlin");
-  expect(suggested(cities, " ")).toEqual([]);
+test("city suggestions list the largest first and are empty for blank input", () => {
+  expect(suggestCities(cities, "ber")[0]).toBe("Berlin");
+  expect(suggestCities(cities, " ")).toEqual([]);
 });

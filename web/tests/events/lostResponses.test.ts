@@ -6,7 +6,7 @@ vi.mock("@/kit/language", () => ({ t: String }));
 vi.mock("@/kit/pictures", () => ({}));
 vi.mock("vue-router", () => ({ useRouter() {} }));
 vi.mock("@/events/queries", () => ({
-  eventOf: async (id: string) => drafts.find(({ eventId }) => eventId === id),
+  fetchEvent: async (id: string) => drafts.find(({ eventId }) => eventId === id),
 }));
 vi.mock("@/api/client", () => ({
   body: (response: unknown) => response,
@@ -25,12 +25,12 @@ vi.mock("@pinia/colada", () => ({
   useQueryCache: () => ({ invalidateQueries() {} }),
 }));
 
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import { useDuplicate } from "@/events/editor/actions/duplicate";
-import { formOf } from "@/events/editor/form";
-import { keep } from "@/events/editor/saving/backup";
+import { toForm } from "@/events/editor/form";
+import { saveBackup } from "@/events/editor/saving/backup";
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
-import { changeEvent } from "@/events/editor/saving/store";
+import { updateEvent } from "@/events/editor/saving/requests";
 import type { Event } from "@/events/queries";
 
 interface Post {
@@ -44,8 +44,8 @@ let drafts: (Event & { key?: string })[];
 let types: object[];
 
 function create(event: Event, key?: string): Event {
-  const earlier = key && drafts.find((one) => one.key === key);
-  if (earlier) return earlier;
+  const existing = key && drafts.find((draft) => draft.key === key);
+  if (existing) return existing;
   const draft = { ...event, eventId: `${drafts.length + 1}`, key };
   drafts.push(draft);
   return draft;
@@ -54,7 +54,7 @@ function create(event: Event, key?: string): Event {
 function loseNext(part: "request" | "response"): void {
   post.mockImplementationOnce((event, key) => {
     if (part === "response") create(event, key);
-    throw new Failure(0, "no connection");
+    throw new ApiError(0, "no connection");
   });
 }
 
@@ -73,16 +73,21 @@ beforeEach(() => {
 });
 
 describe("a reloaded editor", () => {
-  const opened = () => effectScope().run(() => useSaving({ event: {}, types: [] })) as Saving;
+  const openEditor = () => effectScope().run(() => useSaving({ event: {}, types: [] })) as Saving;
 
   it.each([
-    ["goes on with the draft whose response was lost", {}, [], "1"],
-    ["knows that draft without its empty fields", { location: { city: "Rimini" } }, [], "1"],
-    ["leaves that draft alone once it was edited", { description: "Due sale" }, [], "2"],
-    ["leaves that draft alone once it has tickets", {}, [{}], "2"],
-    ["leaves it alone once it is published", { status: "PUBLISHED" }, [], "2"],
+    ["reuses the draft whose create response was lost", {}, [], "1"],
+    [
+      "reuses the draft although the server dropped empty fields",
+      { location: { city: "Rimini" } },
+      [],
+      "1",
+    ],
+    ["creates a new draft if the first draft was edited", { description: "Due sale" }, [], "2"],
+    ["creates a new draft if the first draft has ticket types", {}, [{}], "2"],
+    ["creates a new draft if the first draft was published", { status: "PUBLISHED" }, [], "2"],
   ])("%s", async (_, edits, addedTypes, id) => {
-    const first = opened();
+    const first = openEditor();
     first.form.title = "Luna";
     first.form.place.city = "Rimini";
     loseNext("response");
@@ -91,17 +96,17 @@ describe("a reloaded editor", () => {
     await nextTick();
     Object.assign(drafts[0] ?? {}, edits);
     types = addedTypes;
-    const second = opened();
+    const second = openEditor();
     expect(await second.save()).toBe(true);
     expect(second.id.value).toBe(id);
   });
 
-  it("does not stay with an attempt that is refused", async () => {
-    const editor = opened();
-    const refuse = () => {
-      throw new Failure(400, "title: no");
+  it("starts a new create attempt after the server rejects one", async () => {
+    const editor = openEditor();
+    const reject = () => {
+      throw new ApiError(400, "title: no");
     };
-    post.mockImplementationOnce(refuse).mockImplementationOnce(refuse);
+    post.mockImplementationOnce(reject).mockImplementationOnce(reject);
     editor.form.title = "Luna";
     expect(await editor.save()).toBe(false);
     editor.form.title = "Luna Nuova";
@@ -109,22 +114,22 @@ describe("a reloaded editor", () => {
     expect(drafts).toMatchObject([{ title: "Luna Nuova" }]);
   });
 
-  it("saves a backup that tells of no attempt", async () => {
-    keep("", { earlier: formOf({}, [], "UTC"), typed: formOf(EVENT, [], "UTC") });
-    await opened().save();
+  it("saves a backup that has no create attempt", async () => {
+    saveBackup("", { base: toForm({}, [], "UTC"), edited: toForm(EVENT, [], "UTC") });
+    await openEditor().save();
     expect(drafts).toMatchObject([{ title: "Luna" }]);
   });
 });
 
-describe("duplicating again", () => {
-  it("goes on with the draft whose response was lost, once, also after a reload", async () => {
+describe("retrying a duplication", () => {
+  it("reuses the copy whose response was lost exactly once, even after a reload", async () => {
     const { mutateAsync } = useDuplicate();
     loseNext("response");
     await expect(useDuplicate().mutateAsync(EVENT)).rejects.toThrow("no connection");
     expect([await mutateAsync(EVENT), await mutateAsync(EVENT)]).toEqual(["1", "2"]);
   });
 
-  it("does not take a fresh original for its copy", async () => {
+  it("does not mistake a newly created original for its copy", async () => {
     const { mutateAsync } = useDuplicate();
     const original = create(EVENT);
     loseNext("request");
@@ -137,8 +142,11 @@ it.each([
   ["me", "2030-06-01T20:00:00", undefined],
   ["other", null, undefined],
   ["me", null, "Europe/Rome"],
-])("saves an event of %s at %s that had no zone with %s", async (creatorId, date, timeZone) => {
-  const stored = { eventId: "1", creatorId, date } as Event;
-  const form = { ...formOf(stored, [], "Europe/Rome"), title: "Luna" };
-  expect(await changeEvent(stored, form, "DRAFT")).toMatchObject({ title: "Luna", timeZone });
-});
+])(
+  "saves a zoneless event with creator %s and date %s with time zone %s",
+  async (creatorId, date, timeZone) => {
+    const stored = { eventId: "1", creatorId, date } as Event;
+    const form = { ...toForm(stored, [], "Europe/Rome"), title: "Luna" };
+    expect(await updateEvent(stored, form, "DRAFT")).toMatchObject({ title: "Luna", timeZone });
+  },
+);

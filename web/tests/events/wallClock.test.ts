@@ -1,8 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { instantOf, nextAfter, shows, wallTimeOf } from "@/events/editor/when/wallClock";
+import { toUtc, nextOccurrence, occurrences, toWallTime } from "@/events/editor/schedule/wallClock";
 
-const at = (day: string, time: string, isSecond = false) => ({ day, time, isSecond });
-const NIGHTS = {
+const at = (day: string, time: string, isSecondOccurrence = false) => ({
+  day,
+  time,
+  isSecondOccurrence,
+});
+const TRANSITIONS = {
   "Europe/Rome": {
     gap: at("2026-03-29", "02:30"),
     after: ["2026-03-29T01:30:00", "03:30"],
@@ -17,35 +21,35 @@ const NIGHTS = {
   },
 } as const;
 
-describe.each(Object.entries(NIGHTS))("nights on which clocks change in %s", (zone, night) => {
-  it("has no hour that is skipped, and takes the one after", () => {
-    expect(shows(night.gap, zone)).toBe("never");
-    expect(instantOf(night.gap, zone)).toBe(night.after[0]);
-    expect(wallTimeOf(night.after[0], zone).time).toBe(night.after[1]);
+describe.each(Object.entries(TRANSITIONS))("daylight saving changes in %s", (zone, transition) => {
+  it("moves a skipped local time forward by one hour", () => {
+    expect(occurrences(transition.gap, zone)).toBe("never");
+    expect(toUtc(transition.gap, zone)).toBe(transition.after[0]);
+    expect(toWallTime(transition.after[0], zone).time).toBe(transition.after[1]);
   });
 
-  it("has one hour twice, and tells them apart both ways", () => {
-    expect(shows(night.twice, zone)).toBe("twice");
-    for (const isSecond of [false, true]) {
-      const wall = { ...night.twice, isSecond };
-      const utc = night.both[Number(isSecond)] ?? "";
-      expect(instantOf(wall, zone)).toBe(utc);
-      expect(wallTimeOf(utc, zone)).toEqual(wall);
-      expect(wallTimeOf(`${utc}.000Z`, zone)).toEqual(wall);
+  it("round-trips both occurrences of a repeated local time", () => {
+    expect(occurrences(transition.twice, zone)).toBe("twice");
+    for (const isSecondOccurrence of [false, true]) {
+      const wall = { ...transition.twice, isSecondOccurrence };
+      const utc = transition.both[Number(isSecondOccurrence)] ?? "";
+      expect(toUtc(wall, zone)).toBe(utc);
+      expect(toWallTime(utc, zone)).toEqual(wall);
+      expect(toWallTime(`${utc}.000Z`, zone)).toEqual(wall);
     }
   });
 });
 
-describe("the end of a night", () => {
+describe("the end of an event", () => {
   const zone = "Europe/Rome";
 
-  it("is after midnight where the time is an earlier one", () => {
-    expect(nextAfter(at("2026-12-31", "23:00"), "04:00", false, zone).day).toBe("2027-01-01");
-    expect(nextAfter(at("2026-12-31", "21:00"), "23:30", false, zone).day).toBe("2026-12-31");
+  it("is on the next day if the end time is earlier than the start time", () => {
+    expect(nextOccurrence(at("2026-12-31", "23:00"), "04:00", false, zone).day).toBe("2027-01-01");
+    expect(nextOccurrence(at("2026-12-31", "21:00"), "23:30", false, zone).day).toBe("2026-12-31");
   });
 
-  it("may be within the hour that comes twice", () => {
-    const end = nextAfter(at("2026-10-25", "02:30"), "02:15", false, zone);
+  it("can fall in the hour repeated by daylight saving", () => {
+    const end = nextOccurrence(at("2026-10-25", "02:30"), "02:15", false, zone);
     expect(end).toEqual(at("2026-10-25", "02:15", true));
   });
 });

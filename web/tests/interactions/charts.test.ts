@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { axisEnd, period, spans, type Span } from "@/interactions/insights/charts";
+import { axisMax, lastDays, toSpans, type Span } from "@/interactions/insights/charts";
 
 const days = (count: number): Span[] =>
   Array.from({ length: count }, (_, index) => ({
@@ -10,29 +10,29 @@ const days = (count: number): Span[] =>
     totalReviews: 2,
   }));
 
-describe("a period", () => {
-  it("has so many days, today among them", () => {
+describe("lastDays", () => {
+  it("covers the given number of days, including today", () => {
     const now = Date.UTC(2026, 2, 1, 23, 59);
-    expect(period(1, now)).toEqual({ from: "2026-03-01", to: "2026-03-01" });
-    expect(period(30, now)).toEqual({ from: "2026-01-31", to: "2026-03-01" });
+    expect(lastDays(1, now)).toEqual({ from: "2026-03-01", to: "2026-03-01" });
+    expect(lastDays(30, now)).toEqual({ from: "2026-01-31", to: "2026-03-01" });
   });
 });
 
-describe("the spans of a chart", () => {
-  it("are days while these are few", () => {
-    expect(spans(days(90))).toEqual(days(90));
+describe("chart bars", () => {
+  it("are daily for up to 90 days", () => {
+    expect(toSpans(days(90))).toEqual(days(90));
   });
 
-  it("are weeks for a year, the newest one whole, and lose nothing", () => {
-    const found = spans(days(365));
-    expect(found).toHaveLength(53);
-    expect(found[0]).toMatchObject({ day: "2026-01-01", followers: 1 });
-    expect(found.at(-1)).toMatchObject({ day: "2026-12-25", followers: 7, totalReviews: 14 });
-    expect(found.reduce((sum, one) => sum + one.followers, 0)).toBe(365);
+  it("are weekly for a year, end with a full week and preserve the totals", () => {
+    const weeks = toSpans(days(365));
+    expect(weeks).toHaveLength(53);
+    expect(weeks[0]).toMatchObject({ day: "2026-01-01", followers: 1 });
+    expect(weeks.at(-1)).toMatchObject({ day: "2026-12-25", followers: 7, totalReviews: 14 });
+    expect(weeks.reduce((sum, week) => sum + week.followers, 0)).toBe(365);
   });
 
-  it("are none without days", () => {
-    expect(spans([])).toEqual([]);
+  it("are empty if there is no data", () => {
+    expect(toSpans([])).toEqual([]);
   });
 });
 
@@ -43,6 +43,6 @@ it.each([
   [10, 10],
   [11, 20],
   [501, 1000],
-])("an axis for %d ends at %d", (most, end) => {
-  expect(axisEnd(most)).toBe(end);
+])("the axis for a maximum count of %d ends at %d", (maxCount, end) => {
+  expect(axisMax(maxCount)).toBe(end);
 });

@@ -1,18 +1,21 @@
-/** Every language says everything, with the same values in it. */
+/** Checks that all translation files have the same keys and placeholders. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, TYPE, type MessageFormatElement } from "@formatjs/icu-messageformat-parser";
 import { describe, expect, test, vi } from "vitest";
-import { speak, t, type Key, type Language } from "@/kit/language";
+import { setLanguage, t, type Key, type Language } from "@/kit/language";
 
 const FOLDER = join(import.meta.dirname, "../../src/languages");
 const files = readdirSync(FOLDER).map((name) => name.slice(0, 2));
-const words = Object.fromEntries(
-  files.map((one) => [one, JSON.parse(readFileSync(join(FOLDER, `${one}.json`), "utf8"))]),
+const translations = Object.fromEntries(
+  files.map((language) => [
+    language,
+    JSON.parse(readFileSync(join(FOLDER, `${language}.json`), "utf8")),
+  ]),
 ) as Record<string, Record<string, string>>;
-const english = words.en ?? {};
+const english = translations.en ?? {};
 
-/** Returns the names of a message's values, and which plural forms it has for each. */
+/** Returns a message's placeholder names and the forms of each plural. */
 function shape(text: string): { values: string[]; plurals: string[][] } {
   const values = new Set<string>();
   const plurals: string[][] = [];
@@ -35,32 +38,32 @@ test("there are five languages", () => {
 });
 
 describe.each(files)("%s", (language) => {
-  const messages = words[language] ?? {};
+  const messages = translations[language] ?? {};
 
-  test("says everything, and nothing else", () => {
+  test("has exactly the same keys as English", () => {
     expect(Object.keys(messages).sort()).toEqual(Object.keys(english).sort());
   });
 
-  test("puts the same values into each message", () => {
+  test("uses the same placeholders as English", () => {
     for (const [key, text] of Object.entries(messages)) {
       expect(shape(text).values, key).toEqual(shape(english[key] ?? "").values);
     }
   });
 
-  test("is put into words without a parser, also with more values than places", async () => {
+  test("formats every precompiled message and ignores extra values", async () => {
     vi.stubGlobal("document", { documentElement: {} });
-    await speak(language as Language);
+    await setLanguage(language as Language);
     for (const [key, text] of Object.entries(messages)) {
       const values = Object.fromEntries([...shape(text).values, "spare"].map((name) => [name, 2]));
       expect(t(key as Key, values), key).toMatch(/^[^{}]+$/);
     }
   });
 
-  test("has every plural form that its numbers ask for", () => {
+  test("has every plural form that the language requires", () => {
     const needed = new Intl.PluralRules(language).resolvedOptions().pluralCategories;
     for (const [key, text] of Object.entries(messages)) {
       for (const forms of shape(text).plurals) {
-        // Numbers of millions are the only ones that are `many` in these languages.
+        // In the supported languages, the `many` form applies only to millions.
         const missing = needed.filter((form) => form !== "many" && !forms.includes(form));
         expect(missing, key).toEqual([]);
       }

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ago, hours } from "@/kit/time";
+import { formatRelativeTime, formatTimeRange } from "@/kit/time";
 
 vi.mock("@/kit/language", () => ({ locale: { value: "en-GB" } }));
 
@@ -13,16 +13,19 @@ test.each([
     "2026-10-18T20:00:00",
     /^18:00 – Sun,? 18 Oct, 22:00 CEST$/,
   ],
-])("Rome's night of %s from %s to %s is %s", (nightOf, date, endDate, expected) => {
-  expect(hours({ nightOf, date, endDate, timeZone: "Europe/Rome" })).toMatch(expected);
-});
+])(
+  "formats an event in Rome on the night of %s from %s to %s as %s",
+  (nightOf, date, endDate, expected) => {
+    expect(formatTimeRange({ nightOf, date, endDate, timeZone: "Europe/Rome" })).toMatch(expected);
+  },
+);
 
 test.each([
   ["2026-12-31T20:00+01:00", "2027-01-01T21:00+01:00", "yesterday"],
   ["2026-12-30T23:00+01:00", "2027-01-01T21:00+01:00", "2 days ago"],
   ["2027-03-27T23:00+01:00", "2027-03-29T00:30+02:00", "2 days ago"],
-])("in Rome, %s read at %s is %s", (then, now, expected) => {
+])("formats %s relative to %s in Rome as %s", (then, now, expected) => {
   vi.stubEnv("TZ", "Europe/Rome");
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(ago(new Date(then).toISOString(), Date.parse(now))).toBe(expected);
+  expect(formatRelativeTime(new Date(then).toISOString(), Date.parse(now))).toBe(expected);
 });

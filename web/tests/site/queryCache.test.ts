@@ -4,29 +4,29 @@ import { expect, it, vi } from "vitest";
 import { createApp, effectScope } from "vue";
 
 const { usePushes, onSignOut } = vi.hoisted(() => ({ usePushes: vi.fn(), onSignOut: vi.fn() }));
-vi.mock("@/notifications/live", () => ({
+vi.mock("@/notifications/realtime", () => ({
   usePushes,
-  changesTickets: ({ event }: { event: string }) => event === "notification-v2",
+  affectsTickets: ({ event }: { event: string }) => event === "notification-v2",
 }));
 vi.mock("@/users/session", () => ({ onSignOut }));
 vi.useFakeTimers();
 
-import { useCacheUpkeep } from "@/site/queryCache";
+import { useCacheInvalidation } from "@/site/queryCache";
 
 const app = createApp({}).use(createPinia()).use(PiniaColada, {});
-app.runWithContext(useCacheUpkeep);
+app.runWithContext(useCacheInvalidation);
 const push = usePushes.mock.lastCall?.[0];
 const signOut = onSignOut.mock.lastCall?.[0];
 
-function shown(name: string, query: () => Promise<number>, about = "chat") {
+function mountQuery(name: string, query: () => Promise<number>, keyPrefix = "chat") {
   const scope = effectScope();
-  const read = () => useQuery({ key: [about, name], query, gcTime: 60_000 });
+  const read = () => useQuery({ key: [keyPrefix, name], query, gcTime: 60_000 });
   return { scope, ...(scope.run(() => app.runWithContext(read)) as ReturnType<typeof read>) };
 }
 
-it("reads what a push told of, though the first try fails", async () => {
+it("retries a failed refetch after a pushed message", async () => {
   const query = vi.fn().mockResolvedValue(1);
-  const { data, refresh } = shown("messages", query);
+  const { data, refresh } = mountQuery("messages", query);
   await refresh();
   query.mockRejectedValueOnce(new Error()).mockResolvedValue(2);
   push({ event: "message" });
@@ -34,13 +34,13 @@ it("reads what a push told of, though the first try fails", async () => {
   expect(data.value).toBe(2);
 });
 
-it("follows pushes long after somebody signed out and in again", async () => {
+it("still refetches on pushes after the previous session's cache entries expire", async () => {
   const query = vi.fn().mockResolvedValue(1);
-  const before = shown("unread", query);
+  const before = mountQuery("unread", query);
   await before.refresh();
   signOut();
   before.scope.stop();
-  const { data, refresh } = shown("unread", query);
+  const { data, refresh } = mountQuery("unread", query);
   await refresh();
   await vi.advanceTimersByTimeAsync(61_000);
   query.mockResolvedValue(2);
@@ -49,11 +49,14 @@ it("follows pushes long after somebody signed out and in again", async () => {
   expect(data.value).toBe(2);
 });
 
-it.each(["events", "ticketing"])("reads %s anew when a night has changed", async (about) => {
-  const query = vi.fn().mockResolvedValueOnce(1).mockResolvedValue(2);
-  const { data, refresh } = shown("night", query, about);
-  await refresh();
-  push({ event: "notification-v2", data: { metadata: { eventId: "night" } } });
-  await vi.advanceTimersByTimeAsync(0);
-  expect(data.value).toBe(2);
-});
+it.each(["events", "ticketing"])(
+  "refetches %s queries when an event changes",
+  async (keyPrefix) => {
+    const query = vi.fn().mockResolvedValueOnce(1).mockResolvedValue(2);
+    const { data, refresh } = mountQuery("night", query, keyPrefix);
+    await refresh();
+    push({ event: "notification-v2", data: { metadata: { eventId: "night" } } });
+    await vi.advanceTimersByTimeAsync(0);
+    expect(data.value).toBe(2);
+  },
+);

@@ -1,21 +1,21 @@
 import { describe, expect, it, vi } from "vitest";
 
-const eventOf = vi.hoisted(() => vi.fn());
-vi.mock("@/events/queries", () => ({ eventOf }));
+const fetchEvent = vi.hoisted(() => vi.fn());
+vi.mock("@/events/queries", () => ({ fetchEvent }));
 vi.mock("@/ticketing/queries", () => ({}));
 
-import { Failure } from "@/api/failure";
-import { ongoingOf } from "@/ticketing/tickets/ongoing";
+import { ApiError } from "@/api/errors";
+import { fetchOngoingIds } from "@/ticketing/tickets/ongoing";
 
-describe("the nights that go on", () => {
-  it("are found beside one that was deleted", async () => {
-    eventOf.mockResolvedValueOnce({ eventId: "tonight", ongoing: true });
-    eventOf.mockRejectedValueOnce(new Failure(404, "gone", "", "not-found"));
-    expect(await ongoingOf(["tonight", "deleted"])).toEqual(["tonight"]);
+describe("fetchOngoingIds", () => {
+  it("skips a deleted event", async () => {
+    fetchEvent.mockResolvedValueOnce({ eventId: "tonight", ongoing: true });
+    fetchEvent.mockRejectedValueOnce(new ApiError(404, "gone", "", "not-found"));
+    expect(await fetchOngoingIds(["tonight", "deleted"])).toEqual(["tonight"]);
   });
 
-  it("are not taken for none while nobody can tell", async () => {
-    eventOf.mockRejectedValueOnce(new Failure(503, "away", "", "unavailable"));
-    await expect(ongoingOf(["tonight"])).rejects.toThrow();
+  it("fails instead of returning no events when the API is unavailable", async () => {
+    fetchEvent.mockRejectedValueOnce(new ApiError(503, "away", "", "unavailable"));
+    await expect(fetchOngoingIds(["tonight"])).rejects.toThrow();
   });
 });

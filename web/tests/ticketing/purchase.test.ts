@@ -5,19 +5,28 @@ vi.mock("@/users/session", () => ({
   session: { value: null },
   userId: { value: "me" },
 }));
-vi.mock("@/api/client", () => ({ body: (answer: unknown) => answer, ticketing: { POST: post } }));
+vi.mock("@/api/client", () => ({
+  body: (response: unknown) => response,
+  ticketing: { POST: post },
+}));
 
-import { Failure } from "@/api/failure";
-import { buy, choose, held, recall, type Item } from "@/ticketing/buying/purchase";
+import { ApiError } from "@/api/errors";
+import {
+  buy,
+  saveSelection,
+  heldItems,
+  loadPurchase,
+  type Item,
+} from "@/ticketing/buying/purchase";
 
-const one: Item[] = [{ ticketTypeId: "ett_1", attendeeName: "Ada" }];
-const two: Item[] = [...one, { ticketTypeId: "ett_1", attendeeName: "" }];
+const oneTicket: Item[] = [{ ticketTypeId: "ett_1", attendeeName: "Ada" }];
+const twoTickets: Item[] = [...oneTicket, { ticketTypeId: "ett_1", attendeeName: "" }];
 
 beforeEach(() => {
-  const kept = new Map<string, string>();
+  const storage = new Map<string, string>();
   vi.stubGlobal("localStorage", {
-    getItem: (name: string) => kept.get(name) ?? null,
-    setItem: (name: string, value: string) => kept.set(name, value),
+    getItem: (name: string) => storage.get(name) ?? null,
+    setItem: (name: string, value: string) => storage.set(name, value),
   });
   vi.stubGlobal("location", { origin: "https://example.com" });
   const expiresAt = Date.now() / 1_000 + 1_800;
@@ -25,55 +34,55 @@ beforeEach(() => {
 });
 
 describe("a purchase", () => {
-  it("is the same order until something else is chosen", () => {
-    const { key } = choose("night", one);
-    expect(choose("night", structuredClone(one)).key).toBe(key);
-    expect(choose("night", two).key).not.toBe(key);
+  it("keeps its idempotency key until the selection changes", () => {
+    const { key } = saveSelection("night", oneTicket);
+    expect(saveSelection("night", structuredClone(oneTicket)).key).toBe(key);
+    expect(saveSelection("night", twoTickets).key).not.toBe(key);
   });
 
-  it("is found again once it is held, whatever was chosen in between", async () => {
-    await buy("night", two, () => undefined);
-    const { key } = choose("night", two);
-    expect(held("night")).toEqual(two);
-    expect(choose("night", one).key).not.toBe(key);
-    expect(recall("night")?.hold?.orderId).toBe("order_1");
-    expect(choose("night", two).key).toBe(key);
+  it("reuses the hold's idempotency key when the held tickets are selected again", async () => {
+    await buy("night", twoTickets, () => undefined);
+    const { key } = saveSelection("night", twoTickets);
+    expect(heldItems("night")).toEqual(twoTickets);
+    expect(saveSelection("night", oneTicket).key).not.toBe(key);
+    expect(loadPurchase("night")?.hold?.orderId).toBe("order_1");
+    expect(saveSelection("night", twoTickets).key).toBe(key);
   });
 
-  it("gives up what was held before it holds something else", async () => {
-    await buy("night", two, () => undefined);
+  it("releases the previous hold before reserving different tickets", async () => {
+    await buy("night", twoTickets, () => undefined);
     post.mockClear().mockResolvedValueOnce({ status: { value: "CANCELLED" } });
-    await buy("night", one, () => undefined);
+    await buy("night", oneTicket, () => undefined);
     const paths = post.mock.calls.map(([path]) => path);
     expect(paths).toEqual(["/orders/{order_id}/cancellation", "/checkout-sessions"]);
   });
 
-  it("whose answer was lost may be held, and is given up for another", async () => {
-    post.mockRejectedValueOnce(new Failure(0, "no answer"));
-    await expect(buy("night", two, () => undefined)).rejects.toThrow();
-    expect(held("night")).toEqual(two);
+  it("recovers and releases a hold whose response was lost before creating another", async () => {
+    post.mockRejectedValueOnce(new ApiError(0, "no answer"));
+    await expect(buy("night", twoTickets, () => undefined)).rejects.toThrow();
+    expect(heldItems("night")).toEqual(twoTickets);
     post.mockClear().mockResolvedValueOnce({ orderId: "order_lost" });
     post.mockResolvedValueOnce({ status: { value: "CANCELLED" } });
-    await buy("night", one, () => undefined);
+    await buy("night", oneTicket, () => undefined);
     expect(post.mock.calls[1]?.[1].params.path).toEqual({ order_id: "order_lost" });
-    expect(held("night")).toEqual(one);
+    expect(heldItems("night")).toEqual(oneTicket);
   });
 
-  it("that is turned away holds nothing, and does not forget one whose answer was lost", async () => {
+  it("holds nothing when rate limited, but remembers an earlier unconfirmed checkout", async () => {
     async function heldAfter(status: number, items: Item[]): Promise<Item[]> {
-      post.mockRejectedValueOnce(new Failure(status, "not now"));
+      post.mockRejectedValueOnce(new ApiError(status, "not now"));
       await expect(buy("night", items, () => undefined)).rejects.toThrow();
-      return held("night");
+      return heldItems("night");
     }
-    expect(await heldAfter(429, two)).toEqual([]);
-    expect(await heldAfter(0, two)).toEqual(two);
-    expect(await heldAfter(429, one)).toEqual(two);
+    expect(await heldAfter(429, twoTickets)).toEqual([]);
+    expect(await heldAfter(0, twoTickets)).toEqual(twoTickets);
+    expect(await heldAfter(429, oneTicket)).toEqual(twoTickets);
   });
 
-  it("buys nothing more where what was held is paid by now", async () => {
-    await buy("night", two, () => undefined);
+  it("creates no new order if the previous hold has been paid", async () => {
+    await buy("night", twoTickets, () => undefined);
     post.mockResolvedValueOnce({ status: { value: "COMPLETED" } });
-    const bought = buy("night", one, () => undefined);
+    const bought = buy("night", oneTicket, () => undefined);
     await expect(bought).rejects.toMatchObject({ code: "paid-meanwhile" });
   });
 });

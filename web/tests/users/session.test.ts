@@ -2,7 +2,7 @@ import { beforeEach, expect, it, vi } from "vitest";
 
 const api = vi.hoisted(() => ({ PUT: vi.fn(), DELETE: () => new Promise(() => {}) }));
 vi.mock("openapi-fetch", () => ({ default: () => api }));
-vi.mock("@/api/answers", () => ({}));
+vi.mock("@/api/request", () => ({}));
 vi.stubGlobal("window", new EventTarget());
 vi.stubGlobal(
   "BroadcastChannel",
@@ -25,7 +25,7 @@ beforeEach(() => {
 async function newPage() {
   vi.resetModules();
   const page = await import("@/users/session");
-  await page.restore();
+  await page.restoreSession();
   return page;
 }
 
@@ -33,25 +33,25 @@ it.each([
   [401, ""],
   [429, "ada"],
   [503, "ada"],
-])("has, after a renewal that was answered %i, the user '%s'", async (status, user) => {
+])("after a token refresh fails with %i, the user ID is '%s'", async (status, user) => {
   const page = await newPage();
   api.PUT.mockResolvedValue({ response: { status } });
-  await page.renew();
+  await page.refreshAccessToken();
   expect(page.userId.value).toBe(user);
 });
 
-it("does not go on with a session whose end the page before had asked for", async () => {
+it("does not restore a session that has a pending sign-out", async () => {
   localStorage.setItem("signing-out", "yes");
   expect((await newPage()).userId.value).toBe("");
 });
 
-it("stays signed out when a renewal of before is answered", async () => {
+it("stays signed out when an earlier token refresh completes late", async () => {
   const page = await newPage();
-  let answer: (session: unknown) => void = () => undefined;
-  api.PUT.mockReturnValue(new Promise((resolve) => (answer = resolve)));
-  const renewal = page.renew();
+  let respond: (session: unknown) => void = () => undefined;
+  api.PUT.mockReturnValue(new Promise((resolve) => (respond = resolve)));
+  const refresh = page.refreshAccessToken();
   api.DELETE = async () => ({ response: { ok: true } });
   await page.signOut();
-  answer({ data: { id: "ada", accessToken: "b", expiresIn: 300 } });
-  expect([await renewal, page.userId.value]).toEqual(["", ""]);
+  respond({ data: { id: "ada", accessToken: "b", expiresIn: 300 } });
+  expect([await refresh, page.userId.value]).toEqual(["", ""]);
 });

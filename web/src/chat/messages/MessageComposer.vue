@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** The field to write to somebody, with a picture and the event that it is about. */
+/** The form for writing a chat message, with an optional picture and event reference. */
 import { onMounted, ref, useTemplateRef, watch } from "vue";
-import AboutEvent from "@/chat/messages/AboutEvent.vue";
 import { hasKeyboard } from "@/chat/device";
 import { useDraft } from "@/chat/messages/draft";
-import { WORDLESS } from "@/chat/outgoing";
+import EventChip from "@/chat/messages/EventChip.vue";
+import { PICTURE_ONLY_TEXT } from "@/chat/outgoing";
 import type { Party } from "@/chat/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
@@ -17,14 +17,14 @@ const emit = defineEmits<{
 
 const MAX_PICTURE_BYTES = 5_000_000;
 const field = useTemplateRef("field");
-const about = ref(eventId);
+const attachedEventId = ref(eventId);
 const picture = ref<File>();
 const error = ref("");
-const words = useDraft(() => partner.id);
+const text = useDraft(() => partner.id);
 
 watch(
   () => eventId,
-  (id) => id && (about.value = id),
+  (id) => id && (attachedEventId.value = id),
 );
 onMounted(() => hasKeyboard && focus());
 defineExpose({ focus });
@@ -33,7 +33,7 @@ function focus(): void {
   field.value?.focus({ preventScroll: true });
 }
 
-function take(files: FileList | null | undefined): void {
+function attachPicture(files: FileList | null | undefined): void {
   const file = files?.[0];
   if (!file?.type.startsWith("image/")) return;
   error.value = file.size > MAX_PICTURE_BYTES ? t("chat.tooLarge") : "";
@@ -41,22 +41,22 @@ function take(files: FileList | null | undefined): void {
   focus();
 }
 
-function choose({ target }: Event): void {
+function onFileChange({ target }: Event): void {
   const input = target as HTMLInputElement;
-  take(input.files);
+  attachPicture(input.files);
   input.value = "";
 }
 
 function send(): void {
-  const content = words.value.trim() || (picture.value ? WORDLESS : "");
+  const content = text.value.trim() || (picture.value ? PICTURE_ONLY_TEXT : "");
   if (!content) return focus();
-  emit("send", content, about.value || undefined, picture.value);
-  words.value = about.value = error.value = "";
+  emit("send", content, attachedEventId.value || undefined, picture.value);
+  text.value = attachedEventId.value = error.value = "";
   picture.value = undefined;
   focus();
 }
 
-function sendByKey(event: KeyboardEvent): void {
+function onEnter(event: KeyboardEvent): void {
   if (!hasKeyboard || event.shiftKey || event.isComposing) return;
   event.preventDefault();
   send();
@@ -65,9 +65,14 @@ function sendByKey(event: KeyboardEvent): void {
 
 <template>
   <form @submit.prevent="send">
-    <p v-if="about || picture" class="row small">
-      <AboutEvent v-if="about" :id="about" />
-      <button v-if="about" type="button" class="chip" @click="((about = ''), focus())">
+    <p v-if="attachedEventId || picture" class="row small">
+      <EventChip v-if="attachedEventId" :id="attachedEventId" />
+      <button
+        v-if="attachedEventId"
+        type="button"
+        class="chip"
+        @click="((attachedEventId = ''), focus())"
+      >
         {{ t("chat.notAbout") }}
       </button>
       <button v-if="picture" type="button" class="chip" @click="((picture = undefined), focus())">
@@ -83,20 +88,20 @@ function sendByKey(event: KeyboardEvent): void {
           class="unseen"
           accept="image/jpeg,image/png,image/webp,image/gif,image/avif"
           :aria-describedby="error ? 'picture-error' : undefined"
-          @change="choose"
+          @change="onFileChange"
         />
       </label>
       <textarea
         ref="field"
-        v-model="words"
+        v-model="text"
         rows="1"
         maxlength="10000"
         :aria-label="t('chat.write', { name: partner.name })"
         :placeholder="t('chat.placeholder')"
         aria-describedby="keys"
         @input="emit('typing')"
-        @keydown.enter="sendByKey"
-        @paste="take($event.clipboardData?.files)"
+        @keydown.enter="onEnter"
+        @paste="attachPicture($event.clipboardData?.files)"
       />
       <button type="submit" class="button main">{{ t("chat.send") }}</button>
     </div>
@@ -141,7 +146,7 @@ textarea {
   color: var(--bad);
 }
 
-/* Magnified, the messages need the room. */
+/* Hide the keyboard hint in short or zoomed viewports to leave space for messages. */
 @media (height < 32rem) {
   #keys {
     display: none;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Other words for a message of one's own. */
+/** An inline form for editing a sent message. */
 import { onMounted, ref, useTemplateRef } from "vue";
 import { useMessageChange } from "@/chat/messages/changes";
 import type { Message } from "@/chat/queries";
@@ -8,16 +8,16 @@ import { t } from "@/kit/language";
 const { message } = defineProps<{ message: Message }>();
 const emit = defineEmits<{ done: [] }>();
 const field = useTemplateRef("field");
-const words = ref(message.content);
+const text = ref(message.content);
 const { mutateAsync, isLoading } = useMessageChange();
 
 onMounted(() => field.value?.focus());
 
 function save(): void {
-  const content = words.value.trim();
+  const content = text.value.trim();
   if (isLoading.value) return;
   if (!content || content === message.content) return emit("done");
-  // Words that were not saved stay, for another try.
+  // If saving fails, keep the editor open so that the user can retry.
   mutateAsync({ message, content }).then(
     () => emit("done"),
     () => undefined,
@@ -29,7 +29,7 @@ function save(): void {
   <form class="stack small" @submit.prevent="save" @keydown.esc="emit('done')">
     <textarea
       ref="field"
-      v-model="words"
+      v-model="text"
       rows="3"
       maxlength="10000"
       required

@@ -1,31 +1,31 @@
 <script setup lang="ts">
-/** One message: its words, picture and event, when it was sent, or what became of it. */
+/** One chat message with its attachments, and its timestamp or delivery status. */
 import { computed, ref } from "vue";
-import AboutEvent from "@/chat/messages/AboutEvent.vue";
-import MessageChanges from "@/chat/messages/MessageChanges.vue";
+import EventChip from "@/chat/messages/EventChip.vue";
+import MessageActions from "@/chat/messages/MessageActions.vue";
 import MessageEditor from "@/chat/messages/MessageEditor.vue";
 import MessagePicture from "@/chat/messages/MessagePicture.vue";
-import { WORDLESS } from "@/chat/outgoing";
+import { PICTURE_ONLY_TEXT } from "@/chat/outgoing";
 import type { Party } from "@/chat/queries";
-import type { Line, Outgoing } from "@/chat/thread";
+import type { Line, OutgoingMessage } from "@/chat/thread";
 import { t } from "@/kit/language";
-import { timeOf } from "@/kit/time";
+import { formatTime } from "@/kit/time";
 import { userId } from "@/users/session";
 
 const { line, partner } = defineProps<{ line: Line; partner: Party }>();
-const emit = defineEmits<{ retry: []; discard: [one: Outgoing]; left: [] }>();
+const emit = defineEmits<{ retry: []; discard: [message: OutgoingMessage]; focusLost: [] }>();
 
 const isEditing = ref(false);
-const shown = computed(() => line.message ?? line.outgoing);
+const message = computed(() => line.message ?? line.outgoing);
 const isMine = computed(() => !line.message || line.message.sender.id === userId.value);
 const hasPicture = computed(() => line.message?.hasPicture || Boolean(line.outgoing?.picture));
 const content = computed(() =>
-  hasPicture.value && shown.value.content === WORDLESS ? "" : shown.value.content,
+  hasPicture.value && message.value.content === PICTURE_ONLY_TEXT ? "" : message.value.content,
 );
 
 function finish(): void {
   isEditing.value = false;
-  emit("left");
+  emit("focusLost");
 }
 </script>
 
@@ -40,15 +40,15 @@ function finish(): void {
     />
     <MessageEditor v-if="isEditing && line.message" :message="line.message" @done="finish" />
     <p v-else-if="content" class="words">{{ content }}</p>
-    <AboutEvent v-if="shown.eventId" :id="shown.eventId" />
+    <EventChip v-if="message.eventId" :id="message.eventId" />
     <footer v-if="line.message" class="small quiet">
       <span v-if="line.message.editedAt">{{ t("chat.edited") }}</span>
-      <time :datetime="line.createdAt">{{ timeOf(line.createdAt) }}</time>
-      <MessageChanges
+      <time :datetime="line.createdAt">{{ formatTime(line.createdAt) }}</time>
+      <MessageActions
         v-if="isMine && !isEditing"
         :message="line.message"
         @edit="isEditing = true"
-        @withdrawn="emit('left')"
+        @withdrawn="emit('focusLost')"
       />
     </footer>
     <footer v-else-if="line.outgoing.problem" class="small">
@@ -61,7 +61,11 @@ function finish(): void {
       >
         {{ t("retry") }}
       </button>
-      <button type="button" class="button" @click="(emit('discard', line.outgoing), emit('left'))">
+      <button
+        type="button"
+        class="button"
+        @click="(emit('discard', line.outgoing), emit('focusLost'))"
+      >
         {{ t("chat.discard") }}
       </button>
     </footer>

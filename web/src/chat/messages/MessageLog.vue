@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /**
- * The messages of a thread by day, the newest at the bottom.
+ * The messages of a conversation, grouped by day, with the newest at the bottom.
  *
- * The list stands upside down in its frame: so the browser itself keeps the newest in sight, and
- * what one reads in its place while older ones come in above.
+ * The scroll container is reversed with CSS. The browser therefore sticks to the newest message and
+ * keeps the scroll position when older messages load.
  */
 import {
   computed,
@@ -15,54 +15,56 @@ import {
   watch,
   type Ref,
 } from "vue";
-import { dayName } from "@/chat/clock";
 import MessageLine from "@/chat/messages/MessageLine.vue";
 import type { useOutgoing } from "@/chat/outgoing";
 import type { Message, Party } from "@/chat/queries";
-import { byDay, firstUnread, merged } from "@/chat/thread";
-import { useDocumentVisible } from "@/kit/media";
+import { groupByDay, firstUnreadId, mergeMessages } from "@/chat/thread";
+import { formatChatDay } from "@/chat/timestamps";
 import AppIcon from "@/kit/components/AppIcon.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import { t } from "@/kit/language";
+import { useDocumentVisible } from "@/kit/media";
 import { userId } from "@/users/session";
 
-const { partner, received, sending, older } = defineProps<{
+const { partner, received, outbox, older } = defineProps<{
   partner: Party;
-  /** Oldest first. */
+  /** The messages loaded from the server, oldest first. */
   received: Message[];
-  sending: ReturnType<typeof useOutgoing>;
+  outbox: ReturnType<typeof useOutgoing>;
   older: {
     hasNextPage: Ref<boolean>;
     asyncStatus: Ref<string>;
     loadNextPage: () => Promise<unknown>;
   };
 }>();
-const emit = defineEmits<{ left: [] }>();
+const emit = defineEmits<{ focusLost: [] }>();
 
-const AWAY_PX = 300;
+const SCROLLED_UP_PX = 300;
 const frame = useTemplateRef("frame");
 const top = useTemplateRef("top");
 const isVisible = useDocumentVisible();
-const isAway = ref(false);
-const isGrowing = ref(false);
+const isScrolledUp = ref(false);
+const isLoadingOlder = ref(false);
 const unreadId = ref("");
-let hasLooked = false;
+let hasPlacedUnreadMarker = false;
 
-const days = computed(() => byDay(merged(received, sending.outgoing.value, userId.value)));
+const days = computed(() =>
+  groupByDay(mergeMessages(received, outbox.outgoing.value, userId.value)),
+);
 
 function showNewest(): void {
   frame.value?.scrollTo({ top: 0 });
 }
 defineExpose({ showNewest });
 
-watch(isVisible, (visible) => visible || (hasLooked = false));
+watch(isVisible, (visible) => visible || (hasPlacedUnreadMarker = false));
 watch(
   () => received,
-  async (now) => {
-    sending.forget(now);
-    if (hasLooked || !now.length || !isVisible.value) return;
-    hasLooked = true;
-    unreadId.value = firstUnread(now, userId.value);
+  async (messages) => {
+    outbox.removeDelivered(messages);
+    if (hasPlacedUnreadMarker || !messages.length || !isVisible.value) return;
+    hasPlacedUnreadMarker = true;
+    unreadId.value = firstUnreadId(messages, userId.value);
     await nextTick();
     frame.value?.querySelector(".unread")?.scrollIntoView({ block: "nearest" });
   },
@@ -70,53 +72,53 @@ watch(
 );
 
 async function loadNextPage(): Promise<void> {
-  isGrowing.value = true;
+  isLoadingOlder.value = true;
   await older.loadNextPage();
   await nextTick();
-  requestAnimationFrame(() => (isGrowing.value = false));
+  requestAnimationFrame(() => (isLoadingOlder.value = false));
 }
 
-let watcher: IntersectionObserver | undefined;
+let observer: IntersectionObserver | undefined;
 onMounted(() => {
-  watcher = new IntersectionObserver(
-    ([seen]) => {
+  observer = new IntersectionObserver(
+    ([entry]) => {
       const isIdle = older.asyncStatus.value === "idle";
-      if (seen?.isIntersecting && older.hasNextPage.value && isIdle) void loadNextPage();
+      if (entry?.isIntersecting && older.hasNextPage.value && isIdle) void loadNextPage();
     },
     { root: frame.value, rootMargin: "400px" },
   );
-  if (top.value) watcher.observe(top.value);
+  if (top.value) observer.observe(top.value);
 });
-onUnmounted(() => watcher?.disconnect());
+onUnmounted(() => observer?.disconnect());
 </script>
 
 <template>
   <div class="outer">
     <div
       ref="frame"
-      :class="['frame', { growing: isGrowing }]"
+      :class="['frame', { growing: isLoadingOlder }]"
       role="log"
       aria-live="off"
       tabindex="0"
       :aria-label="t('chat.messages', { name: partner.name })"
-      @scroll.passive="isAway = (frame?.scrollTop ?? 0) < -AWAY_PX"
+      @scroll.passive="isScrolledUp = (frame?.scrollTop ?? 0) < -SCROLLED_UP_PX"
     >
       <div class="days">
-        <div ref="top"><MoreButton :list="{ ...older, loadNextPage }" /></div>
+        <div ref="top"><LoadMoreButton :list="{ ...older, loadNextPage }" /></div>
         <p v-if="!days.length" class="quiet first">{{ t("chat.first", { name: partner.name }) }}</p>
-        <section v-for="one in days" :key="one.day" :aria-label="dayName(one.day)">
+        <section v-for="group in days" :key="group.day" :aria-label="formatChatDay(group.day)">
           <h3>
-            <span>{{ dayName(one.day) }}</span>
+            <span>{{ formatChatDay(group.day) }}</span>
           </h3>
           <ol class="lines">
-            <li v-for="line in one.lines" :key="line.key">
+            <li v-for="line in group.lines" :key="line.key">
               <p v-if="line.key === unreadId" class="unread small">{{ t("chat.new") }}</p>
               <MessageLine
                 :line="line"
                 :partner="partner"
-                @retry="sending.retry"
-                @discard="sending.discard"
-                @left="emit('left')"
+                @retry="outbox.retry"
+                @discard="outbox.discard"
+                @focus-lost="emit('focusLost')"
               />
             </li>
           </ol>
@@ -124,10 +126,10 @@ onUnmounted(() => watcher?.disconnect());
       </div>
     </div>
     <button
-      v-if="isAway"
+      v-if="isScrolledUp"
       type="button"
       class="button main newest"
-      @click="(showNewest(), emit('left'))"
+      @click="(showNewest(), emit('focusLost'))"
     >
       <AppIcon name="back" />{{ t("chat.newest") }}
     </button>
@@ -148,7 +150,7 @@ onUnmounted(() => watcher?.disconnect());
   overscroll-behavior: contain;
 }
 
-/* Above, nothing moves what one reads; browsers would hold on to what stands at the very top. */
+/* Disable scroll anchoring while older messages load, or the browser would stick to the top. */
 .growing {
   overflow-anchor: none;
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The picture of a message, which only the two who write may see; or a file on its way. */
+/** A message's picture, fetched with the user's token or read from the file being uploaded. */
 import { useQuery } from "@pinia/colada";
 import { ref, watchEffect } from "vue";
 import { body, chat } from "@/api/client";
@@ -14,7 +14,7 @@ const {
 const url = ref("");
 
 const { data: picture } = useQuery({
-  // Apart from what is fresh again with each push: a picture stays as it is.
+  // The key is outside "chat", so that incoming messages do not refetch pictures.
   key: () => ["pictures", message?.id ?? "", message?.editedAt ?? ""],
   query: async () => {
     const path = {
@@ -22,22 +22,22 @@ const { data: picture } = useQuery({
       conversation_id: message?.conversationId ?? "",
       message_id: message?.id ?? "",
     };
-    const found = chat.GET(
+    const request = chat.GET(
       "/users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture",
       { params: { path }, parseAs: "blob" },
     );
-    return (await body(found)) as Blob;
+    return (await body(request)) as Blob;
   },
   enabled: () => Boolean(message),
   staleTime: Infinity,
 });
 
 watchEffect((onCleanup) => {
-  const shown = file ?? picture.value;
-  if (!shown) return;
-  const made = URL.createObjectURL(shown);
-  url.value = made;
-  onCleanup(() => URL.revokeObjectURL(made));
+  const blob = file ?? picture.value;
+  if (!blob) return;
+  const objectUrl = URL.createObjectURL(blob);
+  url.value = objectUrl;
+  onCleanup(() => URL.revokeObjectURL(objectUrl));
 });
 </script>
 

@@ -1,29 +1,29 @@
-/** Changing what one wrote, and taking it back: shown at once, for a quarter of an hour. */
+/** Optimistic editing and deletion of chat messages, allowed for 15 minutes after sending. */
 import { useMutation, useQueryCache, type UseInfiniteQueryData } from "@pinia/colada";
 import { onScopeDispose, ref, type Ref } from "vue";
 import { body, chat } from "@/api/client";
 import type { components } from "@/api/types/chat";
 import { messagesKey, type Message } from "@/chat/queries";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import { instant } from "@/kit/time";
+import { parseUtc } from "@/kit/time";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 type Pages = UseInfiniteQueryData<components["schemas"]["MessagePage"], number>;
 
-const CHANGEABLE_MS = 15 * 60_000;
+const EDIT_WINDOW_MS = 15 * 60_000;
 const PATH = "/users/{user_id}/conversations/{conversation_id}/messages/{message_id}";
 
-/** Whether a message may still be changed, for as long as the component is there. */
-export function useChangeable(message: Message): Ref<boolean> {
-  const left = instant(message.createdAt).getTime() + CHANGEABLE_MS - Date.now();
-  const isChangeable = ref(left > 0);
-  const timer = left > 0 && setTimeout(() => (isChangeable.value = false), left);
+/** Returns a ref that is true until the message's edit window closes. */
+export function useIsEditable(message: Message): Ref<boolean> {
+  const remainingMs = parseUtc(message.createdAt).getTime() + EDIT_WINDOW_MS - Date.now();
+  const isEditable = ref(remainingMs > 0);
+  const timer = remainingMs > 0 && setTimeout(() => (isEditable.value = false), remainingMs);
   onScopeDispose(() => timer && clearTimeout(timer));
-  return isChangeable;
+  return isEditable;
 }
 
-/** Gives a message other words; without any, takes it back. */
+/** Returns a mutation that edits a message, or deletes the message if `content` is empty. */
 export function useMessageChange() {
   const cache = useQueryCache();
   return useMutation({
@@ -36,20 +36,20 @@ export function useMessageChange() {
     },
     onMutate: ({ message, content }) => {
       const key = messagesKey(message.conversationId);
-      const before = cache.getQueryData<Pages>(key);
-      const change = (one: Message) => (content ? [{ ...one, content }] : []);
-      const pages = before?.pages.map((page) => ({
+      const previous = cache.getQueryData<Pages>(key);
+      const change = (item: Message) => (content ? [{ ...item, content }] : []);
+      const pages = previous?.pages.map((page) => ({
         ...page,
-        items: page.items.flatMap((one) => (one.id === message.id ? change(one) : [one])),
+        items: page.items.flatMap((item) => (item.id === message.id ? change(item) : [item])),
       }));
-      if (before && pages) cache.setQueryData(key, { ...before, pages });
-      return { before, shown: cache.getQueryData<Pages>(key) };
+      if (previous && pages) cache.setQueryData(key, { ...previous, pages });
+      return { previous, optimistic: cache.getQueryData<Pages>(key) };
     },
-    onError: (_error, { message }, { before, shown }) => {
-      // Without a connection, asking again would not bring back what the other side still reads.
+    onError: (_error, { message }, { previous, optimistic }) => {
+      // Roll back explicitly, because a refetch cannot restore the message while offline.
       const key = messagesKey(message.conversationId);
-      if (before && cache.getQueryData(key) === shown) cache.setQueryData(key, before);
-      tell(t("problem.notSaved"), "bad");
+      if (previous && cache.getQueryData(key) === optimistic) cache.setQueryData(key, previous);
+      showToast(t("problem.notSaved"), "bad");
     },
     onSettled: () => cache.invalidateQueries({ key: ["chat"] }).catch(() => undefined),
   });

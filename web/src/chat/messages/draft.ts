@@ -1,16 +1,16 @@
-/** What was typed and not sent: this tab keeps it over a reload, until its writer signs out. */
+/** Stores unsent chat text in sessionStorage, where it survives a reload until sign-out. */
 import { ref, watch, type Ref } from "vue";
 import { userId } from "@/users/session";
 
-/** Returns the words that are being written to somebody. */
+/** Returns a ref with the draft message for a chat partner. */
 export function useDraft(partnerId: () => string): Ref<string> {
   const key = () => `draft:${userId.value}:${partnerId()}`;
-  const words = ref("");
-  watch(key, () => (words.value = sessionStorage.getItem(key()) ?? ""), { immediate: true });
+  const draft = ref("");
+  watch(key, () => (draft.value = sessionStorage.getItem(key()) ?? ""), { immediate: true });
   watch(
-    words,
+    draft,
     (text) => (text ? sessionStorage.setItem(key(), text) : sessionStorage.removeItem(key())),
     { flush: "sync" },
   );
-  return words;
+  return draft;
 }

@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** What one can do with an event besides going: like, share, note it; for its makers, change it. */
+/** The action buttons of an event: like, share, add to calendar, ask, and the organizer's tools. */
 import { computed } from "vue";
+import LeaveEvent from "@/events/invitations/LeaveEvent.vue";
 import type { Event } from "@/events/queries";
 import LikeButton from "@/interactions/LikeButton.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
-import LeaveEvent from "@/events/invitations/LeaveEvent.vue";
 
 const { event } = defineProps<{ event: Event }>();
 
-const isMine = computed(() => event.creatorId === userId.value);
-const mayEdit = computed(() => isMine.value || event.collaboratorIds.includes(userId.value));
+const isCreator = computed(() => event.creatorId === userId.value);
+const mayEdit = computed(() => isCreator.value || event.collaboratorIds.includes(userId.value));
 
 async function share(): Promise<void> {
-  const shared = { title: event.title ?? "", url: location.href };
-  if (navigator.share) return navigator.share(shared).catch(() => undefined);
-  await navigator.clipboard.writeText(shared.url);
-  tell(t("event.copied"));
+  const shareData = { title: event.title ?? "", url: location.href };
+  if (navigator.share) return navigator.share(shareData).catch(() => undefined);
+  await navigator.clipboard.writeText(shareData.url);
+  showToast(t("event.copied"));
 }
 </script>
 
@@ -45,7 +45,7 @@ async function share(): Promise<void> {
       :to="{ name: 'sales', params: { id: event.eventId } }"
       class="button"
     >
-      <AppIcon name="chart" />{{ t(isMine ? "event.sales" : "ticketing.guests") }}
+      <AppIcon name="chart" />{{ t(isCreator ? "event.sales" : "ticketing.guests") }}
     </RouterLink>
     <RouterLink
       v-if="userId && !mayEdit"
@@ -54,6 +54,6 @@ async function share(): Promise<void> {
     >
       <AppIcon name="chat" />{{ t("event.ask") }}
     </RouterLink>
-    <LeaveEvent v-if="mayEdit && !isMine" :event-id="event.eventId" />
+    <LeaveEvent v-if="mayEdit && !isCreator" :event-id="event.eventId" />
   </div>
 </template>

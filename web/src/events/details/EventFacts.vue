@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Who, when and where. */
+/** The date, venue and organizers of an event. */
 import { computed } from "vue";
-import { place, type Event } from "@/events/queries";
+import { formatVenue, type Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { day, hours } from "@/kit/time";
+import { formatDay, formatTimeRange } from "@/kit/time";
 import UserName from "@/users/UserName.vue";
 
 const { event } = defineProps<{ event: Event }>();
@@ -13,10 +13,10 @@ const street = computed(() => {
   const { road, house_number: number, postcode } = event.location ?? {};
   return [[road, number].filter(Boolean).join(" "), postcode].filter(Boolean).join(", ");
 });
-const directions = computed(() => {
+const directionsUrl = computed(() => {
   const { lat, lon } = event.location ?? {};
-  const where = lat && lon ? `${lat},${lon}` : [street.value, place(event)].join(" ");
-  return `https://www.openstreetmap.org/search?query=${encodeURIComponent(where)}`;
+  const destination = lat && lon ? `${lat},${lon}` : [street.value, formatVenue(event)].join(" ");
+  return `https://www.openstreetmap.org/search?query=${encodeURIComponent(destination)}`;
 });
 </script>
 
@@ -27,8 +27,8 @@ const directions = computed(() => {
         <AppIcon name="calendar" /><span class="unseen">{{ t("event.when") }}</span>
       </dt>
       <dd>
-        <strong>{{ day(event, "long") }}</strong>
-        <span class="line">{{ hours(event) }}</span>
+        <strong>{{ formatDay(event, "long") }}</strong>
+        <span class="line">{{ formatTimeRange(event) }}</span>
       </dd>
     </div>
     <div v-if="event.location" class="row">
@@ -36,9 +36,9 @@ const directions = computed(() => {
         <AppIcon name="pin" /><span class="unseen">{{ t("event.where") }}</span>
       </dt>
       <dd>
-        <strong>{{ place(event) }}</strong>
+        <strong>{{ formatVenue(event) }}</strong>
         <span class="line">{{ street }}</span>
-        <a :href="directions" target="_blank" rel="noopener">{{ t("event.directions") }}</a>
+        <a :href="directionsUrl" target="_blank" rel="noopener">{{ t("event.directions") }}</a>
       </dd>
     </div>
     <div class="row">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One event: who, when, where and for how much first; then what others say. */
+/** The event page, with details, tickets, attendees and reviews. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
 import EventActions from "@/events/details/EventActions.vue";
@@ -8,14 +8,14 @@ import EventPoster from "@/events/EventPoster.vue";
 import PlaceMap from "@/events/map/PlaceMap.vue";
 import { useEvent } from "@/events/queries";
 import { tagName } from "@/events/tags";
-import EventReviews from "@/interactions/reviews/EventReviews.vue";
 import FriendsGoing from "@/interactions/people/FriendsGoing.vue";
+import EventReviews from "@/interactions/reviews/EventReviews.vue";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { parseUtc } from "@/kit/time";
 import BuyPanel from "@/ticketing/buying/BuyPanel.vue";
-import { instant } from "@/kit/time";
 
 const route = useRoute();
 const id = computed(() => String(route.params.id));
@@ -24,7 +24,7 @@ const event = useEvent(() => id.value);
 
 <template>
   <div class="page">
-    <LoadedData v-slot="{ data }" :query="event" page>
+    <QueryResult v-slot="{ data }" :query="event" page>
       <article class="event">
         <EventPoster
           :url="data.poster ?? ''"
@@ -66,19 +66,19 @@ const event = useEvent(() => id.value);
                 <EventReviews
                   v-if="
                     data.status === 'COMPLETED' ||
-                    (data.status === 'CANCELLED' && data.date && instant(data.date) < new Date())
+                    (data.status === 'CANCELLED' && data.date && parseUtc(data.date) < new Date())
                   "
                   :event="data"
                 /> </DeferredContent></DeferredContent
           ></DeferredContent>
         </div>
       </article>
-    </LoadedData>
+    </QueryResult>
   </div>
 </template>
 
 <style scoped>
-/* On a phone the facts have to be seen at once, too. */
+/* Limit the poster's height so that the event details are visible on a phone without scrolling. */
 .poster {
   max-block-size: 45dvh;
   margin-block-end: var(--gap);

@@ -1,34 +1,36 @@
 <script setup lang="ts">
-/** Organizations that work on an event together. */
+/** Selects the organizations that co-host an event. */
 import { computed, ref, useTemplateRef } from "vue";
 import { useOrganizations } from "@/events/editor/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
+import { announce } from "@/kit/toasts";
+import { userId } from "@/users/session";
 import UserAvatar from "@/users/UserAvatar.vue";
 import UserName from "@/users/UserName.vue";
-import { userId } from "@/users/session";
 
 const { accepted = [] } = defineProps<{ accepted?: string[] }>();
-const chosen = defineModel<string[]>({ required: true });
+const selectedIds = defineModel<string[]>({ required: true });
 
 const name = ref("");
 const input = useTemplateRef<HTMLInputElement>("input");
 const { data, status } = useOrganizations(() => name.value.trim());
-const found = computed(() =>
-  (data.value?.data ?? []).filter(({ id }) => id !== userId.value && !chosen.value.includes(id)),
+const candidates = computed(() =>
+  (data.value?.data ?? []).filter(
+    ({ id }) => id !== userId.value && !selectedIds.value.includes(id),
+  ),
 );
 
-function add(id: string, added: string): void {
-  chosen.value = [...chosen.value, id];
+function add(id: string, organizationName: string): void {
+  selectedIds.value = [...selectedIds.value, id];
   name.value = "";
-  announce(t("editor.collaboratorAdded", { name: added }));
+  announce(t("editor.collaboratorAdded", { name: organizationName }));
   input.value?.focus();
 }
 
 function remove(id: string): void {
-  chosen.value = chosen.value.filter((one) => one !== id);
+  selectedIds.value = selectedIds.value.filter((selectedId) => selectedId !== id);
   input.value?.focus();
 }
 </script>
@@ -36,8 +38,8 @@ function remove(id: string): void {
 <template>
   <fieldset class="stack">
     <legend>{{ t("editor.collaborators") }}</legend>
-    <ul v-if="chosen.length" class="stack small chosen">
-      <li v-for="id in chosen" :key="id" class="row small">
+    <ul v-if="selectedIds.length" class="stack small chosen">
+      <li v-for="id in selectedIds" :key="id" class="row small">
         <UserName :id="id" />
         <span v-if="!accepted.includes(id)" class="quiet small">{{
           t("invitations.pending")
@@ -59,10 +61,16 @@ function remove(id: string): void {
     >
       <input v-bind="bind" ref="input" v-model="name" type="search" autocomplete="off" />
     </FormField>
-    <ul v-if="name.trim() && found.length" class="stack small found">
-      <li v-for="one in found" :key="one.id">
-        <button type="button" class="button" @click="add(one.id, one.profile.name)">
-          <UserAvatar :url="one.profile.avatar" :size="28" />{{ one.profile.name }}
+    <ul v-if="name.trim() && candidates.length" class="stack small found">
+      <li v-for="organization in candidates" :key="organization.id">
+        <button
+          type="button"
+          class="button"
+          @click="add(organization.id, organization.profile.name)"
+        >
+          <UserAvatar :url="organization.profile.avatar" :size="28" />{{
+            organization.profile.name
+          }}
         </button>
       </li>
     </ul>

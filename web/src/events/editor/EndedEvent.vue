@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Says that an event is over or cancelled, and offers to do it again. */
+/** Replaces the editor for a completed or cancelled event, and offers to duplicate the event. */
 import EditorActions from "@/events/editor/actions/EditorActions.vue";
-import type { Start } from "@/events/editor/saving/saving";
+import type { EditorData } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
 
-const { start } = defineProps<{ start: Start }>();
+const { start } = defineProps<{ start: EditorData }>();
 </script>
 
 <template>

@@ -1,35 +1,35 @@
 <script setup lang="ts">
-/** An event that is being written, beside what it will look like and what it still lacks. */
+/** The event form, with a preview and the publishing checklist. */
 import { computed, onUnmounted, ref, watch } from "vue";
 import { useRouter } from "vue-router";
-import CollaboratorFields from "@/events/editor/CollaboratorFields.vue";
 import { hasOwnPoster } from "@/events/editor/actions/duplicate";
 import EditorActions from "@/events/editor/actions/EditorActions.vue";
+import CollaboratorFields from "@/events/editor/CollaboratorFields.vue";
 import EventPreview from "@/events/editor/EventPreview.vue";
-import { useLeaving } from "@/events/editor/saving/leaving";
 import PosterField from "@/events/editor/poster/PosterField.vue";
 import PublishPanel from "@/events/editor/PublishPanel.vue";
+import { useLeaveGuard } from "@/events/editor/saving/leaveGuard";
 import SaveState from "@/events/editor/saving/SaveState.vue";
-import { useSaving, type Start } from "@/events/editor/saving/saving";
+import { useSaving, type EditorData } from "@/events/editor/saving/saving";
+import ScheduleFields from "@/events/editor/schedule/ScheduleFields.vue";
 import TagFields from "@/events/editor/TagFields.vue";
 import TextFields from "@/events/editor/TextFields.vue";
 import TicketList from "@/events/editor/tickets/TicketList.vue";
-import WhenFields from "@/events/editor/when/WhenFields.vue";
-import WhereFields from "@/events/editor/where/WhereFields.vue";
+import { rescheduleTicket } from "@/events/editor/tickets/tickets";
+import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
-import { rescheduled } from "@/events/editor/tickets/tickets";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
-const { start } = defineProps<{ start: Start }>();
-const emit = defineEmits<{ made: [id: string] }>();
+const { start } = defineProps<{ start: EditorData }>();
+const emit = defineEmits<{ created: [id: string] }>();
 
 const router = useRouter();
 const saving = useSaving(start);
-const { id, form, saved, picture, state, failure, isDraft, isUnsent, save } = saving;
-const isLeaving = useLeaving(saving);
+const { id, form, saved, picture, state, failure, isDraft, hasChangesToSave, save } = saving;
+const isLeaving = useLeaveGuard(saving);
 
 const poster = ref(hasOwnPoster(start.event) ? (start.event.poster ?? "") : "");
 const isPublishing = ref(false);
@@ -37,14 +37,14 @@ const isOwner = computed(
   () => !id.value || (start.event.creatorId ?? userId.value) === userId.value,
 );
 
-function choose(chosen: Blob): void {
+function selectPoster(image: Blob): void {
   URL.revokeObjectURL(poster.value);
-  poster.value = URL.createObjectURL(chosen);
-  picture.value = chosen;
+  poster.value = URL.createObjectURL(image);
+  picture.value = image;
 }
 
-function moveSales(oldStart: string, newStart: string): void {
-  form.tickets = form.tickets.map((ticket) => rescheduled(ticket, oldStart, newStart));
+function rescheduleSales(oldStart: string, newStart: string): void {
+  form.tickets = form.tickets.map((ticket) => rescheduleTicket(ticket, oldStart, newStart));
 }
 
 async function publish(): Promise<void> {
@@ -53,16 +53,16 @@ async function publish(): Promise<void> {
   const isSaved = await save("PUBLISHED");
   isPublishing.value = false;
   if (!isSaved) {
-    if (failure.value?.code === "event-has-orders") return tell(t("editor.hasOrders"), "bad");
+    if (failure.value?.code === "event-has-orders") return showToast(t("editor.hasOrders"), "bad");
     const isInUse = failure.value?.status === 409;
-    return tell(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
+    return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
-  tell(t(wasDraft ? "editor.published" : "editor.changed"));
+  showToast(t(wasDraft ? "editor.published" : "editor.changed"));
   await router.push({ name: "event", params: { id: id.value } });
 }
 
-if (saving.isRestored) tell(t("editor.restored"));
-watch(id, (made) => isLeaving.value || emit("made", made));
+if (saving.isRestored) showToast(t("editor.restored"));
+watch(id, (createdId) => isLeaving.value || emit("created", createdId));
 onUnmounted(() => URL.revokeObjectURL(poster.value));
 </script>
 
@@ -76,16 +76,16 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         v-model:description="form.description"
         :saved="saved"
       />
-      <PosterField id="event-poster" :url="poster" @choose="choose" />
+      <PosterField id="event-poster" :url="poster" @choose="selectPoster" />
       <p v-if="!isOwner" class="notice">{{ t("editor.notOwner") }}</p>
       <template v-else>
-        <WhenFields
+        <ScheduleFields
           id="event-date"
           v-model="form.when"
           :has-started="start.event.ongoing === true"
-          @move="moveSales"
+          @move="rescheduleSales"
         />
-        <WhereFields id="event-place" v-model="form.place" v-model:time-zone="form.when.timeZone" />
+        <VenueFields id="event-place" v-model="form.place" v-model:time-zone="form.when.timeZone" />
         <TicketList
           id="event-tickets"
           v-model="form.tickets"
@@ -110,7 +110,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         :saved="saved"
         :has-poster="poster !== ''"
         :is-draft="isDraft"
-        :is-changed="isUnsent || failure !== null"
+        :is-changed="hasChangesToSave || failure !== null"
         :is-busy="isPublishing"
         @publish="publish"
       />
@@ -119,7 +119,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         :start="start"
         :is-draft="isDraft"
         :is-owner="isOwner"
-        @removed="saving.end"
+        @removed="saving.discard"
       />
     </aside>
   </div>

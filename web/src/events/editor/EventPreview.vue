@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** The event as it will look in lists, with the way to its page. */
+/** A preview of the event's card, with a link to the event page. */
 import { computed } from "vue";
-import EventCard from "@/events/EventCard.vue";
 import type { Form } from "@/events/editor/form";
-import { locationOf } from "@/events/editor/where/place";
-import { instants, nightOf, whenProblem } from "@/events/editor/when/when";
+import { toUtcRange, nightOf, validateSchedule } from "@/events/editor/schedule/schedule";
+import { toLocation } from "@/events/editor/venue/place";
+import EventCard from "@/events/EventCard.vue";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
 
@@ -15,10 +15,10 @@ const { id, form, poster, isDraft } = defineProps<{
   isDraft: boolean;
 }>();
 
-const NO_POSTER = "/api/media/events/default.jpg";
+const DEFAULT_POSTER = "/api/media/events/default.jpg";
 
 const event = computed<Event>(() => ({
-  // Its link leads nowhere yet: the card is only looked at.
+  // A placeholder ID is enough, because the preview card is inert.
   eventId: id || "new",
   status: "DRAFT",
   instant: "",
@@ -26,10 +26,10 @@ const event = computed<Event>(() => ({
   collaboratorIds: [],
   isFree: false,
   title: form.title,
-  poster: poster || NO_POSTER,
+  poster: poster || DEFAULT_POSTER,
   timeZone: form.when.timeZone,
-  location: locationOf(form.place),
-  ...(whenProblem(form.when) ? {} : { ...instants(form.when), nightOf: nightOf(form.when) }),
+  location: toLocation(form.place),
+  ...(validateSchedule(form.when) ? {} : { ...toUtcRange(form.when), nightOf: nightOf(form.when) }),
 }));
 </script>
 
@@ -49,7 +49,7 @@ div {
   max-inline-size: 12rem;
 }
 
-/* Its place is kept free for its real size only. */
+/* Always render the preview card, so that it takes its real height instead of the estimate. */
 div :deep(article) {
   content-visibility: visible;
 }

@@ -1,12 +1,18 @@
 <script setup lang="ts">
-/** What an event still lacks, and the step that makes it, or its changes, public. */
+/** The publishing checklist and the button that publishes an event or saves its changes. */
 import { computed, watch } from "vue";
-import { effects, missing, NEEDED, type Form, type Needed } from "@/events/editor/form";
-import { zoneLabel } from "@/events/editor/when/when";
+import {
+  changeImpact,
+  unmetRequirements,
+  REQUIREMENTS,
+  type Form,
+  type Requirement,
+} from "@/events/editor/form";
+import { zoneLabel } from "@/events/editor/schedule/schedule";
+import ScheduleChanges from "@/events/editor/tickets/ScheduleChanges.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { useSold } from "@/ticketing/queries";
-import ScheduleChanges from "@/events/editor/tickets/ScheduleChanges.vue";
+import { useSoldCount } from "@/ticketing/queries";
 
 const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
   id: string;
@@ -19,30 +25,30 @@ const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
 }>();
 const emit = defineEmits<{ publish: [] }>();
 
-const lacking = computed(() =>
-  missing(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
+const unmet = computed(() =>
+  unmetRequirements(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
 );
-const listed = computed(() =>
-  NEEDED.filter((name) => name !== "tickets" || form.tickets.length > 0),
+const checklist = computed(() =>
+  REQUIREMENTS.filter((name) => name !== "tickets" || form.tickets.length > 0),
 );
 const zone = computed(() => zoneLabel(form.when.timeZone));
-const told = computed(() => effects(saved, form));
-const { sold, refetch } = useSold(() => id);
-// People buy while this page is open.
+const impact = computed(() => changeImpact(saved, form));
+const { sold, refetch } = useSoldCount(() => id);
+// Refresh the sold count for the warnings, because tickets may sell while the editor is open.
 watch(
-  [() => told.value.isMoved, () => told.value.withdrawn.length],
+  [() => impact.value.isMoved, () => impact.value.withdrawn.length],
   () => isDraft || void refetch(),
 );
 
-function go(name: Needed): void {
-  const part = document.getElementById(`event-${name}`);
-  const wrong = part?.querySelector<HTMLElement>("[aria-invalid], input:invalid");
-  (wrong ?? part?.querySelector("input"))?.focus();
+function focusField(name: Requirement): void {
+  const section = document.getElementById(`event-${name}`);
+  const invalidField = section?.querySelector<HTMLElement>("[aria-invalid], input:invalid");
+  (invalidField ?? section?.querySelector("input"))?.focus();
 }
 
 function publish(): void {
-  const [first] = lacking.value;
-  if (first) go(first);
+  const [first] = unmet.value;
+  if (first) focusField(first);
   else if (!isBusy && (isDraft || isChanged)) emit("publish");
 }
 </script>
@@ -50,10 +56,15 @@ function publish(): void {
 <template>
   <section class="panel stack" :aria-label="t('editor.publishTitle')">
     <h2>{{ t(isDraft ? "editor.publishTitle" : "editor.changesTitle") }}</h2>
-    <ul v-if="isDraft || lacking.length" class="stack small list">
-      <li v-for="name in listed" :key="name" class="row small">
-        <AppIcon :name="lacking.includes(name) ? 'minus' : 'check'" />
-        <button v-if="lacking.includes(name)" type="button" class="button plain" @click="go(name)">
+    <ul v-if="isDraft || unmet.length" class="stack small list">
+      <li v-for="name in checklist" :key="name" class="row small">
+        <AppIcon :name="unmet.includes(name) ? 'minus' : 'check'" />
+        <button
+          v-if="unmet.includes(name)"
+          type="button"
+          class="button plain"
+          @click="focusField(name)"
+        >
           {{ t(`editor.needs.${name}`) }}
         </button>
         <span v-else>{{ t(`editor.has.${name}`, { zone }) }}</span>
@@ -61,20 +72,22 @@ function publish(): void {
     </ul>
     <p v-if="isDraft" class="quiet small">{{ t("editor.publishHint") }}</p>
     <template v-else-if="isChanged">
-      <p v-if="told.isMoved" class="notice small">{{ t("editor.movedHint", { sold: sold() }) }}</p>
-      <ScheduleChanges v-if="told.isMoved" :form="form" :saved="saved" />
-      <p v-for="one in told.withdrawn" :key="one.id" class="notice bad small">
-        {{ t("editor.withdrawnHint", { name: one.name, sold: sold(one.id) }) }}
+      <p v-if="impact.isMoved" class="notice small">
+        {{ t("editor.movedHint", { sold: sold() }) }}
       </p>
-      <p v-if="!told.isMoved && !told.withdrawn.length" class="quiet small">
+      <ScheduleChanges v-if="impact.isMoved" :form="form" :saved="saved" />
+      <p v-for="ticket in impact.withdrawn" :key="ticket.id" class="notice bad small">
+        {{ t("editor.withdrawnHint", { name: ticket.name, sold: sold(ticket.id) }) }}
+      </p>
+      <p v-if="!impact.isMoved && !impact.withdrawn.length" class="quiet small">
         {{ t("editor.quietHint") }}
       </p>
     </template>
-    <p v-else-if="!lacking.length" class="quiet small">{{ t("editor.unchanged") }}</p>
+    <p v-else-if="!unmet.length" class="quiet small">{{ t("editor.unchanged") }}</p>
     <button
       type="button"
       class="button main"
-      :aria-disabled="isBusy || lacking.length > 0 || (!isDraft && !isChanged)"
+      :aria-disabled="isBusy || unmet.length > 0 || (!isDraft && !isChanged)"
       @click="publish"
     >
       {{ t(isDraft ? "editor.publish" : "editor.saveChanges") }}

@@ -1,29 +1,29 @@
 <script setup lang="ts">
-/** What kind of night it is: tags by category. */
+/** Selects an event's tags, grouped by category. */
 import { useTags } from "@/events/queries";
 import { tagName } from "@/events/tags";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, type Key } from "@/kit/language";
 
-const chosen = defineModel<string[]>({ required: true });
+const selectedTags = defineModel<string[]>({ required: true });
 const tags = useTags();
 
 /** "Private Event" does not hide an event, so it is shown only where it can be removed. */
 function isOffered(tag: string): boolean {
-  return tag !== "Private Event" || chosen.value.includes(tag);
+  return tag !== "Private Event" || selectedTags.value.includes(tag);
 }
 
 function toggle(tag: string): void {
-  chosen.value = chosen.value.includes(tag)
-    ? chosen.value.filter((one) => one !== tag)
-    : [...chosen.value, tag];
+  selectedTags.value = selectedTags.value.includes(tag)
+    ? selectedTags.value.filter((selected) => selected !== tag)
+    : [...selectedTags.value, tag];
 }
 </script>
 
 <template>
   <fieldset class="stack">
     <legend>{{ t("filter.tags") }}</legend>
-    <LoadedData v-slot="{ data }" :query="tags">
+    <QueryResult v-slot="{ data }" :query="tags">
       <div
         v-for="{ category, tags: names } in data"
         :key="category"
@@ -38,13 +38,13 @@ function toggle(tag: string): void {
             :key="tag"
             type="button"
             class="chip"
-            :aria-pressed="chosen.includes(tag)"
+            :aria-pressed="selectedTags.includes(tag)"
             @click="toggle(tag)"
           >
             {{ tagName(tag) }}
           </button>
         </p>
       </div>
-    </LoadedData>
+    </QueryResult>
   </fieldset>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** An event's title and what it is about. */
+/** The title and description fields of an event. */
 import { computed } from "vue";
 import type { Form } from "@/events/editor/form";
 import FormField from "@/kit/components/FormField.vue";
@@ -14,9 +14,9 @@ const titleHint = computed(() => {
   return length && length < 3 ? t("editor.titleShort") : "";
 });
 
-/** Services keep the last text where there is none. */
-function keptHint(text: string, before: string): string {
-  return before && !text.trim() ? t("editor.textKept") : "";
+/** Returns a hint that the saved text still applies, if the user has emptied the field. */
+function emptyFieldHint(text: string, savedText: string): string {
+  return savedText && !text.trim() ? t("editor.textKept") : "";
 }
 </script>
 
@@ -25,14 +25,14 @@ function keptHint(text: string, before: string): string {
     <FormField
       v-slot="{ bind }"
       :label="t('editor.title')"
-      :hint="titleHint || keptHint(title, saved.title)"
+      :hint="titleHint || emptyFieldHint(title, saved.title)"
     >
       <input v-bind="bind" v-model="title" maxlength="200" autocomplete="off" class="title" />
     </FormField>
     <FormField
       v-slot="{ bind }"
       :label="t('event.about')"
-      :hint="keptHint(description, saved.description)"
+      :hint="emptyFieldHint(description, saved.description)"
     >
       <textarea v-bind="bind" v-model="description" maxlength="5000" rows="6" />
     </FormField>

@@ -1,26 +1,28 @@
-/** What the editor begins with and suggests. */
+/** Queries for the event editor's initial data and suggestions. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, events, users } from "@/api/client";
-import type { Start } from "@/events/editor/saving/saving";
-import { readTickets } from "@/events/editor/saving/store";
-import { loadCities } from "@/events/editor/where/cities";
+import { fetchTicketTypes } from "@/events/editor/saving/requests";
+import type { EditorData } from "@/events/editor/saving/saving";
+import { loadCities } from "@/events/editor/venue/cities";
 import { venuesOf } from "@/events/map/spots";
 import { useCities, useSearch } from "@/events/queries";
-import { quoted } from "@/events/search";
+import { quoteListValue } from "@/events/search";
 import { userId } from "@/users/session";
 
-const MAX_FOUND = 8;
+const MAX_RESULTS = 8;
 
-/** An event as it is saved now: never an earlier copy, which would be saved over it. */
-export function useStart(id: () => string) {
-  const opening = crypto.randomUUID();
+/**
+ * Loads an event for editing. Bypasses the cache, because saving a stale copy would lose changes.
+ */
+export function useEditorData(id: () => string) {
+  const instanceId = crypto.randomUUID();
   return useQuery({
-    key: () => ["events", id(), "editor", opening],
-    query: async (): Promise<Start> => {
+    key: () => ["events", id(), "editor", instanceId],
+    query: async (): Promise<EditorData> => {
       const params = { path: { event_id: id() } };
       const event = await body(events.GET("/{event_id}", { params }));
-      return { event, types: await readTickets(id()) };
+      return { event, types: await fetchTicketTypes(id()) };
     },
     enabled: () => id() !== "",
     staleTime: Infinity,
@@ -29,7 +31,7 @@ export function useStart(id: () => string) {
 }
 
 /** The organization's own events, the latest first. */
-export function useEarlierEvents() {
+export function usePreviousEvents() {
   return useInfiniteQuery({
     key: () => ["events", "search", "own", userId.value],
     query: ({ pageParam }) => {
@@ -47,40 +49,40 @@ export function useEarlierEvents() {
   });
 }
 
-/** Places of earlier events, each as it was last, with their time zones. */
-export function useEarlierPlaces() {
-  const { data } = useEarlierEvents();
+/** Returns the venues of the organization's events, each with its latest address and time zone. */
+export function usePreviousVenues() {
+  const { data } = usePreviousEvents();
   return computed(() => {
-    const found = (data.value?.pages ?? [])
+    const venues = (data.value?.pages ?? [])
       .flatMap((page) => page.items)
       .filter(({ location }) => location?.name)
       .map(({ location, timeZone }) => ({ location, timeZone }));
-    const names = found.map(({ location }) => location?.name);
-    return found.filter(({ location }, index) => names.indexOf(location?.name) === index);
+    const names = venues.map(({ location }) => location?.name);
+    return venues.filter(({ location }, index) => names.indexOf(location?.name) === index);
   });
 }
 
-/** Places of events in a city, or anywhere if there are none in it, to find one's way on a map by. */
-export function useKnownPlaces(city: () => string) {
+/** Returns event venues to show as map landmarks: in the city if it has any, otherwise anywhere. */
+export function useKnownVenues(city: () => string) {
   const cities = useCities();
   const { data } = useSearch(() => ({
-    cities: cities.value.includes(city()) ? [quoted(city())] : undefined,
+    cities: cities.value.includes(city()) ? [quoteListValue(city())] : undefined,
   }));
   return computed(() => venuesOf(data.value?.pages[0]?.items ?? []));
 }
 
-/** The world's larger cities, the largest first; none until they are loaded. */
+/** Returns the bundled list of cities, largest first. The list is empty while it loads. */
 export function useWorldCities() {
   const { data } = useQuery({ key: ["cities"], query: loadCities, staleTime: Infinity });
   return computed(() => data.value ?? []);
 }
 
-/** The time zone at a point, `lat,lon`; nothing for an empty one. */
+/** Queries the time zone at a `lat,lon` point. The result is undefined for an empty string. */
 export function useZoneAt(point: () => string) {
   const { data } = useQuery({
     key: () => ["events", "zone", point()],
     query: async ({ signal }) => {
-      // A search for tonight tells whose night it means.
+      // The response to a "tonight" search includes the time zone of the `near` point.
       const query = { near: point(), when: "tonight", limit: 1 };
       return (await body(events.GET("/search", { params: { query }, signal }))).timeZone;
     },
@@ -90,12 +92,12 @@ export function useZoneAt(point: () => string) {
   return computed(() => data.value ?? undefined);
 }
 
-/** Organizations whose name begins with something. */
+/** Searches organizations by name prefix. */
 export function useOrganizations(name: () => string) {
   return useQuery({
     key: () => ["users", "search", "organization", name()],
     query: () => {
-      const query = { role: "organization" as const, prefix: name(), limit: MAX_FOUND };
+      const query = { role: "organization" as const, prefix: name(), limit: MAX_RESULTS };
       return body(users.GET("/search", { params: { query } }));
     },
     enabled: () => name() !== "",

@@ -1,68 +1,68 @@
 <script setup lang="ts">
-/** Finding events and people; everything that is chosen is in the address. */
+/** The search page for events and users. All filters are stored in the URL. */
 import { computed, ref, useTemplateRef, watch } from "vue";
 import { useRouter } from "vue-router";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
+import { filterLabel } from "@/events/explore/filterLabels";
 import FilterPanel from "@/events/explore/FilterPanel.vue";
-import { filterName } from "@/events/explore/filterNames";
+import NoResults from "@/events/explore/NoResults.vue";
 import { MapView } from "@/events/map/lazy";
 import { spotsOf } from "@/events/map/spots";
-import NothingFound from "@/events/explore/NothingFound.vue";
 import { useSearch, type Facets } from "@/events/queries";
 import { useFilters } from "@/events/search";
 import AppIcon from "@/kit/components/AppIcon.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
-import { useGrowing } from "@/kit/growing";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { useIncrementalList } from "@/kit/incrementalList";
 import { t } from "@/kit/language";
-import { useMedia } from "@/kit/media";
-import { announce } from "@/kit/messages";
-import PeopleResults from "@/users/PeopleResults.vue";
+import { useMediaQuery } from "@/kit/media";
+import { announce } from "@/kit/toasts";
+import UserSearchResults from "@/users/UserSearchResults.vue";
 
 const ZOOM = 11;
 
 const router = useRouter();
-const { query, filters, chosen, toggled } = useFilters();
+const { query, filters, activeFilters, toggleFilter } = useFilters();
 const summary = useTemplateRef("summary");
-const words = ref(String(query.value.query ?? ""));
+const searchText = ref(String(query.value.query ?? ""));
 const showsPeople = computed(() => query.value.of === "people");
-const found = useSearch(
+const results = useSearch(
   () => filters.value,
   () => !showsPeople.value,
 );
-const all = computed(() => found.data.value?.pages.flatMap((page) => page.items) ?? []);
-const events = useGrowing(() => all.value);
-const first = computed(() => found.data.value?.pages[0]);
-// The filters stay while others are asked for, and with them the focus.
-const facets = computed<Facets>((before) => first.value?.facets ?? before ?? {});
-const total = computed(() => t("explore.count", { count: first.value?.total ?? 0 }));
+const loadedEvents = computed(() => results.data.value?.pages.flatMap((page) => page.items) ?? []);
+const events = useIncrementalList(() => loadedEvents.value);
+const firstPage = computed(() => results.data.value?.pages[0]);
+// Keep the previous facets while results load, so that the focused filter is not removed.
+const facets = computed<Facets>((previous) => firstPage.value?.facets ?? previous ?? {});
+const total = computed(() => t("explore.count", { count: firstPage.value?.total ?? 0 }));
 
-const hasRoom = useMedia("(width >= 80rem)");
-const showsMap = computed(() => hasRoom.value || query.value.view === "map");
-const spots = computed(() => spotsOf(all.value));
+const isWideScreen = useMediaQuery("(width >= 80rem)");
+const showsMap = computed(() => isWideScreen.value || query.value.view === "map");
+const spots = computed(() => spotsOf(loadedEvents.value));
 const picked = ref("");
 
-/** Goes to an event in the list that was picked on the map. */
+/** Focuses the list entry of an event that was selected on the map. */
 function pick(id: string): void {
   picked.value = id;
   document.getElementById(`event-${id}`)?.focus();
 }
 
 function search(): void {
-  void router.push({ query: { ...query.value, query: words.value || undefined } });
+  void router.push({ query: { ...query.value, query: searchText.value || undefined } });
 }
 
-watch(first, (page) => page && announce(total.value));
-// People are found while one types; the address has it, so that the way back leads there.
-watch(words, (text) => {
+watch(firstPage, (page) => page && announce(total.value));
+// User search runs while typing. Store the text in the URL so that going back restores it.
+watch(searchText, (text) => {
   if (showsPeople.value)
     void router.replace({ query: { ...query.value, query: text || undefined } });
 });
 watch(
   () => query.value.query,
-  (text) => (words.value = String(text ?? "")),
+  (text) => (searchText.value = String(text ?? "")),
 );
 </script>
 
@@ -71,7 +71,7 @@ watch(
     <PageTitle :title="t('nav.explore')" />
     <form role="search" class="search" @submit.prevent="search">
       <input
-        v-model="words"
+        v-model="searchText"
         type="search"
         :aria-label="t('search')"
         :placeholder="t(showsPeople ? 'explore.name' : 'home.placeholder')"
@@ -96,7 +96,7 @@ watch(
         {{ t("explore.people") }}
       </RouterLink>
       <RouterLink
-        v-if="!hasRoom && !showsPeople"
+        v-if="!isWideScreen && !showsPeople"
         :to="{ query: { ...query, view: showsMap ? undefined : 'map' } }"
         class="chip"
         :aria-current="showsMap"
@@ -104,27 +104,27 @@ watch(
         <AppIcon name="pin" />{{ t("map") }}
       </RouterLink>
     </nav>
-    <PeopleResults v-if="showsPeople" :name="words" />
+    <UserSearchResults v-if="showsPeople" :name="searchText" />
     <div v-else class="results" :class="{ mapped: showsMap }">
-      <FilterPanel :facets="facets" :query="query" :toggled="toggled" />
+      <FilterPanel :facets="facets" :query="query" :toggle-filter="toggleFilter" />
       <div class="stack">
         <p ref="summary" tabindex="-1" class="row small">
-          <strong v-if="first">{{ total }}</strong>
+          <strong v-if="firstPage">{{ total }}</strong>
           <RouterLink
-            v-for="one in chosen"
-            :key="one.name + one.value"
-            :to="{ query: one.without }"
+            v-for="filter in activeFilters"
+            :key="filter.name + filter.value"
+            :to="{ query: filter.without }"
             class="chip"
-            :aria-label="t('filter.remove', { name: filterName(one.name, one.value) })"
+            :aria-label="t('filter.remove', { name: filterLabel(filter.name, filter.value) })"
             @click="summary?.focus()"
           >
-            {{ filterName(one.name, one.value) }}<AppIcon name="cross" />
+            {{ filterLabel(filter.name, filter.value) }}<AppIcon name="cross" />
           </RouterLink>
         </p>
-        <p v-if="showsMap && found.hasNextPage.value" class="quiet small">
-          {{ t("map.listed", { count: all.length }) }}
+        <p v-if="showsMap && results.hasNextPage.value" class="quiet small">
+          {{ t("map.listed", { count: loadedEvents.length }) }}
         </p>
-        <LoadedData :query="found">
+        <QueryResult :query="results">
           <template #waiting><CardSkeletons /></template>
           <template #default>
             <h2 class="unseen">{{ t("explore.events") }}</h2>
@@ -132,20 +132,20 @@ watch(
               v-if="events.length"
               :events="events"
               :picked="showsMap ? picked : ''"
-              @reach="picked = $event"
+              @highlight="picked = $event"
             />
-            <NothingFound
+            <NoResults
               v-else
-              :suggestion="first?.didYouMean ?? undefined"
+              :suggestion="firstPage?.didYouMean ?? undefined"
               :query="query"
               @click="summary?.focus()"
             />
           </template>
-        </LoadedData>
-        <MoreButton :list="found" />
+        </QueryResult>
+        <LoadMoreButton :list="results" />
       </div>
       <MapView
-        v-if="showsMap && first"
+        v-if="showsMap && firstPage"
         :spots="spots"
         :picked="picked"
         :zoom="ZOOM"
@@ -168,7 +168,7 @@ watch(
   block-size: 1rem;
 }
 
-/* Beside a list there is no room on small screens: it passes below the map. */
+/* Small screens have no space for two columns, so the list goes below the map. */
 .mapped {
   display: grid;
   gap: var(--gap);

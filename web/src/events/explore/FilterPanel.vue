@@ -1,34 +1,34 @@
 <script lang="ts">
 import { ref } from "vue";
 
-// On a phone they would hide what was found. They are as they were left when the page comes again.
+// The panel starts collapsed on phones. The state is module-level so that it survives navigation.
 const isOpen = ref(matchMedia("(width >= 60rem)").matches);
 </script>
 
 <script setup lang="ts">
-/** What a search can be narrowed down by, each with how many events it would leave. */
+/** The search filters, with the number of matching events for each value. */
 import type { LocationQuery } from "vue-router";
-import { filterName, priceName } from "@/events/explore/filterNames";
+import { filterLabel, priceRangeLabel } from "@/events/explore/filterLabels";
 import type { Facets } from "@/events/queries";
 import { t } from "@/kit/language";
 
-const { facets, query, toggled } = defineProps<{
+const { facets, query, toggleFilter } = defineProps<{
   facets: Facets;
   query: LocationQuery;
-  toggled: (name: "tags" | "cities", value: string) => LocationQuery;
+  toggleFilter: (name: "tags" | "cities", value: string) => LocationQuery;
 }>();
 
-const WHENS = ["now", "tonight", "weekend"] as const;
+const TIME_FILTERS = ["now", "tonight", "weekend"] as const;
 const MAX_SHOWN = 12;
 
-function isChosen(name: string, value: string): boolean {
+function isActive(name: string, value: string): boolean {
   return String(query[name] ?? "")
     .split(";")
     .includes(value);
 }
 
-/** Returns the address with another value, or without it if it was that one. */
-function set(name: string, value: string) {
+/** Returns a route that sets a filter, or clears the filter if it already has that value. */
+function toggleLink(name: string, value: string) {
   return { query: { ...query, [name]: query[name] === value ? undefined : value } };
 }
 </script>
@@ -41,9 +41,9 @@ function set(name: string, value: string) {
         <h2>{{ t("filter.when") }}</h2>
         <p class="row small">
           <RouterLink
-            v-for="when in WHENS"
+            v-for="when in TIME_FILTERS"
             :key="when"
-            :to="set('when', when)"
+            :to="toggleLink('when', when)"
             class="chip"
             :aria-current="query.when === when"
           >
@@ -55,13 +55,13 @@ function set(name: string, value: string) {
         <h2>{{ t(`filter.${name}`) }}</h2>
         <p class="row small">
           <RouterLink
-            v-for="one in (facets[name] ?? []).slice(0, MAX_SHOWN)"
-            :key="one.value"
-            :to="{ query: toggled(name, one.value) }"
+            v-for="facet in (facets[name] ?? []).slice(0, MAX_SHOWN)"
+            :key="facet.value"
+            :to="{ query: toggleFilter(name, facet.value) }"
             class="chip"
-            :aria-current="isChosen(name, one.value)"
+            :aria-current="isActive(name, facet.value)"
           >
-            {{ filterName(name, one.value) }} <span class="number">{{ one.count }}</span>
+            {{ filterLabel(name, facet.value) }} <span class="number">{{ facet.count }}</span>
           </RouterLink>
         </p>
       </section>
@@ -69,13 +69,13 @@ function set(name: string, value: string) {
         <h2>{{ t("filter.price") }}</h2>
         <p class="row small">
           <RouterLink
-            v-for="one in facets.price.filter((band) => band.count)"
-            :key="one.value"
-            :to="set('price', one.value)"
+            v-for="facet in facets.price.filter((band) => band.count)"
+            :key="facet.value"
+            :to="toggleLink('price', facet.value)"
             class="chip"
-            :aria-current="query.price === one.value"
+            :aria-current="query.price === facet.value"
           >
-            {{ priceName(one.value) }} <span class="number">{{ one.count }}</span>
+            {{ priceRangeLabel(facet.value) }} <span class="number">{{ facet.count }}</span>
           </RouterLink>
         </p>
       </section>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What an organization has not published yet. */
+/** The signed-in organization's draft events. */
 import { computed } from "vue";
 import EventShelf from "@/events/home/EventShelf.vue";
 import { t } from "@/kit/language";

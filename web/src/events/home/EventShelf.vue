@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** A row of events to leaf through, with the way to all of them; nothing where there are none. */
+/** A scrollable row of events with a link to the full list. Hidden if there are no events. */
 import { computed, useTemplateRef } from "vue";
 import EventCard from "@/events/EventCard.vue";
 import { useSearch, type Filters } from "@/events/queries";
-import { useGrowing } from "@/kit/growing";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { useIncrementalList } from "@/kit/incrementalList";
 import { t } from "@/kit/language";
-import { useNear } from "@/kit/near";
+import { useHasBeenVisible } from "@/kit/viewport";
 
 const {
   title,
@@ -20,16 +20,16 @@ const {
   first?: boolean;
 }>();
 
-// Of the columns below.
+// The image sizes must match the column widths in this component's styles.
 const SIZES = "(width < 26rem) 62vw, 16rem";
-const isNear = useNear(useTemplateRef("shelf"));
-const found = useSearch(
+const hasBeenVisible = useHasBeenVisible(useTemplateRef("shelf"));
+const results = useSearch(
   () => ({ ...filters, limit: 12 }),
-  () => first || isNear.value,
+  () => first || hasBeenVisible.value,
 );
-const { data, status, asyncStatus } = found;
+const { data, status, asyncStatus } = results;
 const list = computed(() => Object.values(filters).join());
-const events = useGrowing(() => data.value?.pages[0]?.items ?? []);
+const events = useIncrementalList(() => data.value?.pages[0]?.items ?? []);
 </script>
 
 <template>
@@ -45,7 +45,7 @@ const events = useGrowing(() => data.value?.pages[0]?.items ?? []);
         {{ t("all") }}<span class="unseen"> – {{ title }}</span>
       </RouterLink>
     </header>
-    <LoadedData v-if="status === 'error' && !events.length" :query="found" />
+    <QueryResult v-if="status === 'error' && !events.length" :query="results" />
     <ul v-else class="shelf" :aria-busy="asyncStatus === 'loading'">
       <li v-for="(event, index) in events" :key="event.eventId">
         <EventCard :event="event" :first="first && index === 0" :list="list" :sizes="SIZES" />

@@ -1,26 +1,26 @@
 <script setup lang="ts">
-/** What is on: tonight, at the weekend, near me, and for me. */
+/** The home page, with search and rows of upcoming, nearby, recommended and popular events. */
 import { ref } from "vue";
 import { useRouter } from "vue-router";
-import DraftShelf from "@/events/home/DraftShelf.vue";
 import { city } from "@/events/city";
+import DraftShelf from "@/events/home/DraftShelf.vue";
 import EventShelf from "@/events/home/EventShelf.vue";
 import FeedShelf from "@/events/home/FeedShelf.vue";
-import { position } from "@/events/home/geolocation";
-import { quoted } from "@/events/search";
+import { currentPosition } from "@/events/home/geolocation";
+import { quoteListValue } from "@/events/search";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
-import DoorsTonight from "@/ticketing/door/DoorsTonight.vue";
+import CheckInLinks from "@/ticketing/check-in/CheckInLinks.vue";
 import { isOrganization, userId } from "@/users/session";
 
 const router = useRouter();
-const words = ref("");
+const searchText = ref("");
 const near = ref("");
 
 async function locate(): Promise<void> {
-  near.value = near.value ? "" : await position();
+  near.value = near.value ? "" : await currentPosition();
 }
 </script>
 
@@ -30,10 +30,10 @@ async function locate(): Promise<void> {
       <PageTitle :title="t('home.title')" />
       <form
         role="search"
-        @submit.prevent="router.push({ name: 'explore', query: { query: words } })"
+        @submit.prevent="router.push({ name: 'explore', query: { query: searchText } })"
       >
         <input
-          v-model="words"
+          v-model="searchText"
           type="search"
           :aria-label="t('search')"
           :placeholder="t('home.placeholder')"
@@ -57,14 +57,14 @@ async function locate(): Promise<void> {
       </p>
     </header>
     <template v-if="isOrganization">
-      <DoorsTonight />
+      <CheckInLinks />
       <DraftShelf />
     </template>
     <EventShelf v-if="near" :title="t('near')" :filters="{ near }" :all="{ near }" />
     <EventShelf
       v-if="city"
       :title="t('home.city', { city })"
-      :filters="{ cities: [quoted(city)], other: 'upcoming' }"
+      :filters="{ cities: [quoteListValue(city)], other: 'upcoming' }"
       :all="{ cities: city, other: 'upcoming' }"
     />
     <EventShelf
@@ -106,7 +106,7 @@ form {
   max-inline-size: 38rem;
 }
 
-/* On a phone the field needs the room; the icon says it, too. */
+/* Show only the button's icon on phones, to leave space for the search field. */
 @media (width < 26rem) {
   .word {
     display: none;

@@ -1,19 +1,19 @@
-/** Where the reader is, asked only when they want something near them. */
+/** Reads the user's position. The browser is asked only when the user searches nearby. */
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 
-const WAIT_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
-/** Returns latitude and longitude as services read them; an empty text, and says why, without any. */
-export async function position(): Promise<string> {
+/** Returns the position as `lat,lon`. On failure, shows an error and returns an empty string. */
+export async function currentPosition(): Promise<string> {
   try {
     const { coords } = await new Promise<GeolocationPosition>((resolve, reject) => {
-      navigator.geolocation.getCurrentPosition(resolve, reject, { timeout: WAIT_MS });
+      navigator.geolocation.getCurrentPosition(resolve, reject, { timeout: TIMEOUT_MS });
     });
-    // A kilometre is near enough, and tells no address.
+    // Round to about one kilometre, so that the user's address is not revealed.
     return `${coords.latitude.toFixed(2)},${coords.longitude.toFixed(2)}`;
   } catch {
-    tell(t("near.unknown"), "bad");
+    showToast(t("near.unknown"), "bad");
     return "";
   }
 }

@@ -1,9 +1,9 @@
-/** Why a night is in a feed, in the reader's language. */
+/** Translates the reason why an event is recommended in the feed. */
 import type { components } from "@/api/types/events";
 import { tagName } from "@/events/tags";
 import { t } from "@/kit/language";
 
-export function reason({
+export function reasonLabel({
   code,
   users,
   tags,

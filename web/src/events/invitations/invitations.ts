@@ -2,7 +2,7 @@
 import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, events } from "@/api/client";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 export function useInvitations() {
@@ -16,7 +16,7 @@ export function useInvitations() {
   });
 }
 
-/** A mutation that takes an event ID. */
+/** Returns a mutation that accepts, declines or leaves a collaboration, given the event ID. */
 export function useCollaboration(outcome: "accepted" | "declined" | "left") {
   const cache = useQueryCache();
   return useMutation({
@@ -27,8 +27,8 @@ export function useCollaboration(outcome: "accepted" | "declined" | "left") {
         ? body(events.PUT(path, options))
         : body(events.DELETE(path, options));
     },
-    onSuccess: () => tell(t(`invitations.${outcome}`)),
-    onError: () => tell(t("problem.notSaved"), "bad"),
+    onSuccess: () => showToast(t(`invitations.${outcome}`)),
+    onError: () => showToast(t("problem.notSaved"), "bad"),
     onSettled: () => cache.invalidateQueries({ key: ["events"] }).catch(() => undefined),
   });
 }

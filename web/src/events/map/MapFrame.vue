@@ -1,49 +1,49 @@
 <script setup lang="ts">
-/** A map in the page's colours, with its buttons; the slot has what lies on it. */
-import type { Map as Surface } from "maplibre-gl";
+/** A themed map with zoom buttons. The slot holds overlays such as markers. */
+import type { Map as MapLibreMap } from "maplibre-gl";
 import { onMounted, onScopeDispose, ref, shallowRef, useTemplateRef, watch } from "vue";
+import { createMap, applyTheme } from "@/events/map/baseMap";
 import { attribution } from "@/events/map/source";
-import { draw, paint } from "@/events/map/surface";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { useMedia } from "@/kit/media";
+import { useMediaQuery } from "@/kit/media";
 import { theme } from "@/kit/theme";
 
-const { still = false, fallback } = defineProps<{
-  /** It only shows, and lets the page scroll. */
-  still?: boolean;
-  /** What to say where no map can be drawn. */
+const { readOnly = false, fallback } = defineProps<{
+  /** Disables map gestures, so that they scroll the page instead. */
+  readOnly?: boolean;
+  /** The message to show if the browser cannot render the map. */
   fallback: string;
 }>();
-const emit = defineEmits<{ draw: [surface: Surface] }>();
-defineSlots<{ default(props: { surface: Surface }): unknown }>();
+const emit = defineEmits<{ draw: [surface: MapLibreMap] }>();
+defineSlots<{ default(props: { surface: MapLibreMap }): unknown }>();
 
 const element = useTemplateRef("element");
-const surface = shallowRef<Surface>();
+const surface = shallowRef<MapLibreMap>();
 const isDrawn = ref(false);
-const isImpossible = ref(false);
-const isDark = useMedia("(prefers-color-scheme: dark)");
+const isUnsupported = ref(false);
+const isDark = useMediaQuery("(prefers-color-scheme: dark)");
 
 onMounted(() => {
   if (!element.value) return;
   try {
-    surface.value = draw(element.value, still, () => (isDrawn.value = true));
+    surface.value = createMap(element.value, readOnly, () => (isDrawn.value = true));
   } catch {
-    isImpossible.value = true;
+    isUnsupported.value = true;
     return;
   }
   surface.value.getCanvas().setAttribute("aria-label", t("map"));
-  if (still) surface.value.getCanvas().tabIndex = -1;
+  if (readOnly) surface.value.getCanvas().tabIndex = -1;
   emit("draw", surface.value);
 });
 onScopeDispose(() => surface.value?.remove());
-watch([theme, isDark], () => surface.value && paint(surface.value), { flush: "post" });
+watch([theme, isDark], () => surface.value && applyTheme(surface.value), { flush: "post" });
 </script>
 
 <template>
-  <div class="map" :aria-busy="!isDrawn && !isImpossible">
+  <div class="map" :aria-busy="!isDrawn && !isUnsupported">
     <div ref="element" class="surface" />
-    <p v-if="isImpossible" class="notice">{{ fallback }}</p>
+    <p v-if="isUnsupported" class="notice">{{ fallback }}</p>
     <template v-else>
       <slot v-if="surface" :surface="surface" />
       <p class="zoom">

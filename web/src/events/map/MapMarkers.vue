@@ -1,69 +1,70 @@
 <script setup lang="ts">
-/** The markers of a map: a button each; places that cannot stand apart are one, with their city. */
-import type { Map as Surface } from "maplibre-gl";
+/** Map markers rendered as buttons. Overlapping markers are clustered and labelled by city. */
+import type { Map as MapLibreMap } from "maplibre-gl";
 import { computed, ref, shallowRef, watch } from "vue";
-import { citiesOf, clustered, type Cluster, type Spot } from "@/events/map/spots";
+import { citiesOf, clusterSpots, type Cluster, type Spot } from "@/events/map/spots";
 import { t } from "@/kit/language";
 
 const {
   surface,
   spots,
   picked = "",
-  still = false,
+  readOnly = false,
 } = defineProps<{
-  surface: Surface;
+  surface: MapLibreMap;
   spots: Spot[];
-  /** Which of them is meant elsewhere on the page. */
+  /** The ID of the spot to highlight. */
   picked?: string;
-  /** They only say where something is. */
-  still?: boolean;
+  /** Renders the markers as plain labels instead of buttons. */
+  readOnly?: boolean;
 }>();
 defineEmits<{ choose: [spots: Spot[]] }>();
 
 const clusters = shallowRef<Cluster[]>([]);
 const moves = ref(0);
 const markers = computed(() =>
-  clusters.value.map(({ spots: found, lon, lat }) => {
-    // The map does not tell by itself that it moved.
-    const at = moves.value >= 0 && surface.project([lon, lat]);
-    const name = found.length > 1 ? citiesOf(found) : found[0]?.name;
-    return { spots: found, name, lon, lat, at: at ? `${at.x}px ${at.y}px` : "" };
+  clusters.value.map(({ spots: members, lon, lat }) => {
+    // The map is not reactive. Reading `moves` recomputes the positions whenever the map moves.
+    const pixel = moves.value >= 0 && surface.project([lon, lat]);
+    const name = members.length > 1 ? citiesOf(members) : members[0]?.name;
+    return { spots: members, name, lon, lat, at: pixel ? `${pixel.x}px ${pixel.y}px` : "" };
   }),
 );
 
-function join(): void {
-  clusters.value = clustered(spots, (spot) => surface.project([spot.lon, spot.lat]));
+function updateClusters(): void {
+  clusters.value = clusterSpots(spots, (spot) => surface.project([spot.lon, spot.lat]));
 }
 
-/** Brings a marker that is beyond the edge into the middle, for who comes to it by keyboard. */
+/** Centres the map on an off-screen marker when the marker receives keyboard focus. */
 function reveal({ target }: FocusEvent, { lon, lat }: Cluster): void {
   const marker = target as HTMLElement;
   const { left, right, top, bottom } = marker.getBoundingClientRect();
   const map = surface.getContainer().getBoundingClientRect();
-  const isSeen = left >= map.left && right <= map.right && top >= map.top && bottom <= map.bottom;
-  if (!isSeen && marker.matches(":focus-visible")) surface.jumpTo({ center: [lon, lat] });
+  const isVisible =
+    left >= map.left && right <= map.right && top >= map.top && bottom <= map.bottom;
+  if (!isVisible && marker.matches(":focus-visible")) surface.jumpTo({ center: [lon, lat] });
 }
 
 surface.on("move", () => void (moves.value += 1));
-surface.on("moveend", join);
-watch(() => spots, join, { immediate: true });
+surface.on("moveend", updateClusters);
+watch(() => spots, updateClusters, { immediate: true });
 </script>
 
 <template>
-  <!-- West is left in every language. -->
+  <!-- Marker positions must not be mirrored in right-to-left languages. -->
   <ul dir="ltr" :aria-label="t('map.places')">
-    <li v-for="one in markers" :key="one.spots[0]?.id" :style="{ translate: one.at }">
+    <li v-for="marker in markers" :key="marker.spots[0]?.id" :style="{ translate: marker.at }">
       <component
-        :is="still ? 'span' : 'button'"
-        :type="still ? undefined : 'button'"
+        :is="readOnly ? 'span' : 'button'"
+        :type="readOnly ? undefined : 'button'"
         class="marker"
-        :title="one.name"
-        :class="{ picked: one.spots.some(({ id }) => id === picked) }"
-        @focus="reveal($event, one)"
-        @click="still || $emit('choose', one.spots)"
+        :title="marker.name"
+        :class="{ picked: marker.spots.some(({ id }) => id === picked) }"
+        @focus="reveal($event, marker)"
+        @click="readOnly || $emit('choose', marker.spots)"
       >
-        <span class="excerpt">{{ one.name }}</span>
-        <span v-if="one.spots.length > 1" class="number">{{ one.spots.length }}</span>
+        <span class="excerpt">{{ marker.name }}</span>
+        <span v-if="marker.spots.length > 1" class="number">{{ marker.spots.length }}</span>
       </component>
     </li>
   </ul>

@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** Stands in for a map whose scripts did not come; after a deployment only a new page knows them. */
+/** Shown if the map's scripts fail to load. Retrying reloads the page to get the current build. */
 import { t } from "@/kit/language";
 
-// They are the map's; only its place on the page is taken over.
+// The attributes are meant for the map. Only `class` is applied, to preserve the layout.
 defineOptions({ inheritAttrs: false });
 </script>
 

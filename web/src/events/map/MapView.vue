@@ -1,43 +1,43 @@
 <script setup lang="ts">
-/** Places on a map, each a button; who moves the map can search around there. */
-import type { Map as Surface } from "maplibre-gl";
+/** A map of events. After panning, the user can search around the new centre. */
+import type { Map as MapLibreMap } from "maplibre-gl";
 import { ref, shallowRef, watch } from "vue";
+import { fitToPoints } from "@/events/map/baseMap";
 import MapFrame from "@/events/map/MapFrame.vue";
 import MapMarkers from "@/events/map/MapMarkers.vue";
 import type { Spot } from "@/events/map/spots";
-import { fit } from "@/events/map/surface";
 import { t } from "@/kit/language";
 
 const {
   spots,
   picked = "",
-  still = false,
+  readOnly = false,
   zoom,
 } = defineProps<{
   spots: Spot[];
-  /** Which of them is meant elsewhere on the page. */
+  /** The ID of the spot to highlight. */
   picked?: string;
-  /** It only shows, and lets the page scroll. */
-  still?: boolean;
-  /** How near it begins, at most. */
+  /** Disables map gestures, so that they scroll the page instead. */
+  readOnly?: boolean;
+  /** The maximum initial zoom level. */
   zoom: number;
 }>();
 const emit = defineEmits<{ pick: [id: string]; search: [near: string] }>();
 
-const surface = shallowRef<Surface>();
+const surface = shallowRef<MapLibreMap>();
 const isMoved = ref(false);
 
-function begin(drawn: Surface): void {
-  surface.value = drawn;
-  drawn.on("dragend", () => void (isMoved.value = true));
-  fit(drawn, spots, { maxZoom: zoom, animate: false });
+function onMapCreated(map: MapLibreMap): void {
+  surface.value = map;
+  map.on("dragend", () => void (isMoved.value = true));
+  fitToPoints(map, spots, { maxZoom: zoom, animate: false });
 }
 
-/** Comes nearer until the places stand apart; those of one address are taken in turn. */
-function choose(found: Spot[]): void {
-  const isOne = new Set(found.map(({ lat, lon }) => `${lat},${lon}`)).size === 1;
-  if (!isOne && surface.value) return fit(surface.value, found, { maxZoom: 16 });
-  const next = found[(found.findIndex(({ id }) => id === picked) + 1) % found.length];
+/** Zooms in on a cluster, or cycles through its events if they all share one location. */
+function onMarkerClick(cluster: Spot[]): void {
+  const isSameLocation = new Set(cluster.map(({ lat, lon }) => `${lat},${lon}`)).size === 1;
+  if (!isSameLocation && surface.value) return fitToPoints(surface.value, cluster, { maxZoom: 16 });
+  const next = cluster[(cluster.findIndex(({ id }) => id === picked) + 1) % cluster.length];
   if (next) emit("pick", next.id);
 }
 
@@ -49,23 +49,30 @@ function search(): void {
 
 watch(
   () => spots,
-  (now) => {
-    // Whoever looks somewhere stays there, as long as there is something to see.
+  (newSpots) => {
+    // If the user has panned the map, keep the view as long as it contains a result.
     const bounds = surface.value?.getBounds();
-    const isSeen = isMoved.value && now.some(({ lon, lat }) => bounds?.contains([lon, lat]));
-    if (surface.value && !isSeen) fit(surface.value, now, { maxZoom: zoom });
+    const isAnyVisible =
+      isMoved.value && newSpots.some(({ lon, lat }) => bounds?.contains([lon, lat]));
+    if (surface.value && !isAnyVisible) fitToPoints(surface.value, newSpots, { maxZoom: zoom });
   },
 );
 </script>
 
 <template>
   <MapFrame
-    v-slot="{ surface: drawn }"
-    :still="still"
+    v-slot="{ surface: map }"
+    :read-only="readOnly"
     :fallback="t('map.impossible')"
-    @draw="begin"
+    @draw="onMapCreated"
   >
-    <MapMarkers :surface="drawn" :spots="spots" :picked="picked" :still="still" @choose="choose" />
+    <MapMarkers
+      :surface="map"
+      :spots="spots"
+      :picked="picked"
+      :read-only="readOnly"
+      @choose="onMarkerClick"
+    />
     <button v-if="isMoved" type="button" class="button main search" @click="search">
       {{ t("map.search") }}
     </button>

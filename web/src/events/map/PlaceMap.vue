@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** Where one event is, once somebody comes to it. */
+/** A map of an event's venue, loaded when it scrolls into view. */
 import { computed, useTemplateRef } from "vue";
-import type { Event } from "@/events/queries";
 import { MapView } from "@/events/map/lazy";
+import { tileUrl } from "@/events/map/source";
 import { venuesOf } from "@/events/map/spots";
-import { tiles } from "@/events/map/source";
-import { useNear } from "@/kit/near";
+import type { Event } from "@/events/queries";
+import { useHasBeenVisible } from "@/kit/viewport";
 
-// Coasts tell the region at most, tiles the street.
-const ZOOM = tiles ? 15 : 7;
+// Zoom to street level with map tiles, and to region level with coastlines only.
+const ZOOM = tileUrl ? 15 : 7;
 
 const { event } = defineProps<{ event: Event }>();
 const element = useTemplateRef("element");
-const isNear = useNear(element);
+const hasBeenVisible = useHasBeenVisible(element);
 const spots = computed(() => venuesOf([event]));
 </script>
 
 <template>
   <div v-if="spots.length" ref="element">
-    <MapView v-if="isNear" :spots="spots" :zoom="ZOOM" still />
+    <MapView v-if="hasBeenVisible" :spots="spots" :zoom="ZOOM" read-only />
   </div>
 </template>
 

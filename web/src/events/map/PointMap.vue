@@ -1,95 +1,95 @@
 <script setup lang="ts">
-/** A map that is moved, or clicked, until a place lies below its pin. */
-import type { Map as Surface } from "maplibre-gl";
+/** A location picker. The user pans or clicks the map to position the pin at its centre. */
+import type { Map as MapLibreMap } from "maplibre-gl";
 import { watch } from "vue";
+import { fitToPoints, type LatLon } from "@/events/map/baseMap";
 import MapFrame from "@/events/map/MapFrame.vue";
 import MapMarkers from "@/events/map/MapMarkers.vue";
-import { tiles } from "@/events/map/source";
+import { tileUrl } from "@/events/map/source";
 import type { Spot } from "@/events/map/spots";
-import { fit, type LatLon } from "@/events/map/surface";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 
 const { spots } = defineProps<{
-  /** Places that are known, to find one's way by. */
+  /** Known venues, shown as landmarks. */
   spots: Spot[];
 }>();
-/** Where the pin is; before there is one, the map shows the known places. */
+/** The pin's coordinates. While they are unset, the map shows the known venues. */
 const point = defineModel<LatLon>();
 
-const NEAR = tiles ? 15 : 10;
-let surface: Surface | undefined;
-/** The middle of the map as it was shown last: another one is where somebody moved it. */
-let middle = "";
+const PIN_ZOOM = tileUrl ? 15 : 10;
+let surface: MapLibreMap | undefined;
+/** The last known centre of the map, used to detect panning by the user. */
+let lastCenter = "";
 let isFitting = false;
 
-function begin(drawn: Surface): void {
-  surface = drawn;
-  // Below a wheel the page scrolls on; what comes nearer does so around the pin.
-  drawn.scrollZoom.disable();
-  drawn.doubleClickZoom.disable();
-  drawn.touchZoomRotate.disable();
-  drawn.touchZoomRotate.enable({ around: "center" });
-  drawn.touchZoomRotate.disableRotation();
-  drawn.on("click", ({ lngLat }) => void (point.value = { lat: lngLat.lat, lon: lngLat.lng }));
-  drawn.on("moveend", read);
-  show();
+function onMapCreated(map: MapLibreMap): void {
+  surface = map;
+  // Let the mouse wheel scroll the page, and zoom only around the pin so that the pin stays put.
+  map.scrollZoom.disable();
+  map.doubleClickZoom.disable();
+  map.touchZoomRotate.disable();
+  map.touchZoomRotate.enable({ around: "center" });
+  map.touchZoomRotate.disableRotation();
+  map.on("click", ({ lngLat }) => void (point.value = { lat: lngLat.lat, lon: lngLat.lng }));
+  map.on("moveend", updatePointFromMap);
+  centerMap();
 }
 
-/** Returns a place in words, as exact as a door is wide. */
-function exact({ lat, lon }: LatLon): string {
+/** Formats coordinates for comparison, with a precision of about one metre. */
+function pointKey({ lat, lon }: LatLon): string {
   return `${lat.toFixed(5)},${lon.toFixed(5)}`;
 }
 
-function center(drawn: Surface): LatLon {
-  const { lat, lng } = drawn.getCenter().wrap();
+function center(map: MapLibreMap): LatLon {
+  const { lat, lng } = map.getCenter().wrap();
   return { lat, lon: lng };
 }
 
-function read(): void {
+function updatePointFromMap(): void {
   if (!surface || isFitting) return;
-  const found = center(surface);
-  if (exact(found) === middle) return;
-  middle = exact(found);
-  point.value = found;
+  const newCenter = center(surface);
+  if (pointKey(newCenter) === lastCenter) return;
+  lastCenter = pointKey(newCenter);
+  point.value = newCenter;
 }
 
-/** Goes to where the pin is; without one to the known places, and that sets none. */
-function show(): void {
+/** Centres the map on the pin. Without a pin, shows the known venues and leaves the pin unset. */
+function centerMap(): void {
   if (!surface) return;
   if (point.value) {
-    middle = exact(point.value);
-    const zoom = Math.max(surface.getZoom(), NEAR);
-    // At once: a key that is pressed on the way would set another point.
+    lastCenter = pointKey(point.value);
+    const zoom = Math.max(surface.getZoom(), PIN_ZOOM);
+    // Do not animate, because a key press during the animation would set a wrong point.
     surface.jumpTo({ center: [point.value.lon, point.value.lat], zoom });
     return;
   }
   isFitting = true;
-  fit(surface, spots, { maxZoom: NEAR, animate: false });
+  fitToPoints(surface, spots, { maxZoom: PIN_ZOOM, animate: false });
   isFitting = false;
-  middle = exact(center(surface));
+  lastCenter = pointKey(center(surface));
 }
 
-function choose([spot]: Spot[]): void {
+function onMarkerClick([spot]: Spot[]): void {
   if (spot) point.value = { lat: spot.lat, lon: spot.lon };
 }
 
-watch(point, (now) => now && exact(now) !== middle && show());
+watch(point, (newPoint) => newPoint && pointKey(newPoint) !== lastCenter && centerMap());
 watch(
   () => spots,
-  () => point.value || show(),
+  () => point.value || centerMap(),
 );
 </script>
 
 <template>
-  <MapFrame v-slot="{ surface: drawn }" :fallback="t('editor.pinNoMap')" @draw="begin">
-    <MapMarkers :surface="drawn" :spots="spots" @choose="choose" />
+  <MapFrame v-slot="{ surface: map }" :fallback="t('editor.pinNoMap')" @draw="onMapCreated">
+    <MapMarkers :surface="map" :spots="spots" @choose="onMarkerClick" />
     <AppIcon name="pin" class="pin" :class="{ set: point }" />
   </MapFrame>
 </template>
 
 <style scoped>
-/* Its tip is the middle of the map. */
+/* Align the tip of the pin with the centre of the map. */
 .pin {
   position: absolute;
   inset: 50% auto auto 50%;

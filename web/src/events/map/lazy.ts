@@ -1,4 +1,4 @@
-/** The maps, loaded when one is first shown: they are larger than the rest of the app. */
+/** Lazily loaded map components. The map library is larger than the rest of the app. */
 import { defineAsyncComponent } from "vue";
 import MapUnavailable from "@/events/map/MapUnavailable.vue";
 

@@ -1,6 +1,6 @@
-/** Whose tiles the map shows, as whoever runs the site has it; see `MapSource` in services/frontend. */
+/** The configured map tile source, which services/frontend writes into a meta tag. */
 const meta = document.querySelector<HTMLMetaElement>('meta[name="map"]');
 
-/** Address of a tile, an empty text for a map of coasts alone. */
-export const tiles = meta?.content ?? "";
+/** The tile URL template, or an empty string to show only the bundled coastlines. */
+export const tileUrl = meta?.content ?? "";
 export const attribution = meta?.dataset.attribution ?? "";

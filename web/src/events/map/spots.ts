@@ -1,4 +1,4 @@
-/** What lies on the map: places of nights, joined where they would cover each other. */
+/** Converts events to map points ("spots") and clusters those whose markers would overlap. */
 import type { Event } from "@/events/queries";
 
 export interface Spot {
@@ -11,7 +11,7 @@ export interface Spot {
 
 export interface Cluster {
   spots: Spot[];
-  /** The middle of its spots. */
+  /** The mean position of the cluster's spots. */
   lat: number;
   lon: number;
 }
@@ -21,11 +21,11 @@ interface Point {
   y: number;
 }
 
-/** How much room a marker takes on the screen. */
-const WIDTH = 112;
-const HEIGHT = 40;
+/** The size of a marker in pixels. */
+const MARKER_WIDTH = 112;
+const MARKER_HEIGHT = 40;
 
-/** Returns where events are; those without a place on the map are in the list alone. */
+/** Returns a spot, labelled with the event title, for each event that has coordinates. */
 export function spotsOf(events: Event[]): Spot[] {
   return events.flatMap(({ eventId: id, title, location }) => {
     const { lat, lon, city } = location ?? {};
@@ -34,32 +34,34 @@ export function spotsOf(events: Event[]): Spot[] {
   });
 }
 
-/** Returns where events are by the names of their places, not by their own. */
+/** Returns a spot, labelled with the venue name, for each event that has coordinates. */
 export function venuesOf(events: Event[]): Spot[] {
   const names = new Map(events.map(({ eventId, location }) => [eventId, location?.name]));
   return spotsOf(events).map((spot) => ({ ...spot, name: names.get(spot.id) ?? spot.city }));
 }
 
-/** Joins each spot with the first one before it whose marker would cover its own. */
-export function clustered(spots: Spot[], project: (spot: Spot) => Point): Cluster[] {
-  const groups: { at: Point; spots: Spot[] }[] = [];
+/** Clusters spots greedily: each spot joins the first cluster whose marker it would overlap. */
+export function clusterSpots(spots: Spot[], project: (spot: Spot) => Point): Cluster[] {
+  const groups: { pixel: Point; spots: Spot[] }[] = [];
   for (const spot of spots) {
-    const at = project(spot);
-    const near = groups.find(
-      (one) => Math.abs(one.at.x - at.x) < WIDTH && Math.abs(one.at.y - at.y) < HEIGHT,
+    const pixel = project(spot);
+    const overlapping = groups.find(
+      (group) =>
+        Math.abs(group.pixel.x - pixel.x) < MARKER_WIDTH &&
+        Math.abs(group.pixel.y - pixel.y) < MARKER_HEIGHT,
     );
-    if (near) near.spots.push(spot);
-    else groups.push({ at, spots: [spot] });
+    if (overlapping) overlapping.spots.push(spot);
+    else groups.push({ pixel, spots: [spot] });
   }
-  return groups.map(({ spots: found }) => ({ spots: found, ...middle(found) }));
+  return groups.map(({ spots: members }) => ({ spots: members, ...centroid(members) }));
 }
 
-/** Returns the cities of spots, each once. */
+/** Returns the distinct cities of the spots as a comma-separated string. */
 export function citiesOf(spots: Spot[]): string {
   return [...new Set(spots.map(({ city }) => city))].join(", ");
 }
 
-function middle(spots: Spot[]): { lat: number; lon: number } {
+function centroid(spots: Spot[]): { lat: number; lon: number } {
   const mean = (name: "lat" | "lon") =>
     spots.reduce((sum, spot) => sum + spot[name], 0) / spots.length;
   return { lat: mean("lat"), lon: mean("lon") };

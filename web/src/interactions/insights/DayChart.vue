@@ -1,43 +1,43 @@
 <script setup lang="ts">
-/** One figure over time: its sum, and a bar for each day or week. The table beside has the numbers. */
+/** A bar chart of one metric by day or week, with its total. DayTable shows the exact values. */
 import { computed } from "vue";
-import { axisEnd, type Figure, type Span } from "@/interactions/insights/charts";
+import { axisMax, type Metric, type Span } from "@/interactions/insights/charts";
 import { t, type Key } from "@/kit/language";
-import { day } from "@/kit/time";
+import { formatDay } from "@/kit/time";
 
-const { figure, spans } = defineProps<{ figure: Figure; spans: Span[] }>();
+const { metric, spans } = defineProps<{ metric: Metric; spans: Span[] }>();
 
-const NAMES: Record<Figure, Key> = {
+const LABELS: Record<Metric, Key> = {
   followers: "interactions.insightsFollowers",
   likes: "interactions.insightsLikes",
   participants: "interactions.insightsGuests",
   totalReviews: "interactions.insightsReviews",
 };
-const counts = computed(() => spans.map((span) => span[figure]));
+const counts = computed(() => spans.map((span) => span[metric]));
 const sum = computed(() => counts.value.reduce((total, count) => total + count, 0));
-const end = computed(() => axisEnd(Math.max(...counts.value)));
+const yMax = computed(() => axisMax(Math.max(...counts.value)));
 </script>
 
 <template>
   <figure class="panel stack small number">
     <figcaption class="row apart">
-      <h2>{{ t(NAMES[figure]) }}</h2>
+      <h2>{{ t(LABELS[metric]) }}</h2>
       <strong class="sum">{{ sum }}</strong>
     </figcaption>
     <div class="plot" aria-hidden="true">
-      <span class="end quiet">{{ end }}</span>
+      <span class="end quiet">{{ yMax }}</span>
       <span
         v-for="(count, index) in counts"
         :key="index"
         class="bar"
-        :title="`${day({ nightOf: spans[index]?.day })}: ${count}`"
+        :title="`${formatDay({ nightOf: spans[index]?.day })}: ${count}`"
       >
-        <span :style="{ blockSize: `${(count / end) * 100}%` }" />
+        <span :style="{ blockSize: `${(count / yMax) * 100}%` }" />
       </span>
     </div>
     <p class="row apart quiet small" aria-hidden="true">
-      <span>{{ day({ nightOf: spans[0]?.day }) }}</span>
-      <span>{{ day({ nightOf: spans.at(-1)?.day }) }}</span>
+      <span>{{ formatDay({ nightOf: spans[0]?.day }) }}</span>
+      <span>{{ formatDay({ nightOf: spans.at(-1)?.day }) }}</span>
     </p>
   </figure>
 </template>

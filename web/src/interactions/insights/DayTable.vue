@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** The numbers of the charts, for who does not see them or wants them exactly; the newest first. */
+/** The chart data as an accessible table, newest first. */
 import type { Span } from "@/interactions/insights/charts";
 import { t } from "@/kit/language";
-import { day } from "@/kit/time";
+import { formatDay } from "@/kit/time";
 
 const { spans, areWeeks } = defineProps<{ spans: Span[]; areWeeks: boolean }>();
 </script>
@@ -25,7 +25,7 @@ const { spans, areWeeks } = defineProps<{ spans: Span[]; areWeeks: boolean }>();
         </thead>
         <tbody>
           <tr v-for="span in spans.toReversed()" :key="span.day">
-            <th scope="row">{{ day({ nightOf: span.day }) }}</th>
+            <th scope="row">{{ formatDay({ nightOf: span.day }) }}</th>
             <td>{{ span.followers }}</td>
             <td>{{ span.likes }}</td>
             <td>{{ span.participants }}</td>

@@ -1,32 +1,32 @@
 <script setup lang="ts">
-/** An organization's own events, with what was done about each until now. */
+/** The organization's events, each with its total attendees, likes and reviews. */
 import { computed } from "vue";
-import { itemsOf } from "@/api/pages";
+import { uniqueItems } from "@/api/pagination";
 import { useEventCounts } from "@/interactions/insights/insights";
 import StarRating from "@/interactions/StarRating.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 
 const list = useEventCounts();
-const events = computed(() => itemsOf(list.data.value, ({ eventId }) => eventId));
+const events = computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId));
 </script>
 
 <template>
   <section class="stack" :aria-label="t('interactions.insightsEvents')">
     <h2>{{ t("interactions.insightsEvents") }}</h2>
-    <LoadedData :query="list">
+    <QueryResult :query="list">
       <ul v-if="events.length" class="stack small">
-        <li v-for="one in events" :key="one.eventId" class="panel row apart number">
-          <RouterLink :to="{ name: 'event', params: { id: one.eventId } }" class="strong">
-            {{ one.name || t("event.untitled") }}
+        <li v-for="event in events" :key="event.eventId" class="panel row apart number">
+          <RouterLink :to="{ name: 'event', params: { id: event.eventId } }" class="strong">
+            {{ event.name || t("event.untitled") }}
           </RouterLink>
           <span class="row counts">
-            <span>{{ t("interactions.guestsCount", { count: one.participants }) }}</span>
-            <span>{{ t("interactions.guestsLikes", { count: one.likes }) }}</span>
-            <span>{{ t("interactions.reviewCount", { count: one.totalReviews }) }}</span>
-            <StarRating v-if="one.totalReviews" :rating="one.averageRating" />
+            <span>{{ t("interactions.guestsCount", { count: event.participants }) }}</span>
+            <span>{{ t("interactions.guestsLikes", { count: event.likes }) }}</span>
+            <span>{{ t("interactions.reviewCount", { count: event.totalReviews }) }}</span>
+            <StarRating v-if="event.totalReviews" :rating="event.averageRating" />
           </span>
         </li>
       </ul>
@@ -35,8 +35,8 @@ const events = computed(() => itemsOf(list.data.value, ({ eventId }) => eventId)
           t("nav.publish")
         }}</RouterLink>
       </EmptyNotice>
-    </LoadedData>
-    <MoreButton :list="list" />
+    </QueryResult>
+    <LoadMoreButton :list="list" />
   </section>
 </template>
 

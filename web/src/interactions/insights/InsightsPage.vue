@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** What came of an organization's work: followers, likes, guests and reviews, by day and by event. */
+/** An organization's statistics: followers, likes, attendees and reviews, by day and by event. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
-import { FIGURES, spans } from "@/interactions/insights/charts";
+import { METRICS, toSpans } from "@/interactions/insights/charts";
 import DayChart from "@/interactions/insights/DayChart.vue";
 import DayTable from "@/interactions/insights/DayTable.vue";
 import EventCounts from "@/interactions/insights/EventCounts.vue";
-import { RANGES, useDays } from "@/interactions/insights/insights";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import { RANGES, useDailyCounts } from "@/interactions/insights/insights";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 
 const route = useRoute();
 const range = computed(() => RANGES.find((days) => `${days}` === route.query.days) ?? 30);
-const days = useDays(() => range.value);
+const days = useDailyCounts(() => range.value);
 </script>
 
 <template>
@@ -22,28 +22,33 @@ const days = useDays(() => range.value);
       <PageTitle :title="t('nav.insights')" />
       <nav class="row small" :aria-label="t('interactions.insightsRange')">
         <RouterLink
-          v-for="one in RANGES"
-          :key="one"
-          :to="{ query: { days: one } }"
+          v-for="option in RANGES"
+          :key="option"
+          :to="{ query: { days: option } }"
           class="chip"
-          :aria-current="one === range"
+          :aria-current="option === range"
         >
-          {{ t("interactions.insightsDays", { days: one }) }}
+          {{ t("interactions.insightsDays", { days: option }) }}
         </RouterLink>
       </nav>
       <p class="quiet small prose">{{ t("interactions.insightsMeaning") }}</p>
     </header>
-    <LoadedData :query="days">
+    <QueryResult :query="days">
       <template #waiting>
-        <div class="charts"><div v-for="one in FIGURES" :key="one" class="skeleton" /></div>
+        <div class="charts"><div v-for="metric in METRICS" :key="metric" class="skeleton" /></div>
       </template>
       <template #default="{ data }">
         <div class="charts">
-          <DayChart v-for="one in FIGURES" :key="one" :figure="one" :spans="spans(data)" />
+          <DayChart
+            v-for="metric in METRICS"
+            :key="metric"
+            :metric="metric"
+            :spans="toSpans(data)"
+          />
         </div>
-        <DayTable :spans="spans(data)" :are-weeks="spans(data).length < data.length" />
+        <DayTable :spans="toSpans(data)" :are-weeks="toSpans(data).length < data.length" />
       </template>
-    </LoadedData>
+    </QueryResult>
     <EventCounts />
   </div>
 </template>

@@ -1,43 +1,48 @@
 <script setup lang="ts">
-/** Blocks somebody, once it is said what that means, or ends it; only for who is signed in. */
+/** Blocks a user after a confirmation, or unblocks the user. Hidden from visitors. */
 import { ref } from "vue";
-import { useTie, useTieChange } from "@/interactions/people/ties";
+import { useRelationship, useRelationshipChange } from "@/interactions/people/relationships";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { useUser } from "@/users/queries";
 import { userId as ownId } from "@/users/session";
 
 const { userId } = defineProps<{ userId: string }>();
 
-const isAsking = ref(false);
+const isConfirming = ref(false);
 const { data: user } = useUser(() => userId);
-const { data: blocks } = useTie("blocks", () => userId);
-const { mutateAsync } = useTieChange("blocks");
+const { data: isBlocking } = useRelationship("blocks", () => userId);
+const { mutateAsync } = useRelationshipChange("blocks");
 
-async function change(wanted: boolean): Promise<void> {
-  isAsking.value = false;
+async function setBlocked(shouldBlock: boolean): Promise<void> {
+  isConfirming.value = false;
   const name = user.value?.profile.name ?? "";
-  const done = await mutateAsync({ otherId: userId, wanted }).catch(() => null);
-  if (done) tell(t(wanted ? "interactions.blockDone" : "interactions.blockEnded", { name }));
+  const result = await mutateAsync({ otherId: userId, isActive: shouldBlock }).catch(() => null);
+  if (result)
+    showToast(t(shouldBlock ? "interactions.blockDone" : "interactions.blockEnded", { name }));
 }
 </script>
 
 <template>
   <template v-if="ownId && userId !== ownId">
-    <button type="button" class="button" @click="blocks ? change(false) : (isAsking = true)">
-      {{ t(blocks ? "interactions.blockEnd" : "interactions.blockStart") }}
+    <button
+      type="button"
+      class="button"
+      @click="isBlocking ? setBlocked(false) : (isConfirming = true)"
+    >
+      {{ t(isBlocking ? "interactions.blockEnd" : "interactions.blockStart") }}
     </button>
     <ModalDialog
-      v-model="isAsking"
+      v-model="isConfirming"
       :title="t('interactions.blockAsk', { name: user?.profile.name ?? '' })"
     >
       <p>{{ t("interactions.blockMeaning") }}</p>
       <p class="row">
-        <button type="button" class="button danger" @click="change(true)">
+        <button type="button" class="button danger" @click="setBlocked(true)">
           {{ t("interactions.blockStart") }}
         </button>
-        <button type="button" class="button" @click="isAsking = false">
+        <button type="button" class="button" @click="isConfirming = false">
           {{ t("interactions.blockCancel") }}
         </button>
       </p>

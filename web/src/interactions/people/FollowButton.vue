@@ -1,39 +1,39 @@
 <script setup lang="ts">
-/** Follows somebody; who is not signed in is asked to first. There is none for oneself. */
+/** Follows or unfollows another user. Visitors are redirected to the sign-in page. */
 import { computed } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import { useTie, useTieChange } from "@/interactions/people/ties";
+import { useRelationship, useRelationshipChange } from "@/interactions/people/relationships";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
+import { announce } from "@/kit/toasts";
 import { userId as ownId } from "@/users/session";
 
 const { userId } = defineProps<{ userId: string }>();
 
 const route = useRoute();
 const router = useRouter();
-const { data: follows, isPending } = useTie("follows", () => userId);
-const { data: blocks } = useTie("blocks", () => userId);
-const { mutate } = useTieChange("follows");
+const { data: isFollowing, isPending } = useRelationship("follows", () => userId);
+const { data: isBlocking } = useRelationship("blocks", () => userId);
+const { mutate } = useRelationshipChange("follows");
 const isUnknown = computed(() => ownId.value !== "" && isPending.value);
 
 function toggle(): void {
   if (!ownId.value) return void router.push({ name: "signIn", query: { next: route.fullPath } });
-  const wanted = !follows.value;
-  mutate({ otherId: userId, wanted });
-  announce(t(wanted ? "interactions.followOn" : "interactions.followEnded"));
+  const isActive = !isFollowing.value;
+  mutate({ otherId: userId, isActive });
+  announce(t(isActive ? "interactions.followOn" : "interactions.followEnded"));
 }
 </script>
 
 <template>
   <button
-    v-if="userId !== ownId && !blocks"
+    v-if="userId !== ownId && !isBlocking"
     type="button"
-    :class="['button', { main: !follows, unknown: isUnknown }]"
+    :class="['button', { main: !isFollowing, unknown: isUnknown }]"
     @click="toggle"
   >
-    <AppIcon :name="follows ? 'check' : 'plus'" />{{
-      t(follows ? "interactions.followOn" : "interactions.followStart")
+    <AppIcon :name="isFollowing ? 'check' : 'plus'" />{{
+      t(isFollowing ? "interactions.followOn" : "interactions.followStart")
     }}
   </button>
 </template>

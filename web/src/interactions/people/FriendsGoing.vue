@@ -1,34 +1,34 @@
 <script setup lang="ts">
-/** Who goes to an event, those whom the reader follows first, and how many like it. */
+/** An event's attendees, with followed users first, and its like count. */
 import { computed } from "vue";
-import PeopleButton from "@/interactions/people/PeopleButton.vue";
-import { useGuests, useLikers } from "@/interactions/people/people";
+import UserListButton from "@/interactions/people/UserListButton.vue";
+import { useParticipants, useLikers } from "@/interactions/people/userLists";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import UserAvatar from "@/users/UserAvatar.vue";
 
-const SHOWN = 4;
+const PREVIEW_COUNT = 4;
 const { eventId } = defineProps<{ eventId: string }>();
 
-const guests = useGuests(() => eventId);
+const attendees = useParticipants(() => eventId);
 const likers = useLikers(() => eventId);
-const first = computed(() => guests.people.value.slice(0, SHOWN));
+const preview = computed(() => attendees.users.value.slice(0, PREVIEW_COUNT));
 </script>
 
 <template>
   <section class="stack" :aria-label="t('interactions.guestsTitle')">
     <h2>{{ t("interactions.guestsTitle") }}</h2>
-    <ul v-if="first.length" class="row">
-      <li v-for="one in first" :key="one.userId">
+    <ul v-if="preview.length" class="row">
+      <li v-for="user in preview" :key="user.userId">
         <RouterLink
-          :id="`guest-${one.userId}`"
-          :to="{ name: 'user', params: { id: one.userId } }"
+          :id="`guest-${user.userId}`"
+          :to="{ name: 'user', params: { id: user.userId } }"
           class="row small"
         >
-          <UserAvatar :url="one.avatar" />
+          <UserAvatar :url="user.avatar" />
           <span>
-            <strong>{{ one.name }}</strong>
-            <span v-if="one.followed" class="quiet small line">{{
+            <strong>{{ user.name }}</strong>
+            <span v-if="user.followed" class="quiet small line">{{
               t("interactions.followOn")
             }}</span>
           </span>
@@ -36,18 +36,18 @@ const first = computed(() => guests.people.value.slice(0, SHOWN));
       </li>
     </ul>
     <div class="row small number">
-      <PeopleButton
-        :title="t('interactions.guestsCount', { count: guests.total.value })"
-        :found="guests"
+      <UserListButton
+        :title="t('interactions.guestsCount', { count: attendees.total.value })"
+        :source="attendees"
       >
         <AppIcon name="person" />
-      </PeopleButton>
-      <PeopleButton
+      </UserListButton>
+      <UserListButton
         :title="t('interactions.guestsLikes', { count: likers.total.value })"
-        :found="likers"
+        :source="likers"
       >
         <AppIcon name="heart" />
-      </PeopleButton>
+      </UserListButton>
     </div>
   </section>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What those who were there say of an event that is over. */
+/** The reviews section of a past event. */
 import type { Event } from "@/events/queries";
 import OwnReview from "@/interactions/reviews/OwnReview.vue";
 import RatingBars from "@/interactions/reviews/RatingBars.vue";

@@ -1,51 +1,51 @@
 <script setup lang="ts">
-/** The reader's own review: to write for who was there, to change, and to remove. */
+/** Lets an attendee write, edit or delete their review of an event. */
 import { ref, useTemplateRef } from "vue";
 import { body, interactions } from "@/api/client";
-import { useKeptFocus } from "@/kit/focus";
-import { passIfGone } from "@/interactions/refusals";
+import { ignoreNotFound } from "@/interactions/errors";
 import ReviewCard from "@/interactions/reviews/ReviewCard.vue";
 import ReviewForm from "@/interactions/reviews/ReviewForm.vue";
 import { useOwnReview, useReviewChange } from "@/interactions/reviews/reviews";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
+import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 const { eventId } = defineProps<{ eventId: string }>();
 
 const isEditing = ref(false);
 const isRemoving = ref(false);
-useKeptFocus(useTemplateRef("section"));
-const { data: own } = useOwnReview(() => eventId);
+useFocusFallback(useTemplateRef("section"));
+const { data: participation } = useOwnReview(() => eventId);
 const { mutateAsync } = useReviewChange(() => {
   const path = { event_id: eventId, user_id: userId.value };
   return body(
     interactions.DELETE("/events/{event_id}/reviews/{user_id}", { params: { path } }),
-  ).catch(passIfGone);
+  ).catch(ignoreNotFound);
 });
 
 async function remove(): Promise<void> {
   isRemoving.value = false;
   await mutateAsync().then(
-    () => tell(t("interactions.reviewRemoved")),
-    () => tell(t("problem.notSaved"), "bad"),
+    () => showToast(t("interactions.reviewRemoved")),
+    () => showToast(t("problem.notSaved"), "bad"),
   );
 }
 </script>
 
 <template>
   <section
-    v-if="own?.wasThere || own?.review"
+    v-if="participation?.hasAttended || participation?.review"
     ref="section"
     tabindex="-1"
     class="stack"
     :aria-label="t('interactions.reviewOwn')"
   >
-    <div v-if="!own.review || isEditing" class="panel">
-      <ReviewForm :event-id="eventId" :review="own.review" @done="isEditing = false" />
+    <div v-if="!participation.review || isEditing" class="panel">
+      <ReviewForm :event-id="eventId" :review="participation.review" @done="isEditing = false" />
     </div>
-    <ReviewCard v-else :review="own.review">
+    <ReviewCard v-else :review="participation.review">
       <p class="row small">
         <button type="button" class="button" @click="isEditing = true">{{ t("edit") }}</button>
         <button type="button" class="button" @click="isRemoving = true">

@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** How reviews rated: the average, and for each rating a bar with its number. */
-import { rounded, shares, type Statistics } from "@/interactions/ratings";
+/** The average rating and a bar chart of the rating distribution. */
+import { formatRating, ratingShares, type Statistics } from "@/interactions/ratings";
 import StarRating from "@/interactions/StarRating.vue";
 import { t } from "@/kit/language";
 
@@ -10,14 +10,17 @@ const { statistics } = defineProps<{ statistics: Statistics }>();
 <template>
   <div class="row ratings number">
     <p class="stack small">
-      <span class="average" aria-hidden="true">{{ rounded(statistics.averageRating) }}</span>
+      <span class="average" aria-hidden="true">{{ formatRating(statistics.averageRating) }}</span>
       <StarRating :rating="statistics.averageRating" />
       <span class="quiet small">{{
         t("interactions.reviewCount", { count: statistics.totalReviews })
       }}</span>
     </p>
     <ul class="bars small">
-      <li v-for="{ rating, count, share } in shares(statistics.ratingDistribution)" :key="rating">
+      <li
+        v-for="{ rating, count, share } in ratingShares(statistics.ratingDistribution)"
+        :key="rating"
+      >
         <span class="unseen">{{ t("interactions.reviewGiven", { rating, count }) }}</span>
         <span aria-hidden="true">{{ rating }} ★</span>
         <span class="bar"><span :style="{ inlineSize: `${share * 100}%` }" /></span>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** What somebody wrote of an event, and what its organization answered. */
+/** A review and the organizer's reply. */
 import { useEvent } from "@/events/queries";
-import ReviewAnswer from "@/interactions/reviews/ReviewAnswer.vue";
+import ReviewReply from "@/interactions/reviews/ReviewReply.vue";
 import type { Review } from "@/interactions/reviews/reviews";
 import StarRating from "@/interactions/StarRating.vue";
 import { t } from "@/kit/language";
-import { ago } from "@/kit/time";
+import { formatRelativeTime } from "@/kit/time";
 import UserName from "@/users/UserName.vue";
 
 const { review, namesEvent = false } = defineProps<{ review: Review; namesEvent?: boolean }>();
@@ -17,7 +17,7 @@ const { data: event } = useEvent(() => (namesEvent ? review.eventId : ""));
     <header class="row apart">
       <UserName :id="review.userId" />
       <span class="quiet small">
-        {{ ago(review.createdAt) }}
+        {{ formatRelativeTime(review.createdAt) }}
         <template v-if="review.updatedAt !== review.createdAt">
           · {{ t("interactions.reviewChanged") }}
         </template>
@@ -32,6 +32,6 @@ const { data: event } = useEvent(() => (namesEvent ? review.eventId : ""));
     </p>
     <p v-if="review.comment" class="prose">{{ review.comment }}</p>
     <slot />
-    <ReviewAnswer :review="review" />
+    <ReviewReply :review="review" />
   </article>
 </template>

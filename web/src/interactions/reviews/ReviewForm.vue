@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** Writing a review, or changing one's own. */
+/** The form for writing or editing a review. */
 import { computed, nextTick, onMounted, reactive, ref, useTemplateRef } from "vue";
 import { body, interactions } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import type { Rating } from "@/interactions/ratings";
 import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
 import StarInput from "@/interactions/reviews/StarInput.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 const { eventId, review = null } = defineProps<{ eventId: string; review?: Review | null }>();
@@ -16,52 +16,54 @@ const emit = defineEmits<{ done: [] }>();
 
 const form = useTemplateRef("form");
 const rating = ref((review?.rating ?? null) as Rating | null);
-const words = reactive({ title: review?.title ?? "", comment: review?.comment ?? "" });
-const refused = ref<Record<string, string>>({});
+const fields = reactive({ title: review?.title ?? "", comment: review?.comment ?? "" });
+const errors = ref<Record<string, string>>({});
 const { mutateAsync, isLoading } = useReviewChange(save);
 
 const missing = computed(() => ({
   ...(rating.value ? {} : { rating: t("interactions.reviewStarsMissing") }),
-  ...(words.title.trim() ? {} : { title: t("interactions.reviewTitleMissing") }),
+  ...(fields.title.trim() ? {} : { title: t("interactions.reviewTitleMissing") }),
 }));
 
-let mayHaveArrived = false;
+let mayHaveSucceeded = false;
 
-async function save(given: Rating): Promise<void> {
-  const sent = { ...words, rating: given };
+async function save(stars: Rating): Promise<void> {
+  const payload = { ...fields, rating: stars };
   const params = { path: { event_id: eventId, user_id: userId.value } };
   if (!review) {
-    const created = { ...sent, userId: userId.value };
+    const created = { ...payload, userId: userId.value };
     try {
       await body(interactions.POST("/events/{event_id}/reviews", { params, body: created }));
       return;
     } catch (error) {
-      const failure = error instanceof Failure ? error : new Failure(0, String(error));
-      mayHaveArrived ||= failure.isInDoubt;
-      // Any other review that is there was written elsewhere, and is not replaced unseen.
-      if (failure.status !== 409 || !mayHaveArrived) throw error;
+      const failure = error instanceof ApiError ? error : new ApiError(0, String(error));
+      mayHaveSucceeded ||= failure.isOutcomeUnknown;
+      // On a conflict, overwrite the review only if an earlier attempt of this form may have
+      // created it.
+      if (failure.status !== 409 || !mayHaveSucceeded) throw error;
     }
   }
-  await body(interactions.PUT("/events/{event_id}/reviews/{user_id}", { params, body: sent }));
+  await body(interactions.PUT("/events/{event_id}/reviews/{user_id}", { params, body: payload }));
 }
 
 async function submit(): Promise<void> {
   if (isLoading.value) return;
-  refused.value = missing.value;
-  if (rating.value && !refused.value.title) {
+  errors.value = missing.value;
+  if (rating.value && !errors.value.title) {
     try {
       await mutateAsync(rating.value);
-      tell(t("interactions.reviewSaved"));
+      showToast(t("interactions.reviewSaved"));
       return emit("done");
     } catch (error) {
-      if (error instanceof Failure && error.field in { title: 1, comment: 1 }) {
-        refused.value = { [error.field]: t("interactions.reviewRefused") };
-      } else tell(t("problem.notSaved"), "bad");
+      if (error instanceof ApiError && error.field in { title: 1, comment: 1 }) {
+        errors.value = { [error.field]: t("interactions.reviewRefused") };
+      } else showToast(t("problem.notSaved"), "bad");
     }
   }
   await nextTick();
-  const wrong = "[aria-invalid='true']:not(fieldset), fieldset[aria-invalid='true'] input";
-  form.value?.querySelector<HTMLElement>(wrong)?.focus();
+  const invalidSelector =
+    "[aria-invalid='true']:not(fieldset), fieldset[aria-invalid='true'] input";
+  form.value?.querySelector<HTMLElement>(invalidSelector)?.focus();
 }
 
 onMounted(() => review && form.value?.querySelector<HTMLElement>("input:checked")?.focus());
@@ -69,17 +71,17 @@ onMounted(() => review && form.value?.querySelector<HTMLElement>("input:checked"
 
 <template>
   <form ref="form" class="stack" novalidate @submit.prevent="submit">
-    <StarInput v-model="rating" :error="refused.rating" />
-    <FormField v-slot="{ bind }" :label="t('interactions.reviewTitleField')" :error="refused.title">
-      <input v-bind="bind" v-model="words.title" maxlength="200" autocomplete="off" />
+    <StarInput v-model="rating" :error="errors.rating" />
+    <FormField v-slot="{ bind }" :label="t('interactions.reviewTitleField')" :error="errors.title">
+      <input v-bind="bind" v-model="fields.title" maxlength="200" autocomplete="off" />
     </FormField>
     <FormField
       v-slot="{ bind }"
       :label="t('interactions.reviewCommentField')"
       :hint="t('interactions.reviewCommentHint')"
-      :error="refused.comment"
+      :error="errors.comment"
     >
-      <textarea v-bind="bind" v-model="words.comment" maxlength="5000" />
+      <textarea v-bind="bind" v-model="fields.comment" maxlength="5000" />
     </FormField>
     <p class="row">
       <button type="submit" class="button main" :aria-disabled="isLoading">

@@ -1,47 +1,47 @@
 <script setup lang="ts">
-/** Reviews of an event, or of all events of an organization, to be filtered by stars. */
+/** The reviews of an event or an organization, with a filter by star rating. */
 import { computed, ref, useTemplateRef, watch } from "vue";
-import { useKeptFocus } from "@/kit/focus";
 import { RATINGS, type Rating } from "@/interactions/ratings";
 import ReviewCard from "@/interactions/reviews/ReviewCard.vue";
-import { useReviews, type Reviewed } from "@/interactions/reviews/reviews";
+import { useReviews, type ReviewTarget } from "@/interactions/reviews/reviews";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
+import { announce } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
-const { reviewed } = defineProps<{ reviewed: Reviewed }>();
+const { reviewed } = defineProps<{ reviewed: ReviewTarget }>();
 
-const only = ref<Rating | null>(null);
-useKeptFocus(useTemplateRef("part"));
+const ratingFilter = ref<Rating | null>(null);
+useFocusFallback(useTemplateRef("part"));
 const { list, reviews, statistics } = useReviews(
   () => reviewed,
-  () => only.value,
+  () => ratingFilter.value,
 );
 
 const isOfEvent = computed(() => "eventId" in reviewed);
-// The reader's own review of an event stands above the list.
-const shown = computed(() =>
+// Skip the user's own review of an event, which is shown above the list.
+const visibleReviews = computed(() =>
   reviews.value.filter((review) => !isOfEvent.value || review.userId !== userId.value),
 );
 
-watch(statistics, (found) => {
-  if (!found || !only.value) return;
-  announce(t("interactions.reviewCount", { count: found.totalReviews }));
+watch(statistics, (current) => {
+  if (!current || !ratingFilter.value) return;
+  announce(t("interactions.reviewCount", { count: current.totalReviews }));
 });
 </script>
 
 <template>
   <div ref="part" tabindex="-1" class="stack">
     <div
-      v-if="only || reviews.length"
+      v-if="ratingFilter || reviews.length"
       class="row small"
       role="group"
       :aria-label="t('interactions.reviewFilter')"
     >
-      <button type="button" class="chip" :aria-pressed="!only" @click="only = null">
+      <button type="button" class="chip" :aria-pressed="!ratingFilter" @click="ratingFilter = null">
         {{ t("all") }}
       </button>
       <button
@@ -49,28 +49,28 @@ watch(statistics, (found) => {
         :key="rating"
         type="button"
         class="chip"
-        :aria-pressed="only === rating"
+        :aria-pressed="ratingFilter === rating"
         :aria-label="t('interactions.ratingStars', { rating })"
-        @click="only = rating"
+        @click="ratingFilter = rating"
       >
         {{ rating }} ★
       </button>
     </div>
-    <LoadedData :query="list">
-      <ul v-if="shown.length" class="stack">
-        <li v-for="review in shown" :key="review.id">
+    <QueryResult :query="list">
+      <ul v-if="visibleReviews.length" class="stack">
+        <li v-for="review in visibleReviews" :key="review.id">
           <ReviewCard :review="review" :names-event="!isOfEvent" />
         </li>
       </ul>
       <EmptyNotice
         v-else-if="!reviews.length"
-        :text="t(only ? 'interactions.reviewNoneOfThese' : 'interactions.reviewNone')"
+        :text="t(ratingFilter ? 'interactions.reviewNoneOfThese' : 'interactions.reviewNone')"
       >
-        <button v-if="only" type="button" class="button" @click="only = null">
+        <button v-if="ratingFilter" type="button" class="button" @click="ratingFilter = null">
           {{ t("interactions.reviewShowAll") }}
         </button>
       </EmptyNotice>
-    </LoadedData>
-    <MoreButton :list="list" />
+    </QueryResult>
+    <LoadMoreButton :list="list" />
   </div>
 </template>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** How an organization's events were rated; all reviews are in a dialog. */
+/** An organization's rating summary, with a dialog that lists all reviews. */
 import { useQuery } from "@pinia/colada";
 import { ref } from "vue";
 import { body, interactions } from "@/api/client";
 import RatingBars from "@/interactions/reviews/RatingBars.vue";
 import ReviewList from "@/interactions/reviews/ReviewList.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 
 const { organizationId } = defineProps<{ organizationId: string }>();
@@ -26,7 +26,7 @@ const statistics = useQuery({
 <template>
   <section class="stack" :aria-label="t('interactions.reviewTitle')">
     <h2>{{ t("interactions.reviewTitle") }}</h2>
-    <LoadedData v-slot="{ data }" :query="statistics">
+    <QueryResult v-slot="{ data }" :query="statistics">
       <template v-if="data.totalReviews">
         <RatingBars :statistics="data" />
         <p>
@@ -39,6 +39,6 @@ const statistics = useQuery({
         </ModalDialog>
       </template>
       <p v-else class="quiet">{{ t("interactions.reviewCount", { count: 0 }) }}</p>
-    </LoadedData>
+    </QueryResult>
   </section>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** Choosing one to five stars, by radio buttons that look like stars. */
+/** A one-to-five star rating input, built from radio buttons. */
 import { useId } from "vue";
-import { meaning, RATINGS, type Rating } from "@/interactions/ratings";
+import { ratingLabel, RATINGS, type Rating } from "@/interactions/ratings";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 
@@ -23,12 +23,12 @@ const stars = RATINGS.toReversed();
         <label v-for="star in stars" :key="star">
           <input v-model="rating" type="radio" :name="`stars-${id}`" :value="star" />
           <span class="unseen"
-            >{{ t("interactions.ratingStars", { rating: star }) }}, {{ meaning(star) }}</span
+            >{{ t("interactions.ratingStars", { rating: star }) }}, {{ ratingLabel(star) }}</span
           >
           <AppIcon name="star" :filled="star <= (rating ?? 0)" />
         </label>
       </span>
-      <span v-if="rating" class="strong" aria-hidden="true">{{ meaning(rating) }}</span>
+      <span v-if="rating" class="strong" aria-hidden="true">{{ ratingLabel(rating) }}</span>
     </div>
     <p v-if="error" :id="id" class="error small">{{ error }}</p>
   </fieldset>

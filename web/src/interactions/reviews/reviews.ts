@@ -1,46 +1,46 @@
-/** Reading and writing reviews, and the organizations' answers. */
+/** Queries and mutations for reviews and organizers' replies. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { computed } from "vue";
 import { body, interactions } from "@/api/client";
-import { itemsOf } from "@/api/pages";
+import { uniqueItems } from "@/api/pagination";
 import type { components } from "@/api/types/interactions";
 import type { Rating } from "@/interactions/ratings";
 import { userId } from "@/users/session";
 
 export type Review = components["schemas"]["ReviewView"];
-/** Whose reviews are meant: those of one event, or of all events of an organization. */
-export type Reviewed = { eventId: string } | { organizationId: string };
+/** Selects the reviews of one event, or of all events of an organization. */
+export type ReviewTarget = { eventId: string } | { organizationId: string };
 
-const PAGE = 10;
+const PAGE_SIZE = 10;
 
-function keyOf(reviewed: Reviewed): string[] {
+function keyOf(reviewed: ReviewTarget): string[] {
   return "eventId" in reviewed
     ? ["events", reviewed.eventId, "reviews"]
     : ["users", reviewed.organizationId, "reviews"];
 }
 
-/** Reviews, newest first, of one rating or of all. */
-export function useReviews(reviewed: () => Reviewed, rating: () => Rating | null = () => null) {
+/** Queries reviews, newest first, optionally filtered by star rating. */
+export function useReviews(reviewed: () => ReviewTarget, rating: () => Rating | null = () => null) {
   const list = useInfiniteQuery({
     key: () => [...keyOf(reviewed()), rating() ?? "all"],
     query: ({ pageParam: offset, entry }) => {
-      // By the key: a refetch of several pages may outlast what is asked for.
-      const only = entry.key.at(-1) as Rating | "all";
+      // Read the rating from the query key, because it can change during a multi-page refetch.
+      const ratingFilter = entry.key.at(-1) as Rating | "all";
       const query = {
-        limit: PAGE,
+        limit: PAGE_SIZE,
         offset,
-        rating: only === "all" ? undefined : (`${only}` as const),
+        rating: ratingFilter === "all" ? undefined : (`${ratingFilter}` as const),
       };
-      const what = reviewed();
-      return "eventId" in what
+      const target = reviewed();
+      return "eventId" in target
         ? body(
             interactions.GET("/events/{event_id}/reviews", {
-              params: { path: { event_id: what.eventId }, query },
+              params: { path: { event_id: target.eventId }, query },
             }),
           )
         : body(
             interactions.GET("/organizations/{organization_id}/reviews", {
-              params: { path: { organization_id: what.organizationId }, query },
+              params: { path: { organization_id: target.organizationId }, query },
             }),
           );
     },
@@ -50,35 +50,37 @@ export function useReviews(reviewed: () => Reviewed, rating: () => Rating | null
   const pages = computed(() => list.data.value?.pages ?? []);
   return {
     list,
-    reviews: computed(() => itemsOf(list.data.value, ({ id }) => id)),
+    reviews: computed(() => uniqueItems(list.data.value, ({ id }) => id)),
     statistics: computed(() => pages.value[0]),
   };
 }
 
-/** The reader's part in an event: whether they were there, and their review if they wrote one. */
+/** Queries whether the signed-in user attended an event, and the user's review if there is one. */
 export function useOwnReview(eventId: () => string) {
   return useQuery({
     key: () => ["events", eventId(), "reviews", "own", userId.value],
     query: async () => {
       const params = { path: { user_id: userId.value, event_id: eventId() } };
-      const night = await body(
+      const participation = await body(
         interactions.GET("/users/{user_id}/participations/{event_id}", { params }),
       );
-      const review = night.hasReviewed
+      const review = participation.hasReviewed
         ? await body(interactions.GET("/users/{user_id}/reviews/{event_id}", { params }))
         : null;
-      return { wasThere: night.hasParticipated, review };
+      return { hasAttended: participation.hasParticipated, review };
     },
     enabled: () => userId.value !== "",
   });
 }
 
-/** Saves or removes a review or an answer; wherever reviews are shown, they are read again. */
-export function useReviewChange<Asked = void>(change: (asked: Asked) => Promise<unknown>) {
+/** Wraps a write to a review or reply in a mutation that refetches all review queries. */
+export function useReviewChange<Variables = void>(
+  change: (variables: Variables) => Promise<unknown>,
+) {
   const cache = useQueryCache();
   return useMutation({
     mutation: change,
-    // A read that fails does not make the change fail.
+    // A failed refetch must not mark the mutation as failed.
     onSuccess: () =>
       cache
         .invalidateQueries({ predicate: ({ key }) => key.includes("reviews") })

@@ -1,5 +1,5 @@
 <script lang="ts">
-/** Lines of each icon on 24 by 24. */
+/** The SVG path of each icon in a 24×24 view box. */
 const PATHS = {
   alert: "M12 3l10 18H2zM12 10v5M12 18v.01",
   back: "M15 5l-7 7 7 7",

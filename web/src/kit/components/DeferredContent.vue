@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** Shows its content a frame after what is around it: made at once, a page holds a phone up. */
+/** Renders its slot one frame later, so that a large page does not block a slow device. */
 import { ref } from "vue";
-import { arrival } from "@/kit/arrival";
 import { afterFrame } from "@/kit/frames";
+import { pagePosition } from "@/kit/pagePosition";
 
-const isDue = ref(arrival.isReturn());
+const isReady = ref(pagePosition.isReturn());
 
-void afterFrame().then(() => (isDue.value = true));
+void afterFrame().then(() => (isReady.value = true));
 </script>
 
 <template>
-  <slot v-if="isDue" />
+  <slot v-if="isReady" />
 </template>

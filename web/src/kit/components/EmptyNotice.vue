@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Says that there is nothing (yet), and offers the one thing to do about it in its slot. */
+/** An empty-state message. The slot holds a suggested action. */
 const { text } = defineProps<{ text: string }>();
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A labelled field with its hint and what is wrong with it. The slot's control takes `bind`. */
+/** A form field with a label, hint and error. Apply the `bind` slot prop to the input element. */
 import { computed, useId } from "vue";
 
 const {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** Says announcements to screen readers. What is outside of an open dialog is not read: each has one. */
-import { announcement } from "@/kit/messages";
+/** An ARIA live region. Each modal dialog needs its own, because the page behind it is inert. */
+import { announcement } from "@/kit/toasts";
 </script>
 
 <template>
@@ -8,7 +8,7 @@ import { announcement } from "@/kit/messages";
 </template>
 
 <style scoped>
-/* Below a page that fills the screen it would make it scroll. */
+/* Pin the region to the bottom edge, or it would make a full-height page scroll. */
 p {
   inset-block-end: 0;
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A dialog over the page; the browser keeps the focus in it and gives it back. */
+/** A modal based on the native `dialog` element, which traps and restores focus. */
 import { nextTick, useTemplateRef, watch } from "vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import LiveRegion from "@/kit/components/LiveRegion.vue";

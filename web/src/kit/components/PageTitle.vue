@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** The heading of a page: also the document's title, and where the focus goes on arriving. */
+/** A page's main heading. Sets the document title and receives focus after navigation. */
 import { onMounted, useTemplateRef, watchEffect } from "vue";
-import { arrival } from "@/kit/arrival";
+import { pagePosition } from "@/kit/pagePosition";
 
 const { title, unseen = false } = defineProps<{ title: string; unseen?: boolean }>();
 const heading = useTemplateRef("heading");
@@ -9,7 +9,7 @@ const heading = useTemplateRef("heading");
 watchEffect(() => {
   document.title = title ? `${title} · EvenToNight` : "EvenToNight";
 });
-onMounted(() => arrival.focus(heading.value));
+onMounted(() => pagePosition.focus(heading.value));
 </script>
 
 <template>

@@ -1,17 +1,19 @@
 <script setup lang="ts">
-/** The way to the checkout; on phones it stays at the lower edge for as long as the page is there. */
+/** The link to the checkout. On phones it sticks to the bottom of the screen. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import { price } from "@/ticketing/offers";
-import type { TicketType } from "@/ticketing/queries";
+import { priceLabel } from "@/ticketing/offers";
+import type { TicketType } from "@/ticketing/types";
 
 const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
 
-const least = computed(() => types.reduce((one, other) => (other.price < one.price ? other : one)));
-const from = computed(() =>
-  types.length > 1 && least.value.price
-    ? t("ticketing.from", { price: price(least.value) })
-    : price(least.value),
+const cheapest = computed(() =>
+  types.reduce((lowest, type) => (type.price < lowest.price ? type : lowest)),
+);
+const fromPrice = computed(() =>
+  types.length > 1 && cheapest.value.price
+    ? t("ticketing.from", { price: priceLabel(cheapest.value) })
+    : priceLabel(cheapest.value),
 );
 const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }));
 </script>
@@ -20,10 +22,10 @@ const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }))
   <p class="wide">
     <RouterLink :to="checkout" class="button main">{{ t("ticketing.get") }}</RouterLink>
   </p>
-  <!-- At the end of the page it has a place of its own there, and so covers nothing. -->
+  <!-- As the last element of the page, the sticky bar never hides the end of the content. -->
   <Teleport defer to="#content">
     <p class="row apart edge">
-      <span class="strong number">{{ from }}</span>
+      <span class="strong number">{{ fromPrice }}</span>
       <RouterLink :to="checkout" class="button main">{{ t("ticketing.get") }}</RouterLink>
     </p>
   </Teleport>
@@ -53,7 +55,7 @@ const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }))
 </style>
 
 <style>
-/* What gets the focus is scrolled above the button. */
+/* Keep focused elements from scrolling under the sticky bar. */
 @media (width < 48rem) {
   html:has(#content > .edge) {
     scroll-padding-block-end: calc(var(--bar) + 5.5rem);

@@ -1,33 +1,40 @@
 <script setup lang="ts">
-/** How many of what, for whom, and what that costs. */
+/** The checkout form: ticket quantities, attendee names and the total. */
 import { useMutation } from "@pinia/colada";
 import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
-import { money } from "@/kit/money";
-import AmountField from "@/ticketing/buying/AmountField.vue";
-import GuestNames from "@/ticketing/buying/GuestNames.vue";
-import { MAX_TICKETS, most, typeName } from "@/ticketing/offers";
-import { buy, choose, held, ownName, recall, type Item } from "@/ticketing/buying/purchase";
-import type { TicketType } from "@/ticketing/queries";
-import { refusal } from "@/ticketing/buying/refusals";
+import { formatMoney } from "@/kit/money";
+import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
+import { checkoutErrorMessage } from "@/ticketing/buying/errors";
+import {
+  buy,
+  saveSelection,
+  heldItems,
+  buyerName,
+  loadPurchase,
+  type Item,
+} from "@/ticketing/buying/purchase";
+import QuantityField from "@/ticketing/buying/QuantityField.vue";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
+import { MAX_TICKETS, maxQuantity, typeName } from "@/ticketing/offers";
+import type { TicketType } from "@/ticketing/types";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
 const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
 const emit = defineEmits<{ changed: [] }>();
 
-/** What is held for this very buyer can be had by them. */
+/** The ticket types, with the buyer's own held tickets counted as available. */
 const offered = computed(() =>
   types.map((type) => {
-    const own = held(eventId).filter((item) => item.ticketTypeId === type.id).length;
-    return { ...type, availableQuantity: type.availableQuantity + own };
+    const heldCount = heldItems(eventId).filter((item) => item.ticketTypeId === type.id).length;
+    return { ...type, availableQuantity: type.availableQuantity + heldCount };
   }),
 );
 const form = useTemplateRef("form");
-const items = ref<Item[]>(recall(eventId)?.items ?? first());
-const isTried = ref(false);
+const items = ref<Item[]>(loadPurchase(eventId)?.items ?? defaultItems());
+const isSubmitted = ref(false);
 const isWaiting = ref(false);
 const total = computed(() => {
   const prices = new Map(types.map((type) => [type.id, type.price]));
@@ -42,23 +49,25 @@ const { mutate, error, isLoading } = useMutation({
     }),
   onSuccess: ({ url }) => location.assign(url),
   onError: (failure) => {
-    if (failure instanceof Failure && [404, 409].includes(failure.status)) emit("changed");
+    if (failure instanceof ApiError && [404, 409].includes(failure.status)) emit("changed");
   },
   onSettled: () => (isWaiting.value = false),
 });
 
-watch(items, () => choose(eventId, items.value), { deep: true });
-// A type that was withdrawn has no field by which it could be taken out.
+watch(items, () => saveSelection(eventId, items.value), { deep: true });
+// Drop items of deleted ticket types, which no longer have a field for removing them.
 watchEffect(() => {
-  const sold = items.value.filter((item) => types.some(({ id }) => id === item.ticketTypeId));
-  if (sold.length < items.value.length) items.value = sold;
+  const stillOffered = items.value.filter((item) =>
+    types.some(({ id }) => id === item.ticketTypeId),
+  );
+  if (stillOffered.length < items.value.length) items.value = stillOffered;
 });
 
-/** One ticket, where there is only one kind to choose. */
-function first(): Item[] {
-  const open = types.filter(most);
-  return open.length === 1 && open[0]
-    ? [{ ticketTypeId: open[0].id, attendeeName: ownName() }]
+/** Preselects one ticket if exactly one ticket type is on sale. */
+function defaultItems(): Item[] {
+  const onSale = types.filter(maxQuantity);
+  return onSale.length === 1 && onSale[0]
+    ? [{ ticketTypeId: onSale[0].id, attendeeName: buyerName() }]
     : [];
 }
 
@@ -66,33 +75,33 @@ function count({ id }: TicketType): number {
   return items.value.filter((item) => item.ticketTypeId === id).length;
 }
 
-/** Keeps the order of the types, and the names that were typed. */
-function setCount(changed: TicketType, wanted: number): void {
+/** Sets a ticket type's quantity, preserving the item order and the entered names. */
+function setCount(changed: TicketType, quantity: number): void {
   items.value = types.flatMap((type) => {
-    const own = items.value.filter((item) => item.ticketTypeId === type.id);
-    if (type.id !== changed.id) return own;
-    const added = Array.from({ length: Math.max(wanted - own.length, 0) }, () => ({
+    const itemsOfType = items.value.filter((item) => item.ticketTypeId === type.id);
+    if (type.id !== changed.id) return itemsOfType;
+    const added = Array.from({ length: Math.max(quantity - itemsOfType.length, 0) }, () => ({
       ticketTypeId: type.id,
       attendeeName: "",
     }));
-    return [...own, ...added].slice(0, wanted);
+    return [...itemsOfType, ...added].slice(0, quantity);
   });
-  if (items.value.length === 1 && items.value[0]) items.value[0].attendeeName ||= ownName();
+  if (items.value.length === 1 && items.value[0]) items.value[0].attendeeName ||= buyerName();
 }
 
-function problem(type: TicketType): string {
-  if (count(type) > most(type)) return t("ticketing.fewer", { count: most(type) });
-  const isFirst = type.id === offered.value.find(most)?.id;
+function quantityError(type: TicketType): string {
+  if (count(type) > maxQuantity(type)) return t("ticketing.fewer", { count: maxQuantity(type) });
+  const isFirst = type.id === offered.value.find(maxQuantity)?.id;
   if (isFirst && items.value.length > MAX_TICKETS)
     return t("ticketing.most", { count: MAX_TICKETS });
-  return isTried.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
+  return isSubmitted.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
 }
 
 async function pay(): Promise<void> {
-  isTried.value = true;
+  isSubmitted.value = true;
   await nextTick();
-  const wrong = form.value?.querySelector<HTMLElement>("[aria-invalid]");
-  if (wrong) wrong.focus();
+  const invalidField = form.value?.querySelector<HTMLElement>("[aria-invalid]");
+  if (invalidField) invalidField.focus();
   else if (items.value.length && !isLoading.value) mutate();
 }
 </script>
@@ -101,25 +110,25 @@ async function pay(): Promise<void> {
   <form ref="form" class="stack" novalidate @submit.prevent="pay">
     <ul class="offers">
       <TicketOffer v-for="type in offered" :key="type.id" :type="type">
-        <AmountField
-          v-if="most(type) || count(type)"
+        <QuantityField
+          v-if="maxQuantity(type) || count(type)"
           :label="typeName(type.type)"
-          :most="most(type)"
-          :error="problem(type)"
+          :max="maxQuantity(type)"
+          :error="quantityError(type)"
           :model-value="count(type)"
           @update:model-value="setCount(type, $event)"
         />
       </TicketOffer>
     </ul>
-    <GuestNames v-if="items.length" v-model="items" :types="types" />
+    <AttendeeNames v-if="items.length" v-model="items" :types="types" />
     <p class="row apart total" aria-live="polite">
       <span>{{ t("ticketing.total", { count: items.length }) }}</span>
-      <strong class="number">{{ money(total, types[0]?.currency ?? "USD") }}</strong>
+      <strong class="number">{{ formatMoney(total, types[0]?.currency ?? "USD") }}</strong>
     </p>
     <p v-if="total" class="quiet small">{{ t("ticketing.refunds") }}</p>
     <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
     <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
-    <p v-else-if="error" class="notice bad" role="alert">{{ refusal(error) }}</p>
+    <p v-else-if="error" class="notice bad" role="alert">{{ checkoutErrorMessage(error) }}</p>
     <button class="button main" :aria-disabled="isLoading">
       {{ items.length && !total ? t("ticketing.take") : t("ticketing.pay") }}
     </button>

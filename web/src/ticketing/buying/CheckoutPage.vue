@@ -1,45 +1,49 @@
 <script setup lang="ts">
-/** Buying tickets of an event, on one page. */
+/** The checkout page of an event. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
-import { place, useEvent } from "@/events/queries";
+import { formatVenue, useEvent } from "@/events/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { day, hours } from "@/kit/time";
+import { formatDay, formatTimeRange } from "@/kit/time";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
-import { useOffers } from "@/ticketing/offers";
-import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
+import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
+import { useOffers } from "@/ticketing/offers";
 
 const id = String(useRoute().params.id);
-const event = useEvent(() => id);
+const eventQuery = useEvent(() => id);
 const types = useOffers(() => id);
-const back = computed(() => ({ name: "event", params: { id } }));
+const eventRoute = computed(() => ({ name: "event", params: { id } }));
 </script>
 
 <template>
   <div class="page narrow">
-    <LoadedData v-slot="{ data: night }" :query="event" page>
+    <QueryResult v-slot="{ data: event }" :query="eventQuery" page>
       <div class="stack">
         <header class="stack small">
-          <PageTitle :title="t('ticketing.for', { title: night.title ?? '' })" />
+          <PageTitle :title="t('ticketing.for', { title: event.title ?? '' })" />
           <p class="quiet">
-            {{ [day(night), hours(night), place(night)].filter(Boolean).join(" · ") }}
+            {{
+              [formatDay(event), formatTimeRange(event), formatVenue(event)]
+                .filter(Boolean)
+                .join(" · ")
+            }}
           </p>
           <p>
-            <RouterLink :to="back">{{ t("ticketing.toEvent") }}</RouterLink>
+            <RouterLink :to="eventRoute">{{ t("ticketing.toEvent") }}</RouterLink>
           </p>
         </header>
-        <EmptyNotice v-if="night.status !== 'PUBLISHED'" :text="t('ticketing.notOnSale')">
+        <EmptyNotice v-if="event.status !== 'PUBLISHED'" :text="t('ticketing.notOnSale')">
           <RouterLink :to="{ name: 'explore' }" class="button main">
             {{ t("ticketing.explore") }}
           </RouterLink>
         </EmptyNotice>
         <template v-else>
           <UnpaidOrder :event-id="id" />
-          <LoadedData v-slot="{ data }" :query="types">
+          <QueryResult v-slot="{ data }" :query="types">
             <OtherHolds :event-id="id" :types="data" />
             <CheckoutForm
               v-if="data.length"
@@ -48,11 +52,11 @@ const back = computed(() => ({ name: "event", params: { id } }));
               @changed="types.refetch()"
             />
             <EmptyNotice v-else :text="t('ticketing.noneSold')">
-              <RouterLink :to="back" class="button">{{ t("ticketing.toEvent") }}</RouterLink>
+              <RouterLink :to="eventRoute" class="button">{{ t("ticketing.toEvent") }}</RouterLink>
             </EmptyNotice>
-          </LoadedData>
+          </QueryResult>
         </template>
       </div>
-    </LoadedData>
+    </QueryResult>
   </div>
 </template>

@@ -3,9 +3,9 @@
 import { useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
-import { recall } from "@/ticketing/buying/purchase";
+import { loadPurchase } from "@/ticketing/buying/purchase";
 import { useReleaseHold } from "@/ticketing/orders/orders";
-import type { TicketType } from "@/ticketing/queries";
+import type { TicketType } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
 const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
@@ -19,7 +19,7 @@ const { data: orders } = useQuery({
     const params = { path: { user_id: userId.value }, query };
     const { items } = await body(ticketing.GET("/users/{user_id}/orders", { params }));
     return items.filter(
-      ({ id, paymentUrl }) => paymentUrl && id !== recall(eventId)?.hold?.orderId,
+      ({ id, paymentUrl }) => paymentUrl && id !== loadPurchase(eventId)?.hold?.orderId,
     );
   },
 });

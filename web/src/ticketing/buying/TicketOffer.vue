@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** A kind of ticket with its price; the slot has what one can do with it. */
-import { facts, price, typeName } from "@/ticketing/offers";
-import type { TicketType } from "@/ticketing/queries";
+/** A ticket type with its price and availability. The slot holds controls such as the quantity. */
+import { offerNotes, priceLabel, typeName } from "@/ticketing/offers";
+import type { TicketType } from "@/ticketing/types";
 
 const { type } = defineProps<{ type: TicketType }>();
 </script>
@@ -11,9 +11,9 @@ const { type } = defineProps<{ type: TicketType }>();
     <div class="text">
       <p class="name">{{ typeName(type.type) }}</p>
       <p v-if="type.description" class="small prose">{{ type.description }}</p>
-      <p v-for="fact in facts(type)" :key="fact" class="quiet small">{{ fact }}</p>
+      <p v-for="note in offerNotes(type)" :key="note" class="quiet small">{{ note }}</p>
     </div>
-    <p class="strong number price">{{ price(type) }}</p>
+    <p class="strong number price">{{ priceLabel(type) }}</p>
     <slot />
   </li>
 </template>

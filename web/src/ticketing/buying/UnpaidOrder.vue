@@ -1,77 +1,84 @@
 <script setup lang="ts">
-/** What became of an order that was not paid at once: still held, or not any more. */
+/**
+ * The status of the buyer's unpaid order, with options to resume payment or release the tickets.
+ */
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, ref, useTemplateRef, watch } from "vue";
 import { t } from "@/kit/language";
-import { announce, tell } from "@/kit/messages";
-import { moment } from "@/kit/time";
-import { begin, forget, giveUp, recall } from "@/ticketing/buying/purchase";
-import { refusal } from "@/ticketing/buying/refusals";
-import { order } from "@/ticketing/queries";
+import { formatDateTime } from "@/kit/time";
+import { announce, showToast } from "@/kit/toasts";
+import { checkoutErrorMessage } from "@/ticketing/buying/errors";
+import {
+  startNewOrder,
+  clearPurchase,
+  releaseHold,
+  loadPurchase,
+} from "@/ticketing/buying/purchase";
+import { fetchOrder } from "@/ticketing/queries";
 
 const { eventId } = defineProps<{ eventId: string }>();
 
 const WARN_MINUTES = 5;
-const kept = recall(eventId);
-const hold = ref(kept?.hold);
+const purchase = loadPurchase(eventId);
+const hold = ref(purchase?.hold);
 const now = ref(Date.now());
 const { data, refetch } = useQuery({
   key: () => ["ticketing", "orders", hold.value?.orderId ?? ""],
-  query: () => order(hold.value?.orderId ?? ""),
+  query: () => fetchOrder(hold.value?.orderId ?? ""),
   enabled: () => hold.value !== undefined,
   staleTime: 0,
 });
 
-const minutes = computed(() => Math.ceil(((hold.value?.until ?? 0) - now.value) / 60_000));
-const isOver = computed(() => minutes.value <= 0);
-const isLate = computed(() => !isOver.value && minutes.value <= WARN_MINUTES);
+const minutesLeft = computed(() => Math.ceil(((hold.value?.until ?? 0) - now.value) / 60_000));
+const isExpired = computed(() => minutesLeft.value <= 0);
+const isExpiring = computed(() => !isExpired.value && minutesLeft.value <= WARN_MINUTES);
 const status = computed(() => data.value?.status.value);
-const until = computed(() => moment(new Date(hold.value?.until ?? 0).toISOString(), false));
+const until = computed(() => formatDateTime(new Date(hold.value?.until ?? 0).toISOString(), false));
 
 const cache = useQueryCache();
 const notice = useTemplateRef("notice");
 const { mutate: release } = useMutation({
-  mutation: () => giveUp(eventId),
+  mutation: () => releaseHold(eventId),
   onSuccess: () => notice.value?.focus(),
-  onError: (error) => tell(refusal(error), "bad"),
+  onError: (error) => showToast(checkoutErrorMessage(error), "bad"),
   onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
 });
 
-const clock = setInterval(() => (now.value = Date.now()), 5_000);
-// The way back from the payment may show the page as it was left.
-const look = () => {
-  hold.value = recall(eventId)?.hold ?? hold.value;
+const timer = setInterval(() => (now.value = Date.now()), 5_000);
+// Refresh on `pageshow`, because going back from the payment page may restore a cached page.
+const refresh = () => {
+  hold.value = loadPurchase(eventId)?.hold ?? hold.value;
   void refetch();
 };
-window.addEventListener("pageshow", look);
+window.addEventListener("pageshow", refresh);
 onScopeDispose(() => {
-  clearInterval(clock);
-  window.removeEventListener("pageshow", look);
+  clearInterval(timer);
+  window.removeEventListener("pageshow", refresh);
 });
 
 watch(
-  isLate,
-  (late) =>
-    late &&
+  isExpiring,
+  (expiring) =>
+    expiring &&
     status.value === "PENDING" &&
-    announce(t("ticketing.holdEnds", { count: minutes.value })),
+    announce(t("ticketing.holdEnds", { count: minutesLeft.value })),
 );
-watch(isOver, (over) => over && void refetch());
-// The key of a later order, made here or in another tab, has to outlive this one.
-const isLatest = () => recall(eventId)?.hold?.orderId === hold.value?.orderId;
-watch(status, (known) => {
-  const items = recall(eventId)?.items ?? [];
-  if (known === "COMPLETED" && isLatest()) forget(eventId);
-  if (known === "CANCELLED" && isLatest()) begin(eventId, items);
-  // The form counts what was held as the buyer's own until it has the stock anew.
-  if (known === "COMPLETED" || known === "CANCELLED") {
+watch(isExpired, (expired) => expired && void refetch());
+// Do not clear the idempotency key of a newer order from this or another tab.
+const isLatest = () => loadPurchase(eventId)?.hold?.orderId === hold.value?.orderId;
+watch(status, (newStatus) => {
+  const items = loadPurchase(eventId)?.items ?? [];
+  if (newStatus === "COMPLETED" && isLatest()) clearPurchase(eventId);
+  if (newStatus === "CANCELLED" && isLatest()) startNewOrder(eventId, items);
+  // Refetch the stock, or the form would still count the previously held tickets as available.
+  if (newStatus === "COMPLETED" || newStatus === "CANCELLED") {
     void cache.invalidateQueries({ key: ["ticketing", "types"] }).catch(() => undefined);
   }
 });
-// Who buys again buys more.
+// Once a delayed payment is processing, another checkout must create a separate order.
 watch(
   () => data.value?.isProcessing,
-  (slow) => slow && isLatest() && forget(eventId),
+  (isProcessing) => isProcessing && isLatest() && clearPurchase(eventId),
 );
 </script>
 
@@ -81,7 +88,7 @@ watch(
     ref="notice"
     tabindex="-1"
     class="notice stack small"
-    :class="{ bad: isLate }"
+    :class="{ bad: isExpiring }"
   >
     <template v-if="status === 'COMPLETED'">
       <p>{{ t("ticketing.boughtBefore") }}</p>
@@ -90,13 +97,13 @@ watch(
       </p>
     </template>
     <p v-else-if="data?.isProcessing">{{ t("ticketing.payment.slow") }}</p>
-    <p v-else-if="status === 'CANCELLED' || isOver">
-      {{ isOver ? t("ticketing.holdOver") : t("ticketing.givenUp") }}
+    <p v-else-if="status === 'CANCELLED' || isExpired">
+      {{ isExpired ? t("ticketing.holdOver") : t("ticketing.givenUp") }}
     </p>
     <template v-else>
       <p>
         <strong>{{ t("ticketing.held", { until }) }}</strong>
-        {{ isLate ? t("ticketing.holdEnds", { count: minutes }) : t("ticketing.heldHint") }}
+        {{ isExpiring ? t("ticketing.holdEnds", { count: minutesLeft }) : t("ticketing.heldHint") }}
       </p>
       <p class="row small">
         <a :href="hold.url" class="button main">{{ t("ticketing.goOn") }}</a>

@@ -1,12 +1,13 @@
 /**
- * Buying, so that an order is made once: by two clicks, in two tabs, or after an answer got lost.
+ * Creates an order exactly once, despite double clicks, multiple tabs and lost responses.
  *
- * What somebody chose is kept on their machine with the key of its order until it is paid.
+ * The selected tickets and the order's idempotency key stay in user storage until the order is
+ * paid.
  */
 import { body, ticketing } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
-import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
+import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
@@ -15,150 +16,162 @@ type ShownPrice = Pick<
   "expectedTotal" | "expectedCurrency"
 >;
 
-interface Choice {
+interface Selection {
   items: Item[];
   key: string;
 }
 
-/** Tickets that wait for their payment. */
-export interface Hold extends Choice {
+/** Tickets reserved for an order that awaits payment. */
+export interface Hold extends Selection {
   orderId: string;
-  /** Where they are paid. */
+  /** The URL of the payment page. */
   url: string;
-  /** Until when, in milliseconds. */
+  /** When the hold expires, in milliseconds since the epoch. */
   until: number;
 }
 
-interface Purchase extends Choice {
-  /** What was chosen last time, maybe something else. */
+interface Purchase extends Selection {
+  /** The hold from the last checkout. Its items may differ from the current selection. */
   hold?: Hold;
-  /** What was sent and not answered: it may be held, too. */
-  unanswered?: Choice;
+  /** A checkout request with an unknown outcome. The server may be holding its tickets. */
+  unconfirmed?: Selection;
 }
 
 const MAX_TRIES = 10;
 
-/** Returns what the user chose at an event and has not paid, `null` for nothing. */
-export function recall(eventId: string): Purchase | null {
-  return own<Purchase>(place(eventId));
+/** Returns the user's unpaid purchase for an event, or `null` if there is none. */
+export function loadPurchase(eventId: string): Purchase | null {
+  return getUserItem<Purchase>(storageKey(eventId));
 }
 
-/** Keeps what is chosen; something else than before, or than what is held, is another order. */
-export function choose(eventId: string, items: Item[]): Purchase {
-  const kept = recall(eventId);
-  const known = [kept, kept?.hold, kept?.unanswered].find((one) => isSame(one?.items, items));
-  return keep(eventId, { ...kept, items, key: known?.key ?? crypto.randomUUID() });
+/** Stores the selected tickets. Only an identical earlier selection reuses its idempotency key. */
+export function saveSelection(eventId: string, items: Item[]): Purchase {
+  const stored = loadPurchase(eventId);
+  const match = [stored, stored?.hold, stored?.unconfirmed].find((selection) =>
+    areItemsEqual(selection?.items, items),
+  );
+  return savePurchase(eventId, { ...stored, items, key: match?.key ?? crypto.randomUUID() });
 }
 
-/** Returns the tickets that may wait for the user's payment, and so are no one else's. */
-export function held(eventId: string): Item[] {
-  const { hold, unanswered } = recall(eventId) ?? {};
-  return unanswered?.items ?? (hold && Date.now() < hold.until ? hold.items : []);
+/** Returns the tickets that are, or may be, on hold for the user. */
+export function heldItems(eventId: string): Item[] {
+  const { hold, unconfirmed } = loadPurchase(eventId) ?? {};
+  return unconfirmed?.items ?? (hold && Date.now() < hold.until ? hold.items : []);
 }
 
-/** Makes the next purchase a new order, whatever is chosen. */
-export function begin(eventId: string, items: Item[]): Purchase {
-  return keep(eventId, { items, key: crypto.randomUUID() });
+/** Stores a selection with a new idempotency key, so that the next checkout creates a new order. */
+export function startNewOrder(eventId: string, items: Item[]): Purchase {
+  return savePurchase(eventId, { items, key: crypto.randomUUID() });
 }
 
-export function forget(eventId: string): void {
-  forgetOwn(place(eventId));
+export function clearPurchase(eventId: string): void {
+  removeUserItem(storageKey(eventId));
 }
 
 /**
- * Holds tickets and returns where they are paid; others that were held before are given up.
- * @param onWait called while so many buy that this has to wait.
- * @throws {Failure} when they cannot be had.
+ * Reserves tickets and returns the hold with its payment URL. Releases any different earlier hold.
+ * @param onWait Called before waiting to retry when the server is overloaded.
+ * @throws {ApiError} if the tickets cannot be reserved.
  */
 export async function buy(
   eventId: string,
   items: Item[],
   onWait: () => void,
-  shown?: ShownPrice,
+  shownPrice?: ShownPrice,
 ): Promise<Hold> {
-  const { key, unanswered } = choose(eventId, items);
-  if (unanswered && unanswered.key !== key) {
-    await send(eventId, unanswered).catch((error: unknown) => {
-      if (!isRefusal(error)) throw error;
+  const { key, unconfirmed } = saveSelection(eventId, items);
+  if (unconfirmed && unconfirmed.key !== key) {
+    await createCheckoutSession(eventId, unconfirmed).catch((error: unknown) => {
+      if (!isRejection(error)) throw error;
     });
   }
-  if (recall(eventId)?.hold?.key !== key) await giveUp(eventId);
-  let purchase = choose(eventId, items);
+  if (loadPurchase(eventId)?.hold?.key !== key) await releaseHold(eventId);
+  let purchase = saveSelection(eventId, items);
   for (let tries = 1; ; tries += 1) {
     try {
-      return await send(eventId, purchase, shown);
+      return await createCheckoutSession(eventId, purchase, shownPrice);
     } catch (error) {
-      if (!(error instanceof Failure) || tries === MAX_TRIES) throw error;
+      if (!(error instanceof ApiError) || tries === MAX_TRIES) throw error;
       if (error.code === "conflict") {
-        // The order of this key has ended meanwhile.
-        purchase = begin(eventId, items);
-      } else if (error.wait && !isRefusal(error)) {
+        // The order for this idempotency key is no longer open, so start a new one.
+        purchase = startNewOrder(eventId, items);
+      } else if (error.retryAfter && !isRejection(error)) {
         onWait();
-        await new Promise((resolve) => setTimeout(resolve, error.wait * 1_000));
+        await new Promise((resolve) => setTimeout(resolve, error.retryAfter * 1_000));
       } else throw error;
     }
   }
 }
 
 /**
- * Frees the tickets that wait for the user's payment; what is chosen stays.
- * @throws {Failure} `paid-meanwhile` where that is too late.
+ * Cancels the user's unpaid order to release its tickets. The selection is preserved.
+ * @throws {ApiError} with code `paid-meanwhile` if the order has already been paid.
  */
-export async function giveUp(eventId: string): Promise<void> {
-  const { items = [], hold } = recall(eventId) ?? {};
+export async function releaseHold(eventId: string): Promise<void> {
+  const { items = [], hold } = loadPurchase(eventId) ?? {};
   if (!hold) return;
   const params = { path: { order_id: hold.orderId } };
   const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
-  begin(eventId, items);
-  if (order.status.value !== "CANCELLED") throw new Failure(409, "paid", "", "paid-meanwhile");
+  startNewOrder(eventId, items);
+  if (order.status.value !== "CANCELLED") throw new ApiError(409, "paid", "", "paid-meanwhile");
 }
 
-async function send(eventId: string, { items, key }: Choice, shown?: ShownPrice): Promise<Hold> {
-  const note = (part: Partial<Purchase>) =>
-    keep(eventId, { items, key, ...recall(eventId), unanswered: undefined, ...part });
-  const isRepeated = recall(eventId)?.unanswered?.key === key;
-  note({ unanswered: { items, key } });
-  const answer = ticketing.POST("/checkout-sessions", {
+async function createCheckoutSession(
+  eventId: string,
+  { items, key }: Selection,
+  shownPrice?: ShownPrice,
+): Promise<Hold> {
+  const updatePurchase = (changes: Partial<Purchase>) =>
+    savePurchase(eventId, {
+      items,
+      key,
+      ...loadPurchase(eventId),
+      unconfirmed: undefined,
+      ...changes,
+    });
+  const isRetry = loadPurchase(eventId)?.unconfirmed?.key === key;
+  updatePurchase({ unconfirmed: { items, key } });
+  const request = ticketing.POST("/checkout-sessions", {
     params: { header: { "Idempotency-Key": key } },
     body: {
       userId: userId.value,
-      ...shown,
-      items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || ownName() })),
-      // Without a language: the same order in another one is still the same.
+      ...shownPrice,
+      items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
+      // Omit the language, so that a retry after switching language sends an identical body.
       successUrl: `${location.origin}/tickets?paid=${eventId}`,
       cancelUrl: `${location.origin}/events/${eventId}/tickets`,
     },
   });
-  const { orderId, redirectUrl, expiresAt } = await body(answer).catch((error: unknown) => {
-    // A request that was turned away holds nothing, but says nothing of the one before it.
-    const wasNotDone = error instanceof Failure && !error.isInDoubt;
-    if (isRepeated ? isRefusal(error) : wasNotDone) note({});
+  const { orderId, redirectUrl, expiresAt } = await body(request).catch((error: unknown) => {
+    // If a retry fails with a transient error, the first attempt may still hold tickets.
+    const wasNotApplied = error instanceof ApiError && !error.isOutcomeUnknown;
+    if (isRetry ? isRejection(error) : wasNotApplied) updatePurchase({});
     throw error;
   });
   const hold = { items, key, orderId, url: redirectUrl, until: expiresAt * 1_000 };
-  note({ hold });
+  updatePurchase({ hold });
   return hold;
 }
 
-/** Tells whether the service said no, so that nothing is held. */
-function isRefusal(error: unknown): boolean {
-  return error instanceof Failure && (!error.isTransient || error.code === "cool-down");
+/** Returns whether the server definitely rejected the checkout, so that no tickets are held. */
+function isRejection(error: unknown): boolean {
+  return error instanceof ApiError && (!error.isTransient || error.code === "cool-down");
 }
 
-/** The name that is on tickets without another one. */
-export function ownName(): string {
+/** Returns the buyer's name, which is the default attendee name. */
+export function buyerName(): string {
   return session.value?.profile.name ?? "";
 }
 
-function keep(eventId: string, purchase: Purchase): Purchase {
-  keepOwn(place(eventId), purchase);
+function savePurchase(eventId: string, purchase: Purchase): Purchase {
+  setUserItem(storageKey(eventId), purchase);
   return purchase;
 }
 
-function isSame(one: Item[] | undefined, other: Item[]): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
+function areItemsEqual(a: Item[] | undefined, b: Item[]): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
 }
 
-function place(eventId: string): string {
+function storageKey(eventId: string): string {
   return `purchase:${userId.value}:${eventId}`;
 }

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** A paged list of orders. Organizers see the buyer of each, and buyers see the event. */
+/** A paginated list of orders. Organizers see each order's buyer, and buyers see its event. */
 import { computed } from "vue";
-import { itemsOf } from "@/api/pages";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import { uniqueItems } from "@/api/pagination";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { money } from "@/kit/money";
-import { moment } from "@/kit/time";
+import { formatMoney } from "@/kit/money";
+import { formatDateTime } from "@/kit/time";
 import { orderStatus, useReleaseHold, type useOwnOrders } from "@/ticketing/orders/orders";
 
 const { list, isSeller } = defineProps<{
@@ -14,12 +14,12 @@ const { list, isSeller } = defineProps<{
   isSeller?: boolean;
 }>();
 
-const orders = computed(() => itemsOf(list.data.value, ({ id }) => id));
+const orders = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 const { mutate: release } = useReleaseHold();
 </script>
 
 <template>
-  <LoadedData :query="list">
+  <QueryResult :query="list">
     <p v-if="!orders.length" class="quiet" role="status">{{ t("orders.none") }}</p>
     <ul v-else class="stack">
       <li v-for="order in orders" :key="order.id" class="row apart">
@@ -32,9 +32,9 @@ const { mutate: release } = useReleaseHold();
             }}
           </RouterLink>
           <p class="quiet small">
-            {{ moment(order.createdAt) }} ·
+            {{ formatDateTime(order.createdAt) }} ·
             {{ t("orders.ticketCount", { count: order.ticketIds.length }) }} ·
-            {{ money(order.total.amount, order.total.currency) }} ·
+            {{ formatMoney(order.total.amount, order.total.currency) }} ·
             <strong>{{ orderStatus(order) }}</strong>
           </p>
         </div>
@@ -48,8 +48,8 @@ const { mutate: release } = useReleaseHold();
         </button>
       </li>
     </ul>
-    <MoreButton :list="list" />
-  </LoadedData>
+    <LoadMoreButton :list="list" />
+  </QueryResult>
 </template>
 
 <style scoped>

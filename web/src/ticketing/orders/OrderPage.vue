@@ -2,31 +2,36 @@
 /** One order, for its buyer or for the event's creator. */
 import { useQuery } from "@pinia/colada";
 import { useRoute } from "vue-router";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { money } from "@/kit/money";
-import { moment } from "@/kit/time";
+import { formatMoney } from "@/kit/money";
+import { formatDateTime } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
 import { orderStatus, useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
-import { order, type Order } from "@/ticketing/queries";
-import { state } from "@/ticketing/states";
+import { fetchOrder } from "@/ticketing/queries";
+import { ticketStatusLabel } from "@/ticketing/ticketStatus";
+import type { Order } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
 const id = String(useRoute().params.id);
-const query = useQuery({ key: ["ticketing", "orders", id], query: () => order(id), staleTime: 0 });
+const query = useQuery({
+  key: ["ticketing", "orders", id],
+  query: () => fetchOrder(id),
+  staleTime: 0,
+});
 const { mutate: release } = useReleaseHold();
 const { mutate: retryRefund } = useRetryRefund();
-const format = ({ amount, currency }: Order["total"]) => money(amount, currency);
+const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, currency);
 </script>
 
 <template>
   <div class="page narrow stack">
-    <LoadedData v-slot="{ data }" :query="query" page>
+    <QueryResult v-slot="{ data }" :query="query" page>
       <header class="stack small">
         <PageTitle :title="t('orders.for', { title: data.eventTitle ?? '' })" />
         <p>
-          <strong>{{ orderStatus(data) }}</strong> · {{ moment(data.createdAt) }}
+          <strong>{{ orderStatus(data) }}</strong> · {{ formatDateTime(data.createdAt) }}
         </p>
         <p v-if="data.buyerName">
           {{ data.buyerName }} <bdi class="quiet">{{ `@${data.buyerUsername}` }}</bdi>
@@ -44,7 +49,9 @@ const format = ({ amount, currency }: Order["total"]) => money(amount, currency)
       <div class="panel stack small">
         <p v-for="ticket in data.tickets" :key="ticket.id" class="row apart">
           <span>{{
-            [ticket.attendeeName, typeName(ticket.type), state(ticket)].filter(Boolean).join(" · ")
+            [ticket.attendeeName, typeName(ticket.type), ticketStatusLabel(ticket)]
+              .filter(Boolean)
+              .join(" · ")
           }}</span>
           <span class="number">{{ format(ticket.price) }}</span>
         </p>
@@ -79,6 +86,6 @@ const format = ({ amount, currency }: Order["total"]) => money(amount, currency)
           t("ticketing.toEvent")
         }}</RouterLink>
       </p>
-    </LoadedData>
+    </QueryResult>
   </div>
 </template>

@@ -1,10 +1,10 @@
 /** Queries and mutations for orders, used by both buyers and organizers. */
 import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import type { Order } from "@/ticketing/queries";
+import { showToast } from "@/kit/toasts";
+import type { Order } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
 const PAGE_SIZE = 20;
@@ -41,15 +41,17 @@ export function useEventOrders(eventId: string, text: () => string, onlyHolds: (
   });
 }
 
-/** A mutation of the object with a given ID. It reports its outcome and reloads ticketing data. */
+/**
+ * Returns a mutation that takes an ID, shows its outcome in a toast and refetches ticketing data.
+ */
 export function useTicketingChange(success: Key, mutation: (id: string) => Promise<unknown>) {
   const cache = useQueryCache();
   return useMutation({
     mutation,
-    onSuccess: () => tell(t(success)),
+    onSuccess: () => showToast(t(success)),
     onError: (error) => {
-      const isConflict = error instanceof Failure && error.status === 409;
-      tell(t(isConflict ? "orders.changedMeanwhile" : "problem.notSaved"), "bad");
+      const isConflict = error instanceof ApiError && error.status === 409;
+      showToast(t(isConflict ? "orders.changedMeanwhile" : "problem.notSaved"), "bad");
     },
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
   });
@@ -59,7 +61,7 @@ export function useReleaseHold() {
   return useTicketingChange("orders.released", async (orderId) => {
     const params = { path: { order_id: orderId } };
     const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
-    if (order.status.value !== "CANCELLED") throw new Failure(409, "the order was paid");
+    if (order.status.value !== "CANCELLED") throw new ApiError(409, "the order was paid");
   });
 }
 

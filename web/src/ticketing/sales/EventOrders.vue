@@ -3,7 +3,7 @@
 import { ref, useTemplateRef } from "vue";
 import { useDebounced } from "@/api/debounce";
 import FormField from "@/kit/components/FormField.vue";
-import { useKeptFocus } from "@/kit/focus";
+import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import OrderList from "@/ticketing/orders/OrderList.vue";
 import { useEventOrders } from "@/ticketing/orders/orders";
@@ -18,7 +18,7 @@ const orders = useEventOrders(
   () => searched.value,
   () => onlyHolds.value,
 );
-useKeptFocus(useTemplateRef("section"));
+useFocusFallback(useTemplateRef("section"));
 </script>
 
 <template>

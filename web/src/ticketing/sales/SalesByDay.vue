@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** How many tickets were sold each day: as bars, and as the table that says the same. */
+/** A table with bars that shows the tickets sold and the revenue per day. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import { money } from "@/kit/money";
-import { day } from "@/kit/time";
+import { formatMoney } from "@/kit/money";
+import { formatDay } from "@/kit/time";
 import type { Sales } from "@/ticketing/sales/sales";
 
 const { days } = defineProps<{ days: Sales["days"] }>();
 
-const most = computed(() => Math.max(...days.map((one) => one.sold)));
+const maxSold = computed(() => Math.max(...days.map((day) => day.sold)));
 </script>
 
 <template>
@@ -24,13 +24,13 @@ const most = computed(() => Math.max(...days.map((one) => one.sold)));
           </tr>
         </thead>
         <tbody>
-          <tr v-for="one in days" :key="one.date">
-            <th scope="row">{{ day({ nightOf: one.date }) }}</th>
+          <tr v-for="day in days" :key="day.date">
+            <th scope="row">{{ formatDay({ nightOf: day.date }) }}</th>
             <td class="wide">
-              <span class="bar" :style="{ inlineSize: `${(one.sold / most) * 80}%` }" />
-              {{ one.sold }}
+              <span class="bar" :style="{ inlineSize: `${(day.sold / maxSold) * 80}%` }" />
+              {{ day.sold }}
             </td>
-            <td>{{ money(one.revenue.amount, one.revenue.currency) }}</td>
+            <td>{{ formatMoney(day.revenue.amount, day.revenue.currency) }}</td>
           </tr>
         </tbody>
       </table>

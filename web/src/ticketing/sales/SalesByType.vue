@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** What was sold of each kind of ticket, and what that comes to. */
+/** A table of ticket counts and revenue per ticket type. */
 import { t } from "@/kit/language";
-import { money } from "@/kit/money";
+import { formatMoney } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
 import type { Sales } from "@/ticketing/sales/sales";
 
@@ -17,7 +17,7 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
       {{
         t("ticketing.soldFor", {
           count: sales.sold,
-          money: money(sales.revenue.amount, sales.revenue.currency),
+          money: formatMoney(sales.revenue.amount, sales.revenue.currency),
         })
       }}
     </p>
@@ -36,7 +36,7 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
           <tr v-for="type in sales.types" :key="type.id">
             <th scope="row">{{ typeName(type.type) }}</th>
             <td v-for="count in COUNTS" :key="count">{{ type[count] }}</td>
-            <td>{{ money(type.revenue.amount, type.revenue.currency) }}</td>
+            <td>{{ formatMoney(type.revenue.amount, type.revenue.currency) }}</td>
           </tr>
         </tbody>
       </table>
@@ -49,7 +49,7 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
   font: 700 var(--step-2) / 1.2 var(--display);
 }
 
-/* A shadow at the edge says that there is more; at the table's end the ground covers it. */
+/* A shadow shows that the table can scroll. The background covers it at the end of the table. */
 .scroll {
   overflow-x: auto;
   background:

@@ -1,19 +1,19 @@
-/** How the sale of an event goes, and who comes. */
+/** Queries and mutations for an event's sales, attendees and refunds. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { onScopeDispose } from "vue";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import { usePushes } from "@/notifications/live";
+import { showToast } from "@/kit/toasts";
+import { usePushes } from "@/notifications/realtime";
 
 export type Sales = components["schemas"]["SalesView"];
-export type Guest = components["schemas"]["AttendeeView"];
+export type Attendee = components["schemas"]["AttendeeView"];
 
-const PAGE = 100;
-const REFRESH_MS = 3_000;
-const UPDATE_MS = 10_000;
-const SALES = ["tickets-sold", "tickets-refunded"];
+const PAGE_SIZE = 100;
+const REFUND_POLL_MS = 3_000;
+const REFETCH_THROTTLE_MS = 10_000;
+const SALE_NOTIFICATIONS = ["tickets-sold", "tickets-refunded"];
 
 export function useSales(eventId: string) {
   const params = { path: { event_id: eventId } };
@@ -23,31 +23,32 @@ export function useSales(eventId: string) {
   });
 }
 
-/** Reads the figures again after a sale or a refund; in a rush, once in ten seconds. */
+/** Refetches sales data after a sale or refund, at most once every ten seconds. */
 export function useSalesUpdates(eventId: string): void {
   const cache = useQueryCache();
   let hasChanged = false;
   usePushes(
     ({ data }) =>
-      (hasChanged ||= data.metadata?.eventId === eventId && SALES.includes(data.type ?? "")),
+      (hasChanged ||=
+        data.metadata?.eventId === eventId && SALE_NOTIFICATIONS.includes(data.type ?? "")),
   );
   const timer = setInterval(() => {
     const filter = { key: ["ticketing"] };
-    // A read that is under way would be cancelled, and a slow one would never end.
+    // Wait for pending fetches. Invalidation cancels them, so a slow fetch would never finish.
     if (!hasChanged || cache.getEntries(filter).some(({ pending }) => pending)) return;
     hasChanged = false;
     cache.invalidateQueries(filter).catch(() => undefined);
-  }, UPDATE_MS);
+  }, REFETCH_THROTTLE_MS);
   onScopeDispose(() => clearInterval(timer));
 }
 
-/** The guests who have a text in their name, once there is one; without `name`, all. */
-export function useGuests(eventId: string, name?: () => string) {
+/** Queries an event's attendees. If `name` is passed, searches by name while it is not empty. */
+export function useAttendees(eventId: string, name?: () => string) {
   return useInfiniteQuery({
     key: () => ["ticketing", "guests", eventId, name ? "named" : "all", name?.() ?? ""],
     enabled: () => name?.() !== "",
     query: ({ pageParam: offset, entry, signal }) => {
-      const query = { limit: PAGE, offset, name: String(entry.key.at(-1)) || undefined };
+      const query = { limit: PAGE_SIZE, offset, name: String(entry.key.at(-1)) || undefined };
       const params = { path: { event_id: eventId }, query };
       return body(ticketing.GET("/events/{event_id}/attendees", { params, signal }));
     },
@@ -56,33 +57,33 @@ export function useGuests(eventId: string, name?: () => string) {
   });
 }
 
-/** Pays everybody back. That happens in the background, so the figures are read again and again. */
-export function useRefundOfAll(eventId: string) {
+/** Returns a mutation that refunds all tickets, then polls while refunds run in the background. */
+export function useRefundAll(eventId: string) {
   const params = { path: { event_id: eventId } };
   const cache = useQueryCache();
   const refresh = () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
-  const timer = setInterval(() => refund.status.value === "success" && refresh(), REFRESH_MS);
+  const timer = setInterval(() => refund.status.value === "success" && refresh(), REFUND_POLL_MS);
   onScopeDispose(() => clearInterval(timer));
   const refund = useMutation({
     mutation: () => body(ticketing.POST("/events/{event_id}/refund", { params })),
-    onSuccess: () => tell(t("ticketing.refundBegun")),
-    onError: () => tell(t("problem.notSaved"), "bad"),
+    onSuccess: () => showToast(t("ticketing.refundBegun")),
+    onError: () => showToast(t("problem.notSaved"), "bad"),
   });
   return refund;
 }
 
-/** Takes one guest's ticket back; the money follows by itself. */
+/** Returns a mutation that refunds one attendee's ticket. */
 export function useRefund() {
   const cache = useQueryCache();
   return useMutation({
-    mutation: ({ orderId, ticketId }: Guest) => {
+    mutation: ({ orderId, ticketId }: Attendee) => {
       const params = { path: { order_id: orderId } };
-      const asked = { params, body: { ticketIds: [ticketId] } };
-      return body(ticketing.POST("/orders/{order_id}/refund", asked));
+      const options = { params, body: { ticketIds: [ticketId] } };
+      return body(ticketing.POST("/orders/{order_id}/refund", options));
     },
-    onSuccess: () => tell(t("ticketing.refundOneBegun")),
-    // Only the answer may have been lost.
+    onSuccess: () => showToast(t("ticketing.refundOneBegun")),
+    // Refetch after errors too, because the refund may have succeeded with its response lost.
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
-    onError: () => tell(t("problem.notSaved"), "bad"),
+    onError: () => showToast(t("problem.notSaved"), "bad"),
   });
 }

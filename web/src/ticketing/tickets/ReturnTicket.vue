@@ -5,7 +5,7 @@ import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { useTicketingChange } from "@/ticketing/orders/orders";
-import type { Ticket } from "@/ticketing/queries";
+import type { Ticket } from "@/ticketing/types";
 
 const { ticket } = defineProps<{ ticket: Ticket }>();
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A text as a QR code. */
+/** Renders a text as a QR code. */
 import { encode } from "uqr";
 import { computed } from "vue";
 

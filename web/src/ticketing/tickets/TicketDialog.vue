@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** A ticket for the door: its code as bright and as large as the screen allows. */
+/** Shows a ticket's QR code in full screen for scanning at the entrance. */
 import { computed, watch } from "vue";
-import { place, type Event } from "@/events/queries";
+import { formatVenue, type Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { day, hours } from "@/kit/time";
-import { keepTicket } from "@/ticketing/tickets/kept";
+import { formatDay, formatTimeRange } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
-import type { Ticket } from "@/ticketing/queries";
+import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import WalletPass from "@/ticketing/tickets/WalletPass.vue";
+import type { Ticket } from "@/ticketing/types";
 import { useWakeLock } from "@/ticketing/wakeLock";
 
 const { event, tickets } = defineProps<{ event: Event | undefined; tickets: Ticket[] }>();
@@ -21,17 +21,19 @@ const isOpen = computed({
     if (!open) ticket.value = undefined;
   },
 });
-const good = computed(() => tickets.filter((one) => one.code));
-const number = computed(() => good.value.findIndex((one) => one.id === ticket.value?.id) + 1);
+const validTickets = computed(() => tickets.filter((candidate) => candidate.code));
+const number = computed(
+  () => validTickets.value.findIndex((candidate) => candidate.id === ticket.value?.id) + 1,
+);
 
 useWakeLock(() => isOpen.value);
 watch(isOpen, () => {
-  // What was opened once opens without a network, too.
-  if (ticket.value?.code) void keepTicket(ticket.value.code).catch(() => undefined);
+  // Make sure that every ticket the user has opened is also available offline.
+  if (ticket.value?.code) void ensureTicketCached(ticket.value.code).catch(() => undefined);
 });
 
 function next(): void {
-  ticket.value = good.value[number.value % good.value.length];
+  ticket.value = validTickets.value[number.value % validTickets.value.length];
 }
 </script>
 
@@ -46,12 +48,12 @@ function next(): void {
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
-        <p v-if="event">{{ day(event) }} · {{ hours(event) }}</p>
-        <p v-if="event">{{ place(event) }}</p>
+        <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
+        <p v-if="event">{{ formatVenue(event) }}</p>
       </div>
       <p class="row small actions">
-        <button v-if="good.length > 1" type="button" class="button" @click="next">
-          {{ t("ticketing.next", { number, count: good.length }) }}
+        <button v-if="validTickets.length > 1" type="button" class="button" @click="next">
+          {{ t("ticketing.next", { number, count: validTickets.length }) }}
         </button>
         <WalletPass :key="ticket.id" :ticket-id="ticket.id" />
       </p>
@@ -60,7 +62,7 @@ function next(): void {
 </template>
 
 <style scoped>
-/* Scanners need dark on light, whatever the theme. */
+/* Scanners need a dark code on a light background in every theme. */
 .ticket {
   inline-size: 100vw;
   max-inline-size: none;

@@ -1,47 +1,52 @@
 <script setup lang="ts">
-/** The nights that somebody has tickets of: the next one first, past ones apart. */
+/** The user's tickets, grouped by event, with ongoing and upcoming events first. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
-import MyReviews from "@/interactions/reviews/MyReviews.vue";
+import PendingReviews from "@/interactions/reviews/PendingReviews.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { moment } from "@/kit/time";
-import { useKeptTickets } from "@/ticketing/tickets/kept";
-import NightTickets from "@/ticketing/tickets/NightTickets.vue";
-import { useOngoingNights } from "@/ticketing/tickets/ongoing";
-import PaymentArrival from "@/ticketing/tickets/PaymentArrival.vue";
-import PastNights from "@/ticketing/tickets/PastNights.vue";
-import { useNights, useSlowOrders } from "@/ticketing/queries";
-import ReturnedNights from "@/ticketing/tickets/ReturnedNights.vue";
-import SlowOrder from "@/ticketing/tickets/SlowOrder.vue";
+import { formatDateTime } from "@/kit/time";
+import { useTicketedEvents, useProcessingOrders } from "@/ticketing/queries";
+import EventTickets from "@/ticketing/tickets/EventTickets.vue";
+import { useCachedTickets } from "@/ticketing/tickets/offlineCache";
+import { useOngoingEvents } from "@/ticketing/tickets/ongoing";
+import PastEvents from "@/ticketing/tickets/PastEvents.vue";
+import PaymentStatus from "@/ticketing/tickets/PaymentStatus.vue";
+import ProcessingOrder from "@/ticketing/tickets/ProcessingOrder.vue";
+import RefundedEvents from "@/ticketing/tickets/RefundedEvents.vue";
 
 const route = useRoute();
-const paid = computed(() => String(route.query.paid ?? ""));
-const keptAt = useKeptTickets();
-const coming = useNights("PUBLISHED");
-const ongoing = useOngoingNights();
-const isOld = computed(() => keptAt !== "" && coming.error.value !== null);
-const { data: slow } = useSlowOrders();
+const paidEventId = computed(() => String(route.query.paid ?? ""));
+const cachedAt = useCachedTickets();
+const upcoming = useTicketedEvents("PUBLISHED");
+const ongoing = useOngoingEvents();
+const isShowingCache = computed(() => cachedAt !== "" && upcoming.error.value !== null);
+const { data: processingOrders } = useProcessingOrders();
 </script>
 
 <template>
   <div class="page narrow stack large">
     <PageTitle :title="t('ticketing.yours')" />
-    <PaymentArrival v-if="paid" :key="paid" :event-id="paid" />
-    <SlowOrder v-for="order in slow" :key="order.id" :order="order" />
+    <PaymentStatus v-if="paidEventId" :key="paidEventId" :event-id="paidEventId" />
+    <ProcessingOrder v-for="order in processingOrders" :key="order.id" :order="order" />
     <section v-if="ongoing.length" class="stack">
       <h2 class="unseen">{{ t("event.ongoing") }}</h2>
-      <NightTickets v-for="id in ongoing" :key="id" :event-id="id" />
+      <EventTickets v-for="id in ongoing" :key="id" :event-id="id" />
     </section>
-    <p v-if="isOld" class="notice" role="status">
-      {{ t("ticketing.asOf", { moment: moment(keptAt) }) }}
+    <p v-if="isShowingCache" class="notice" role="status">
+      {{ t("ticketing.asOf", { moment: formatDateTime(cachedAt) }) }}
     </p>
-    <LoadedData v-slot="{ data }" :query="coming">
+    <QueryResult v-slot="{ data }" :query="upcoming">
       <EmptyNotice
-        v-if="!data.pages[0]?.items.length && !ongoing.length && !paid && !slow?.length"
+        v-if="
+          !data.pages[0]?.items.length &&
+          !ongoing.length &&
+          !paidEventId &&
+          !processingOrders?.length
+        "
         :text="t('ticketing.none')"
       >
         <RouterLink :to="{ name: 'explore' }" class="button main">
@@ -51,16 +56,16 @@ const { data: slow } = useSlowOrders();
       <div v-else-if="data.pages[0]?.items.length" class="stack">
         <h2 class="unseen">{{ t("ticketing.coming") }}</h2>
         <template v-for="page in data.pages" :key="page.offset">
-          <NightTickets v-for="id in page.items" :key="id" :event-id="id" />
+          <EventTickets v-for="id in page.items" :key="id" :event-id="id" />
         </template>
-        <MoreButton :list="coming" />
+        <LoadMoreButton :list="upcoming" />
       </div>
-    </LoadedData>
-    <template v-if="!isOld">
-      <MyReviews :ongoing="ongoing" />
-      <PastNights status="CANCELLED" :title="t('ticketing.cancelled')" />
-      <ReturnedNights />
-      <PastNights status="COMPLETED" :title="t('ticketing.past')" />
+    </QueryResult>
+    <template v-if="!isShowingCache">
+      <PendingReviews :ongoing="ongoing" />
+      <PastEvents status="CANCELLED" :title="t('ticketing.cancelled')" />
+      <RefundedEvents />
+      <PastEvents status="COMPLETED" :title="t('ticketing.past')" />
       <p>
         <RouterLink :to="{ name: 'orders' }" class="button">{{ t("orders.title") }}</RouterLink>
       </p>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The ticket for Apple's wallet, on devices that have one and where the product makes passes. */
+/** A link to the ticket's Apple Wallet pass, shown on Apple devices if passes are configured. */
 import { useQuery } from "@pinia/colada";
 import { computed, onScopeDispose } from "vue";
 import { body, ticketing } from "@/api/client";

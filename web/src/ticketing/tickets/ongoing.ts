@@ -1,36 +1,38 @@
 /** Ongoing events without an end date, which the services already list as completed. */
 import { useQuery } from "@pinia/colada";
 import { computed, type ComputedRef } from "vue";
-import { Failure } from "@/api/failure";
-import { eventOf } from "@/events/queries";
-import { useNights } from "@/ticketing/queries";
+import { ApiError } from "@/api/errors";
+import { fetchEvent } from "@/events/queries";
+import { useTicketedEvents } from "@/ticketing/queries";
 
-/** Nobody has tickets of more that go on at the same time. */
-const LATEST = 3;
+/** How many of the latest completed events to check. A user rarely attends more concurrently. */
+const MAX_ONGOING = 3;
 
-/** Returns the ids of those that the user has tickets of: for them people stand at a door now. */
-export function useOngoingNights(): ComputedRef<string[]> {
-  const past = useNights("COMPLETED");
-  const latest = computed(() => past.data.value?.pages[0]?.items.slice(0, LATEST) ?? []);
+/** Returns the IDs of ongoing events for which the user has tickets. */
+export function useOngoingEvents(): ComputedRef<string[]> {
+  const completed = useTicketedEvents("COMPLETED");
+  const latest = computed(() => completed.data.value?.pages[0]?.items.slice(0, MAX_ONGOING) ?? []);
   const { data } = useQuery({
     key: () => ongoingKey(latest.value),
-    query: () => ongoingOf(latest.value),
+    query: () => fetchOngoingIds(latest.value),
     enabled: () => latest.value.length > 0,
   });
   return computed(() => data.value ?? []);
 }
 
-export function ongoingKey(past: string[]) {
-  return ["events", "ongoing", past.slice(0, LATEST)];
+export function ongoingKey(completed: string[]) {
+  return ["events", "ongoing", completed.slice(0, MAX_ONGOING)];
 }
 
-/** Returns which of the past nights, the latest first, still go on. */
-export async function ongoingOf(past: string[]): Promise<string[]> {
-  const found = await Promise.all(past.slice(0, LATEST).map((id) => eventOf(id).catch(gone)));
-  return found.flatMap((night) => (night?.ongoing ? [night.eventId] : []));
+/** Takes completed event IDs, latest first, and returns those of events that are still ongoing. */
+export async function fetchOngoingIds(completed: string[]): Promise<string[]> {
+  const events = await Promise.all(
+    completed.slice(0, MAX_ONGOING).map((id) => fetchEvent(id).catch(ignoreNotFound)),
+  );
+  return events.flatMap((event) => (event?.ongoing ? [event.eventId] : []));
 }
 
-/** Tickets outlive a night that is deleted after it began. */
-function gone(error: unknown): undefined {
-  if (!(error instanceof Failure && error.status === 404)) throw error;
+/** Ignores a 404, because tickets remain when an event is deleted after it has started. */
+function ignoreNotFound(error: unknown): undefined {
+  if (!(error instanceof ApiError && error.status === 404)) throw error;
 }

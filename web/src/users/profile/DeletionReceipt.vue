@@ -1,31 +1,31 @@
 <script setup lang="ts">
-/** What became of a deleted account: what is gone, what is kept and why, and who has yet to say. */
+/** The receipt for an account deletion: erased data, retained data and services still pending. */
 import { useQuery } from "@pinia/colada";
 import { onUnmounted } from "vue";
 import { body, users } from "@/api/client";
-import LoadedData from "@/kit/components/LoadedData.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, tOr } from "@/kit/language";
-import { moment } from "@/kit/time";
+import { formatDateTime } from "@/kit/time";
 
 const { id } = defineProps<{ id: string }>();
 
-const LOOK_AGAIN_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 const receipt = useQuery({
   key: () => ["users", "receipts", id],
   query: () => body(users.GET("/receipts/{receipt_id}", { params: { path: { receipt_id: id } } })),
 });
 const timer = setInterval(() => {
   if (receipt.data.value?.complete === false) void receipt.refetch();
-}, LOOK_AGAIN_MS);
+}, POLL_INTERVAL_MS);
 onUnmounted(() => clearInterval(timer));
 
-function nameOf(service: string): string {
+function serviceLabel(service: string): string {
   return tOr(`users.part.${service}`, service);
 }
 
-/** Returns what there was any of. */
-function found(removed: Record<string, number>): [string, number][] {
+/** Returns the kinds of data for which at least one record was erased, with their counts. */
+function nonZeroCounts(removed: Record<string, number>): [string, number][] {
   return Object.entries(removed).filter(([, count]) => count > 0);
 }
 </script>
@@ -33,35 +33,35 @@ function found(removed: Record<string, number>): [string, number][] {
 <template>
   <div class="page narrow stack">
     <PageTitle :title="t('users.deleted')" />
-    <LoadedData v-slot="{ data }" :query="receipt">
-      <p>{{ t("users.receiptKept", { until: moment(data.expiresAt) }) }}</p>
+    <QueryResult v-slot="{ data }" :query="receipt">
+      <p>{{ t("users.receiptKept", { until: formatDateTime(data.expiresAt) }) }}</p>
       <p :class="['notice', { good: data.complete }]" role="status">
         {{
           data.complete
             ? t("users.allDone")
-            : t("users.waitingFor", { parts: data.waitingFor.map(nameOf).join(", ") })
+            : t("users.waitingFor", { parts: data.waitingFor.map(serviceLabel).join(", ") })
         }}
       </p>
-      <section v-for="one in data.services" :key="one.service" class="panel stack small">
-        <h2>{{ nameOf(one.service) }}</h2>
-        <p class="quiet small">{{ moment(one.reportedAt) }}</p>
-        <ul v-if="found(one.removed).length" class="stack small">
-          <li v-for="[kind, count] in found(one.removed)" :key="kind">
+      <section v-for="report in data.services" :key="report.service" class="panel stack small">
+        <h2>{{ serviceLabel(report.service) }}</h2>
+        <p class="quiet small">{{ formatDateTime(report.reportedAt) }}</p>
+        <ul v-if="nonZeroCounts(report.removed).length" class="stack small">
+          <li v-for="[kind, count] in nonZeroCounts(report.removed)" :key="kind">
             {{ tOr(`users.removed.${kind.replaceAll(" ", "-")}`, kind) }}: {{ count }}
           </li>
         </ul>
         <p v-else>{{ t("users.nothingThere") }}</p>
-        <template v-if="one.kept.length">
+        <template v-if="report.kept.length">
           <h3>{{ t("users.kept") }}</h3>
           <ul class="stack small">
-            <li v-for="part in one.kept" :key="part.kind">
-              {{ tOr(`users.kept.${part.kind}`, `${part.kind} (${part.reason})`) }}:
-              {{ part.count }}
+            <li v-for="retained in report.kept" :key="retained.kind">
+              {{ tOr(`users.kept.${retained.kind}`, `${retained.kind} (${retained.reason})`) }}:
+              {{ retained.count }}
             </li>
           </ul>
         </template>
       </section>
-    </LoadedData>
+    </QueryResult>
     <p>
       <RouterLink :to="{ name: 'home' }" class="button">{{ t("nav.home") }}</RouterLink>
     </p>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** What an organization has on, or had. */
+/** An organization's upcoming or past events. */
 import { computed } from "vue";
-import { itemsOf } from "@/api/pages";
+import { uniqueItems } from "@/api/pagination";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import { useSearch } from "@/events/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
-import MoreButton from "@/kit/components/MoreButton.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 
@@ -17,25 +17,25 @@ const { id, status, title } = defineProps<{
   title: string;
 }>();
 
-function useEvents(of: typeof status) {
+function useEvents(eventStatus: typeof status) {
   const list = useSearch(() => ({
     organizationId: id,
-    status: [of],
+    status: [eventStatus],
     sortBy: "date",
-    sortOrder: of === "PUBLISHED" ? "asc" : "desc",
+    sortOrder: eventStatus === "PUBLISHED" ? "asc" : "desc",
     limit: 8,
   }));
   return {
     list,
-    items: computed(() => itemsOf(list.data.value, ({ eventId }) => eventId)),
+    items: computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId)),
   };
 }
 
-const { list: found, items } = useEvents(status);
-// A night is COMPLETED from its beginning on, but not past while it goes on.
-const { items: begun } = useEvents("COMPLETED");
+const { list: query, items } = useEvents(status);
+// An event can be COMPLETED while it is still ongoing. List such events as upcoming.
+const { items: completed } = useEvents("COMPLETED");
 const events = computed(() => [
-  ...begun.value.filter(({ ongoing }) => ongoing && status === "PUBLISHED"),
+  ...completed.value.filter(({ ongoing }) => ongoing && status === "PUBLISHED"),
   ...items.value.filter(({ ongoing }) => !ongoing),
 ]);
 </script>
@@ -43,7 +43,7 @@ const events = computed(() => [
 <template>
   <section class="stack" :aria-label="title">
     <h2>{{ title }}</h2>
-    <LoadedData :query="found">
+    <QueryResult :query="query">
       <template #waiting><CardSkeletons :count="4" /></template>
       <template #default>
         <EventGrid v-if="events.length" :events="events" />
@@ -57,7 +57,7 @@ const events = computed(() => [
           </RouterLink>
         </EmptyNotice>
       </template>
-    </LoadedData>
-    <MoreButton :list="found" />
+    </QueryResult>
+    <LoadMoreButton :list="query" />
   </section>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Cuts a square out of a picture, by dragging, by buttons or by the arrow keys. */
+/** Crops an image to a square by dragging, with buttons or with the arrow keys. */
 import { computed, reactive, ref, useTemplateRef, watch, watchPostEffect } from "vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
@@ -10,7 +10,7 @@ const emit = defineEmits<{ cut: [content: Blob]; cancel: [] }>();
 
 const SIZE = 640;
 const STEP = 0.05;
-const MOST_ZOOM = 4;
+const MAX_ZOOM = 4;
 const MOVES = {
   left: { x: -STEP, y: 0 },
   up: { x: 0, y: -STEP },
@@ -21,45 +21,45 @@ const MOVES = {
 const isOpen = ref(true);
 const canvas = useTemplateRef("canvas");
 const zoom = ref(1);
-const middle = reactive({ x: 0.5, y: 0.5 });
+const center = reactive({ x: 0.5, y: 0.5 });
 const side = computed(() => Math.min(picture.width, picture.height) / zoom.value);
 
-/** Moves the square by parts of its own side; it never leaves the picture. */
+/** Moves the crop square by fractions of its side length, keeping it inside the image. */
 function move({ x, y }: { x: number; y: number }): void {
-  middle.x = within(middle.x + (x * side.value) / picture.width, side.value / picture.width);
-  middle.y = within(middle.y + (y * side.value) / picture.height, side.value / picture.height);
+  center.x = clampCenter(center.x + (x * side.value) / picture.width, side.value / picture.width);
+  center.y = clampCenter(center.y + (y * side.value) / picture.height, side.value / picture.height);
 }
 
-function within(place: number, length: number): number {
-  return Math.min(Math.max(place, length / 2), 1 - length / 2);
+function clampCenter(position: number, length: number): number {
+  return Math.min(Math.max(position, length / 2), 1 - length / 2);
 }
 
-function enlarge(factor: number): void {
-  zoom.value = Math.min(Math.max(zoom.value * factor, 1), MOST_ZOOM);
+function zoomBy(factor: number): void {
+  zoom.value = Math.min(Math.max(zoom.value * factor, 1), MAX_ZOOM);
   move({ x: 0, y: 0 });
 }
 
-function press(event: KeyboardEvent): void {
-  const way = event.key.replace("Arrow", "").toLowerCase();
-  if (!(way in MOVES)) return;
+function onKeydown(event: KeyboardEvent): void {
+  const direction = event.key.replace("Arrow", "").toLowerCase();
+  if (!(direction in MOVES)) return;
   event.preventDefault();
-  move(MOVES[way as keyof typeof MOVES]);
+  move(MOVES[direction as keyof typeof MOVES]);
 }
 
 function drag({ buttons, movementX, movementY, currentTarget }: PointerEvent): void {
-  const shown = (currentTarget as HTMLElement).clientWidth;
-  if (buttons) move({ x: -movementX / shown, y: -movementY / shown });
+  const displayWidth = (currentTarget as HTMLElement).clientWidth;
+  if (buttons) move({ x: -movementX / displayWidth, y: -movementY / displayWidth });
 }
 
-function cut(): void {
+function confirmCrop(): void {
   canvas.value?.toBlob((content) => content && emit("cut", content), "image/jpeg", 0.9);
 }
 
 watchPostEffect(() => {
-  const left = middle.x * picture.width - side.value / 2;
-  const top = middle.y * picture.height - side.value / 2;
-  const brush = canvas.value?.getContext("2d");
-  brush?.drawImage(picture, left, top, side.value, side.value, 0, 0, SIZE, SIZE);
+  const left = center.x * picture.width - side.value / 2;
+  const top = center.y * picture.height - side.value / 2;
+  const context = canvas.value?.getContext("2d");
+  context?.drawImage(picture, left, top, side.value, side.value, 0, 0, SIZE, SIZE);
 });
 watch(isOpen, () => emit("cancel"));
 </script>
@@ -75,30 +75,30 @@ watch(isOpen, () => emit("cancel"));
       role="img"
       :aria-label="t('users.cropped')"
       aria-describedby="crop-how"
-      @keydown="press"
+      @keydown="onKeydown"
       @pointerdown="($event.currentTarget as HTMLElement).setPointerCapture($event.pointerId)"
       @pointermove="drag"
     />
     <div class="row small tools">
       <button
-        v-for="(by, way) in MOVES"
-        :key="way"
+        v-for="(offset, direction) in MOVES"
+        :key="direction"
         type="button"
         class="button"
-        :aria-label="t(`users.crop.${way}`)"
-        @click="move(by)"
+        :aria-label="t(`users.crop.${direction}`)"
+        @click="move(offset)"
       >
-        <AppIcon name="back" :class="way" />
+        <AppIcon name="back" :class="direction" />
       </button>
-      <button type="button" class="button" :aria-label="t('users.zoomOut')" @click="enlarge(0.8)">
+      <button type="button" class="button" :aria-label="t('users.zoomOut')" @click="zoomBy(0.8)">
         <AppIcon name="minus" />
       </button>
-      <button type="button" class="button" :aria-label="t('users.zoomIn')" @click="enlarge(1.25)">
+      <button type="button" class="button" :aria-label="t('users.zoomIn')" @click="zoomBy(1.25)">
         <AppIcon name="plus" />
       </button>
     </div>
     <p class="row">
-      <button type="button" class="button main" :aria-disabled="isSaving" @click="cut">
+      <button type="button" class="button main" :aria-disabled="isSaving" @click="confirmCrop">
         {{ t("users.save") }}
       </button>
     </p>

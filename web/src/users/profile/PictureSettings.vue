@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** One's picture: another one, cut out first, or none. */
+/** Lets the user upload, crop or remove their avatar. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { ref } from "vue";
 import { body, users } from "@/api/client";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { bustImageCache } from "@/kit/pictures";
+import { showToast } from "@/kit/toasts";
 import PictureCrop from "@/users/profile/PictureCrop.vue";
-import { changed, session, userId } from "@/users/session";
-import { noteReplaced } from "@/kit/pictures";
+import { updateSession, session, userId } from "@/users/session";
 import UserAvatar from "@/users/UserAvatar.vue";
 
 const cache = useQueryCache();
@@ -16,20 +16,20 @@ const picture = ref<ImageBitmap | null>(null);
 const { mutate, isLoading } = useMutation({
   mutation: (content: Blob | null) => {
     const form = new FormData();
-    // Without a picture, the service sets the default one and says where it is.
+    // Without a file, the service resets the avatar and returns the default image's URL.
     if (content) form.set("avatar", content, "avatar.jpg");
     const options = { body: {}, bodySerializer: () => form };
     const params = { path: { user_id: userId.value } };
     return body(users.POST("/{user_id}/avatar", { params, ...options }));
   },
   onSuccess: ({ avatarUrl }) => {
-    noteReplaced(userId.value);
-    if (session.value) changed({ profile: { ...session.value.profile, avatar: avatarUrl } });
+    bustImageCache(userId.value);
+    if (session.value) updateSession({ profile: { ...session.value.profile, avatar: avatarUrl } });
     picture.value = null;
     void cache.invalidateQueries({ key: ["users", userId.value] });
-    tell(t("users.saved"));
+    showToast(t("users.saved"));
   },
-  onError: () => tell(t("problem.notSaved"), "bad"),
+  onError: () => showToast(t("problem.notSaved"), "bad"),
 });
 
 async function open(event: Event): Promise<void> {
@@ -38,7 +38,7 @@ async function open(event: Event): Promise<void> {
   field.value = "";
   if (!file) return;
   picture.value = await createImageBitmap(file).catch(() => null);
-  if (!picture.value) tell(t("users.notAPicture"), "bad");
+  if (!picture.value) showToast(t("users.notAPicture"), "bad");
 }
 </script>
 

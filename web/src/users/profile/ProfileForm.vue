@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** Name, bio, and what only members or only organizations have. */
+/** The profile form: name, bio and the fields specific to members or organizations. */
 import { useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { useAccountChange } from "@/users/account";
-import SendButton from "@/users/SendButton.vue";
-import { useSending } from "@/users/sending";
+import { useFormSubmit } from "@/users/formSubmit";
+import { useFormBackup } from "@/users/profile/formBackup";
 import { isOrganization, session } from "@/users/session";
-import { useUnsaved } from "@/users/profile/unsaved";
+import SubmitButton from "@/users/SubmitButton.vue";
 
 const GENDERS = ["female", "male", "other"] as const;
 const today = new Date().toISOString().slice(0, 10);
 const { account, profile } = session.value ?? {};
-const { values, isRestored, typedOf, noteSaved } = useUnsaved("profile", {
+const { values, isRestored, pickEdited, markSaved } = useFormBackup("profile", {
   name: profile?.name ?? "",
   bio: profile?.bio ?? "",
   contacts: profile?.contacts?.join("\n") ?? "",
@@ -22,19 +22,19 @@ const { values, isRestored, typedOf, noteSaved } = useUnsaved("profile", {
 });
 const { mutateAsync } = useAccountChange();
 
-const { problems, isSending, submit } = useSending(
+const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
     const { name, bio, contacts, birthDate, gender } = values;
     await mutateAsync({
-      account: typedOf({
+      account: pickEdited({
         birthDate: birthDate ? `${birthDate}T00:00:00.000Z` : null,
         gender: gender || null,
       }),
-      profile: typedOf({ name, bio: bio || null, contacts: linesOf(contacts) }),
+      profile: pickEdited({ name, bio: bio || null, contacts: linesOf(contacts) }),
     });
-    noteSaved({ name, bio, contacts, birthDate, gender });
-    tell(t("users.saved"));
+    markSaved({ name, bio, contacts, birthDate, gender });
+    showToast(t("users.saved"));
   },
 );
 
@@ -47,7 +47,7 @@ function linesOf(text: string): string[] | null {
 <template>
   <form ref="form" class="stack" novalidate @submit.prevent="submit">
     <p v-if="isRestored" role="status" class="notice">{{ t("editor.restored") }}</p>
-    <FormField v-slot="{ bind }" :label="t('users.name')" :error="problems.name">
+    <FormField v-slot="{ bind }" :label="t('users.name')" :error="errors.name">
       <input
         v-bind="bind"
         v-model="values.name"
@@ -61,7 +61,7 @@ function linesOf(text: string): string[] | null {
       v-slot="{ bind }"
       :label="t('users.bio')"
       :hint="t('users.bioHint')"
-      :error="problems.bio"
+      :error="errors.bio"
     >
       <textarea v-bind="bind" v-model="values.bio" name="bio" maxlength="2000" />
     </FormField>
@@ -70,7 +70,7 @@ function linesOf(text: string): string[] | null {
       v-slot="{ bind }"
       :label="t('users.contacts')"
       :hint="t('users.contactsHint')"
-      :error="problems.contacts"
+      :error="errors.contacts"
     >
       <textarea v-bind="bind" v-model="values.contacts" name="contacts" />
     </FormField>
@@ -79,7 +79,7 @@ function linesOf(text: string): string[] | null {
         v-slot="{ bind }"
         :label="t('users.birthDate')"
         :hint="t('users.onlyYou')"
-        :error="problems.birthDate"
+        :error="errors.birthDate"
       >
         <input
           v-bind="bind"
@@ -95,16 +95,16 @@ function linesOf(text: string): string[] | null {
         v-slot="{ bind }"
         :label="t('users.gender')"
         :hint="t('users.onlyYou')"
-        :error="problems.gender"
+        :error="errors.gender"
       >
         <select v-bind="bind" v-model="values.gender" name="gender" autocomplete="sex">
           <option value="">{{ t("users.gender.none") }}</option>
-          <option v-for="one in GENDERS" :key="one" :value="one">
-            {{ t(`users.gender.${one}`) }}
+          <option v-for="gender in GENDERS" :key="gender" :value="gender">
+            {{ t(`users.gender.${gender}`) }}
           </option>
         </select>
       </FormField>
     </template>
-    <SendButton :label="t('users.save')" :problem="problems['']" :is-sending="isSending" />
+    <SubmitButton :label="t('users.save')" :problem="errors['']" :is-submitting="isSubmitting" />
   </form>
 </template>

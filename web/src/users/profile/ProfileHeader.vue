@@ -1,22 +1,22 @@
 <script setup lang="ts">
-/** Who somebody is, and what one can do about them. */
+/** A user's avatar, name and bio, with follow, message and block buttons. */
 import { computed } from "vue";
 import BlockButton from "@/interactions/people/BlockButton.vue";
 import FollowButton from "@/interactions/people/FollowButton.vue";
-import PeopleTied from "@/interactions/people/PeopleTied.vue";
+import FollowCounts from "@/interactions/people/FollowCounts.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import type { User } from "@/users/queries";
-import UserAvatar from "@/users/UserAvatar.vue";
 import { isOrganization, userId } from "@/users/session";
+import UserAvatar from "@/users/UserAvatar.vue";
 
 const { user } = defineProps<{ user: User }>();
 const isOwn = computed(() => user.id === userId.value);
 
-/** Returns an address as people read it: without what every one begins with. */
-function shortened(address: string): string {
-  return address.replace(/^https?:\/\/(www\.)?|\/$/g, "");
+/** Shortens a URL for display by removing the scheme, `www.` and a trailing slash. */
+function displayUrl(url: string): string {
+  return url.replace(/^https?:\/\/(www\.)?|\/$/g, "");
 }
 </script>
 
@@ -33,11 +33,11 @@ function shortened(address: string): string {
       </div>
       <p v-if="user.profile.bio" class="prose">{{ user.profile.bio }}</p>
       <ul v-if="user.profile.contacts?.length" class="row" :aria-label="t('users.contacts')">
-        <li v-for="address in user.profile.contacts" :key="address">
-          <a :href="address" rel="noopener nofollow ugc">{{ shortened(address) }}</a>
+        <li v-for="url in user.profile.contacts" :key="url">
+          <a :href="url" rel="noopener nofollow ugc">{{ displayUrl(url) }}</a>
         </li>
       </ul>
-      <PeopleTied :user-id="user.id" />
+      <FollowCounts :user-id="user.id" />
       <div class="row small">
         <RouterLink v-if="isOwn" :to="{ name: 'settings' }" class="button">
           <AppIcon name="edit" />{{ t("users.editProfile") }}

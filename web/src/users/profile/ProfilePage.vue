@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** Somebody's page; of a deleted account, its receipt, where the address has one. */
+/** A user's profile page, or the account deletion receipt if the URL has `?receipt`. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
 import ReviewSummary from "@/interactions/reviews/ReviewSummary.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import DeletionReceipt from "@/users/profile/DeletionReceipt.vue";
-import MemberNights from "@/users/profile/MemberNights.vue";
+import MemberEvents from "@/users/profile/MemberEvents.vue";
 import OrganizationEvents from "@/users/profile/OrganizationEvents.vue";
 import ProfileHeader from "@/users/profile/ProfileHeader.vue";
 import { useUser } from "@/users/queries";
@@ -20,7 +20,7 @@ const user = useUser(() => (receipt.value ? "" : id.value));
 <template>
   <DeletionReceipt v-if="receipt" :id="receipt" />
   <div v-else class="page">
-    <LoadedData v-slot="{ data }" :query="user" page>
+    <QueryResult v-slot="{ data }" :query="user" page>
       <div class="stack large">
         <ProfileHeader :user="data" />
         <template v-if="data.role === 'organization'">
@@ -29,10 +29,10 @@ const user = useUser(() => (receipt.value ? "" : id.value));
           <OrganizationEvents :id="id" status="COMPLETED" :title="t('users.past')" />
         </template>
         <template v-else>
-          <MemberNights :id="id" of="participations" :title="t('users.attended')" />
-          <MemberNights :id="id" of="likes" :title="t('users.likes')" />
+          <MemberEvents :id="id" of="participations" :title="t('users.attended')" />
+          <MemberEvents :id="id" of="likes" :title="t('users.likes')" />
         </template>
       </div>
-    </LoadedData>
+    </QueryResult>
   </div>
 </template>

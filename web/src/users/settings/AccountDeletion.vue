@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** Deletes the account, once it is said what that means and the username is typed. */
+/** Deletes the account after the user confirms by typing their username. */
 import { ref, useTemplateRef } from "vue";
 import { useRouter } from "vue-router";
 import { users } from "@/api/client";
-import { failure } from "@/api/failure";
+import { toApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { useSending } from "@/users/sending";
+import { useFormSubmit } from "@/users/formSubmit";
 import { isOrganization, session, signOut, userId } from "@/users/session";
 
 const router = useRouter();
-const isAsking = ref(false);
-const typed = ref("");
+const isConfirming = ref(false);
+const confirmation = ref("");
 const mismatch = ref("");
 
-const { problems, isSending, submit } = useSending(
+const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
-    const isSame = typed.value.trim() === session.value?.account.username;
+    const isSame = confirmation.value.trim() === session.value?.account.username;
     mismatch.value = isSame ? "" : t("users.notYourName");
     if (isSame) await remove(userId.value);
   },
@@ -28,9 +28,9 @@ async function remove(id: string): Promise<void> {
   const { response, error } = await users.DELETE("/{user_id}", {
     params: { path: { user_id: id } },
   });
-  if (!response.ok) throw failure(response, error);
+  if (!response.ok) throw toApiError(response, error);
   const receipt = response.headers.get("Location")?.split("/").at(-1);
-  isAsking.value = false;
+  isConfirming.value = false;
   await router.replace({ name: "user", params: { id }, query: { receipt } });
   await signOut();
 }
@@ -41,11 +41,11 @@ async function remove(id: string): Promise<void> {
     <h3>{{ t("users.delete") }}</h3>
     <p class="quiet">{{ t("users.deleteHint") }}</p>
     <p>
-      <button type="button" class="button danger" @click="isAsking = true">
+      <button type="button" class="button danger" @click="isConfirming = true">
         {{ t("users.delete") }}
       </button>
     </p>
-    <ModalDialog v-model="isAsking" :title="t('users.delete')">
+    <ModalDialog v-model="isConfirming" :title="t('users.delete')">
       <form ref="form" class="stack" novalidate @submit.prevent="submit">
         <p>{{ t("users.goes") }}</p>
         <p>{{ t("users.stays") }}</p>
@@ -54,11 +54,11 @@ async function remove(id: string): Promise<void> {
         <FormField
           v-slot="{ bind }"
           :label="t('users.typeName', { name: session?.account.username ?? '' })"
-          :error="mismatch || problems.typed"
+          :error="mismatch || errors.typed"
         >
           <input
             v-bind="bind"
-            v-model="typed"
+            v-model="confirmation"
             name="typed"
             autocomplete="off"
             autocapitalize="none"
@@ -66,12 +66,12 @@ async function remove(id: string): Promise<void> {
             required
           />
         </FormField>
-        <p v-if="problems['']" class="notice bad" role="alert">{{ problems[""] }}</p>
+        <p v-if="errors['']" class="notice bad" role="alert">{{ errors[""] }}</p>
         <p class="row">
-          <button type="submit" class="button danger" :aria-disabled="isSending">
+          <button type="submit" class="button danger" :aria-disabled="isSubmitting">
             {{ t("users.deleteForGood") }}
           </button>
-          <button type="button" class="button" @click="isAsking = false">
+          <button type="button" class="button" @click="isConfirming = false">
             {{ t("users.keepAccount") }}
           </button>
         </p>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Everything that is kept of somebody, as one file. */
+/** Downloads all of the user's personal data as a ZIP archive. */
 import { useMutation } from "@pinia/colada";
 import { body, users } from "@/api/client";
-import { save } from "@/kit/files";
+import { saveFile } from "@/kit/files";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
+import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
 const { mutate, isLoading } = useMutation({
@@ -12,8 +12,8 @@ const { mutate, isLoading } = useMutation({
     const params = { path: { user_id: userId.value } };
     return body<Blob>(users.GET("/{user_id}/export", { params, parseAs: "blob" }));
   },
-  onSuccess: (archive) => save(archive, "eventonight-export.zip"),
-  onError: () => tell(t("users.exportFailed"), "bad"),
+  onSuccess: (archive) => saveFile(archive, "eventonight-export.zip"),
+  onError: () => showToast(t("users.exportFailed"), "bad"),
 });
 </script>
 

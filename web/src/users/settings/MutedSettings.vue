@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** Organizations and tags that one's feed leaves out. */
+/** The organizations and tags that the user has muted in their feed. */
 import { computed } from "vue";
 import { body, events } from "@/api/client";
+import { useSetting } from "@/api/settings";
 import { useTags } from "@/events/queries";
 import { tagName } from "@/events/tags";
 import AppIcon from "@/kit/components/AppIcon.vue";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
-import { useSetting } from "@/api/settings";
 
 const { query, update } = useSetting(
   () => ["events", "muted", userId.value],
@@ -17,11 +17,11 @@ const { query, update } = useSetting(
   (muted) => body(events.PUT("/feed/muted", { body: muted })),
 );
 const { data: categories } = useTags();
-const tags = computed(() => categories.value?.flatMap((one) => one.tags) ?? []);
+const tags = computed(() => categories.value?.flatMap((category) => category.tags) ?? []);
 
 function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): void {
   update((muted) => {
-    const others = muted[kind].filter((one) => one !== value);
+    const others = muted[kind].filter((item) => item !== value);
     return { ...muted, [kind]: isMuted ? [...others, value] : others };
   });
 }
@@ -32,7 +32,7 @@ function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): 
     <p>
       <RouterLink :to="{ name: 'welcome' }">{{ t("users.changeInterests") }}</RouterLink>
     </p>
-    <LoadedData v-slot="{ data }" :query="query">
+    <QueryResult v-slot="{ data }" :query="query">
       <h3>{{ t("users.muted") }}</h3>
       <ul v-if="data.organizations.length" class="stack small">
         <li v-for="id in data.organizations" :key="id" class="row apart">
@@ -58,7 +58,7 @@ function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): 
           </li>
         </ul>
       </details>
-    </LoadedData>
+    </QueryResult>
   </div>
 </template>
 

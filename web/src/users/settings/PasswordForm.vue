@@ -1,49 +1,49 @@
 <script setup lang="ts">
-/** A new password; other devices are signed out by it, calendar programs go on. */
+/** Changes the password. Other devices are signed out, but the calendar feed URL stays valid. */
 import { ref, useTemplateRef } from "vue";
-import type { Failure } from "@/api/failure";
 import { body, users } from "@/api/client";
+import type { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import { useCalendarAddress } from "@/users/settings/calendar";
-import CodeField from "@/users/CodeField.vue";
+import { showToast } from "@/kit/toasts";
+import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
+import OtpField from "@/users/OtpField.vue";
 import PasswordField from "@/users/PasswordField.vue";
-import SendButton from "@/users/SendButton.vue";
-import { useSending, type Problems } from "@/users/sending";
 import { session, userId } from "@/users/session";
+import { useCalendarUrl } from "@/users/settings/calendar";
+import SubmitButton from "@/users/SubmitButton.vue";
 
-const current = ref("");
-const wanted = ref("");
+const currentPassword = ref("");
+const newPassword = ref("");
 const otp = ref("");
-const wantsCode = ref(false);
-const { data: calendar } = useCalendarAddress();
+const needsOtp = ref(false);
+const { data: calendar } = useCalendarUrl();
 
-const { problems, isSending, submit } = useSending(
+const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
-    const words = { currentPassword: current.value, newPassword: wanted.value };
+    const passwords = { currentPassword: currentPassword.value, newPassword: newPassword.value };
     await body(
       users.PUT("/{user_id}/password", {
         params: { path: { user_id: userId.value } },
-        body: { ...words, confirmPassword: wanted.value, otp: otp.value },
+        body: { ...passwords, confirmPassword: newPassword.value, otp: otp.value },
       }),
     );
-    [current, wanted, otp].forEach((field) => (field.value = ""));
-    wantsCode.value = false;
-    const stays = calendar.value ? ` ${t("users.calendarStays")}` : "";
-    tell(t("users.passwordChanged") + stays);
+    [currentPassword, newPassword, otp].forEach((field) => (field.value = ""));
+    needsOtp.value = false;
+    const calendarNotice = calendar.value ? ` ${t("users.calendarStays")}` : "";
+    showToast(t("users.passwordChanged") + calendarNotice);
   },
-  read,
+  mapError,
 );
 
-function read({ message, field }: Failure, mayHaveArrived: boolean): Problems | undefined {
+function mapError({ message, field }: ApiError, mayHaveSucceeded: boolean): FormErrors | undefined {
   if (field === "newPassword") return { newPassword: t("users.weakPassword") };
   if (/one-time code/.test(message)) {
-    wantsCode.value = true;
+    needsOtp.value = true;
     return { otp: t("users.codeWanted") };
   }
   if (field === "currentPassword") {
-    return { currentPassword: t(mayHaveArrived ? "users.maybeChanged" : "users.wrongCurrent") };
+    return { currentPassword: t(mayHaveSucceeded ? "users.maybeChanged" : "users.wrongCurrent") };
   }
 }
 </script>
@@ -59,25 +59,25 @@ function read({ message, field }: Failure, mayHaveArrived: boolean): Problems | 
       hidden
     />
     <PasswordField
-      v-model="current"
+      v-model="currentPassword"
       :label="t('users.currentPassword')"
       name="currentPassword"
       autocomplete="current-password"
-      :error="problems.currentPassword"
+      :error="errors.currentPassword"
     />
     <PasswordField
-      v-model="wanted"
+      v-model="newPassword"
       :label="t('users.newPassword')"
       name="newPassword"
       autocomplete="new-password"
       :hint="t('users.passwordRules')"
-      :error="problems.newPassword"
+      :error="errors.newPassword"
     />
-    <CodeField v-if="wantsCode" v-model="otp" :error="problems.otp" />
-    <SendButton
+    <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
+    <SubmitButton
       :label="t('users.changePassword')"
-      :problem="problems['']"
-      :is-sending="isSending"
+      :problem="errors['']"
+      :is-submitting="isSubmitting"
     />
   </form>
 </template>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Whether others see what one likes and where one was. */
+/** Controls whether other users can see the user's likes and attendance. */
 import { body, interactions } from "@/api/client";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import { useSetting } from "@/api/settings";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { userId } from "@/users/session";
-import { useSetting } from "@/api/settings";
 
 const SETTINGS = ["hidesLikes", "hidesAttendance", "showsFutureAttendance"] as const;
 const params = { path: { user_id: userId.value } };
@@ -21,7 +21,7 @@ function change(name: (typeof SETTINGS)[number], isOn: boolean): void {
 
 <template>
   <div class="stack">
-    <LoadedData v-slot="{ data }" :query="query">
+    <QueryResult v-slot="{ data }" :query="query">
       <label v-for="name in SETTINGS" :key="name" class="row small">
         <input
           type="checkbox"
@@ -31,7 +31,7 @@ function change(name: (typeof SETTINGS)[number], isOn: boolean): void {
         />
         {{ t(`users.${name}`) }}
       </label>
-    </LoadedData>
+    </QueryResult>
     <p class="quiet small">{{ t("users.hidesHint") }}</p>
   </div>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** Second factors and devices, which Keycloak has, and the mail that confirms one's address. */
+/** Links to Keycloak's device and two-factor settings, and resends the verification email. */
 import { t } from "@/kit/language";
-import { accountPage } from "@/users/accountPage";
+import { accountConsoleUrl } from "@/users/accountPage";
 import { session } from "@/users/session";
 import { useVerificationEmail } from "@/users/verification";
 
@@ -13,7 +13,7 @@ const { mutate, isLoading } = useVerificationEmail();
     <h3>{{ t("users.devices") }}</h3>
     <p class="quiet">{{ t("users.devicesHint") }}</p>
     <p>
-      <a :href="accountPage()" class="button">{{ t("users.accountPage") }}</a>
+      <a :href="accountConsoleUrl()" class="button">{{ t("users.accountPage") }}</a>
     </p>
     <h3>{{ t("users.email") }}</h3>
     <p class="quiet">{{ session?.account.email }}</p>

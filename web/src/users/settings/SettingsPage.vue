@@ -1,26 +1,26 @@
 <script setup lang="ts">
-/** Everything that somebody decides about their account, part by part. */
+/** The account settings page. */
 import CityChoice from "@/events/CityChoice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
+import PictureSettings from "@/users/profile/PictureSettings.vue";
+import ProfileForm from "@/users/profile/ProfileForm.vue";
+import { session } from "@/users/session";
 import AccountDeletion from "@/users/settings/AccountDeletion.vue";
-import BlockedPeople from "@/users/settings/BlockedPeople.vue";
-import CalendarAddress from "@/users/settings/CalendarAddress.vue";
+import AppearanceSettings from "@/users/settings/AppearanceSettings.vue";
+import BlockedUsers from "@/users/settings/BlockedUsers.vue";
+import CalendarFeed from "@/users/settings/CalendarFeed.vue";
 import DataExport from "@/users/settings/DataExport.vue";
-import LookSettings from "@/users/settings/LookSettings.vue";
 import MutedSettings from "@/users/settings/MutedSettings.vue";
 import PasswordForm from "@/users/settings/PasswordForm.vue";
-import PictureSettings from "@/users/profile/PictureSettings.vue";
 import PrivacySettings from "@/users/settings/PrivacySettings.vue";
-import ProfileForm from "@/users/profile/ProfileForm.vue";
 import SecurityLinks from "@/users/settings/SecurityLinks.vue";
-import { session } from "@/users/session";
 
 const SECTIONS = {
   profile: [PictureSettings, ProfileForm],
-  look: [LookSettings],
-  privacy: [PrivacySettings, BlockedPeople],
-  feed: [CityChoice, MutedSettings, CalendarAddress],
+  look: [AppearanceSettings],
+  privacy: [PrivacySettings, BlockedUsers],
+  feed: [CityChoice, MutedSettings, CalendarFeed],
   security: [PasswordForm, SecurityLinks],
   data: [DataExport, AccountDeletion],
 } as const;
@@ -45,9 +45,9 @@ const SECTIONS = {
       </nav>
     </header>
     <div class="stack large">
-      <section v-for="(parts, name) in SECTIONS" :id="name" :key="name" class="stack">
+      <section v-for="(panels, name) in SECTIONS" :id="name" :key="name" class="stack">
         <h2>{{ t(`users.section.${name}`) }}</h2>
-        <component :is="part" v-for="(part, index) in parts" :key="index" class="panel" />
+        <component :is="panel" v-for="(panel, index) in panels" :key="index" class="panel" />
       </section>
     </div>
   </div>
@@ -71,7 +71,7 @@ const SECTIONS = {
     align-self: start;
   }
 
-  /* One long word has to fit into the column. */
+  /* Use a smaller heading so that a long translation fits the column. */
   header :deep(h1) {
     font-size: var(--step-2);
   }

@@ -1,21 +1,21 @@
-/** The secret address at which calendar programs find one's nights. */
+/** The secret URL of the user's calendar feed. */
 import { useQuery } from "@pinia/colada";
 import { body, events } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 import { userId } from "@/users/session";
 
 export const calendarKey = () => ["events", "calendar", userId.value];
 
-/** One's own address, an empty text where there is none. */
-export function useCalendarAddress() {
-  return useQuery({ key: calendarKey, query: read });
+/** Queries the user's calendar feed URL, which is empty if the user has not created one. */
+export function useCalendarUrl() {
+  return useQuery({ key: calendarKey, query: fetchCalendarUrl });
 }
 
-async function read(): Promise<string> {
+async function fetchCalendarUrl(): Promise<string> {
   try {
     return (await body(events.GET("/calendar"))).url;
   } catch (error) {
-    if (error instanceof Failure && error.status === 404) return "";
+    if (error instanceof ApiError && error.status === 404) return "";
     throw error;
   }
 }

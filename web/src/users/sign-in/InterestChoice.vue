@@ -1,36 +1,37 @@
 <script setup lang="ts">
-/** Up to three tags that somebody likes, by which their feed is chosen. */
+/** Lets the user select up to three tags that personalize their feed. */
 import { computed, ref } from "vue";
 import { useTags } from "@/events/queries";
 import { tagName } from "@/events/tags";
-import LoadedData from "@/kit/components/LoadedData.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { announce, tell } from "@/kit/messages";
+import { announce, showToast } from "@/kit/toasts";
 import { useAccountChange } from "@/users/account";
 import { session } from "@/users/session";
 
 const emit = defineEmits<{ saved: [] }>();
 
-const MOST = 3;
-// The others are about whom a night is for, not about what it is.
-const TASTES = ["EventType", "Venue", "MusicStyle"];
+const MAX_INTERESTS = 3;
+// The other tag categories describe an event's audience rather than its content.
+const INTEREST_CATEGORIES = ["EventType", "Venue", "MusicStyle"];
 const tags = useTags();
 const { mutateAsync, isLoading } = useAccountChange();
-const chosen = ref(session.value?.account.interests ?? []);
-const isFull = computed(() => chosen.value.length >= MOST);
+const interests = ref(session.value?.account.interests ?? []);
+const isFull = computed(() => interests.value.length >= MAX_INTERESTS);
 
 function toggle(tag: string): void {
-  if (chosen.value.includes(tag)) chosen.value = chosen.value.filter((one) => one !== tag);
-  else if (!isFull.value) chosen.value = [...chosen.value, tag];
-  announce(t("users.chosen", { count: chosen.value.length }));
+  if (interests.value.includes(tag))
+    interests.value = interests.value.filter((interest) => interest !== tag);
+  else if (!isFull.value) interests.value = [...interests.value, tag];
+  announce(t("users.chosen", { count: interests.value.length }));
 }
 
 async function save(): Promise<void> {
   try {
-    await mutateAsync({ account: { interests: chosen.value } });
+    await mutateAsync({ account: { interests: interests.value } });
     emit("saved");
   } catch {
-    tell(t("problem.notSaved"), "bad");
+    showToast(t("problem.notSaved"), "bad");
   }
 }
 </script>
@@ -39,31 +40,31 @@ async function save(): Promise<void> {
   <section class="panel stack">
     <h2>{{ t("users.interests") }}</h2>
     <p class="quiet">{{ t("users.interestsHint") }}</p>
-    <LoadedData v-slot="{ data }" :query="tags">
+    <QueryResult v-slot="{ data }" :query="tags">
       <ul class="row small tags">
         <li
           v-for="tag in data
-            .filter((one) => TASTES.includes(one.category))
-            .flatMap((one) => one.tags)"
+            .filter((group) => INTEREST_CATEGORIES.includes(group.category))
+            .flatMap((group) => group.tags)"
           :key="tag"
         >
           <button
             type="button"
             class="chip"
-            :aria-pressed="chosen.includes(tag)"
-            :aria-disabled="isFull && !chosen.includes(tag)"
+            :aria-pressed="interests.includes(tag)"
+            :aria-disabled="isFull && !interests.includes(tag)"
             @click="toggle(tag)"
           >
             {{ tagName(tag) }}
           </button>
         </li>
       </ul>
-    </LoadedData>
+    </QueryResult>
     <p class="row">
       <button type="button" class="button main" :aria-disabled="isLoading" @click="save">
         {{ t("users.save") }}
       </button>
-      <span class="quiet number">{{ t("users.chosen", { count: chosen.length }) }}</span>
+      <span class="quiet number">{{ t("users.chosen", { count: interests.length }) }}</span>
     </p>
   </section>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Who an account is for: somebody who goes out, or somebody who has others over. */
+/** Selects the account type: member or organization. */
 import { t } from "@/kit/language";
 
 const role = defineModel<string>({ required: true });
@@ -9,11 +9,11 @@ const role = defineModel<string>({ required: true });
   <fieldset class="stack small">
     <legend>{{ t("users.role") }}</legend>
     <div class="choices">
-      <label v-for="one in ['member', 'organization'] as const" :key="one" class="panel">
-        <input v-model="role" type="radio" name="role" :value="one" />
+      <label v-for="option in ['member', 'organization'] as const" :key="option" class="panel">
+        <input v-model="role" type="radio" name="role" :value="option" />
         <span>
-          <span class="strong">{{ t(one) }}</span>
-          <span class="quiet small purpose">{{ t(`users.for.${one}`) }}</span>
+          <span class="strong">{{ t(option) }}</span>
+          <span class="quiet small purpose">{{ t(`users.for.${option}`) }}</span>
         </span>
       </label>
     </div>

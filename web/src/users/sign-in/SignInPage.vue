@@ -1,18 +1,18 @@
 <script setup lang="ts">
-/** Signing in by username or e-mail; the one-time code is asked for where there is one. */
+/** The sign-in page. Asks for a one-time code if the account uses two-factor authentication. */
 import { ref, useTemplateRef, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import type { Failure } from "@/api/failure";
+import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
-import { accountPage } from "@/users/accountPage";
-import CodeField from "@/users/CodeField.vue";
-import { useDestination } from "@/users/sign-in/destination";
+import { accountConsoleUrl } from "@/users/accountPage";
+import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
+import OtpField from "@/users/OtpField.vue";
 import PasswordField from "@/users/PasswordField.vue";
-import SendButton from "@/users/SendButton.vue";
-import { useSending, type Problems } from "@/users/sending";
 import { signIn, userId } from "@/users/session";
+import { useDestination } from "@/users/sign-in/destination";
+import SubmitButton from "@/users/SubmitButton.vue";
 
 const route = useRoute();
 const router = useRouter();
@@ -20,41 +20,43 @@ const destination = useDestination();
 const username = ref("");
 const password = ref("");
 const otp = ref("");
-const wantsCode = ref(false);
-const lacksStep = ref(false);
+const needsOtp = ref(false);
+const hasRequiredAction = ref(false);
 
-const { problems, isSending, submit } = useSending(
+const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   () => signIn({ username: username.value, password: password.value, otp: otp.value }),
-  read,
+  mapError,
 );
 
-function read({ status, code }: Failure): Problems | undefined {
-  lacksStep.value = code === "required-action";
-  if (lacksStep.value) return { "": t("users.stepMissing") };
+function mapError({ status, code }: ApiError): FormErrors | undefined {
+  hasRequiredAction.value = code === "required-action";
+  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
   if (code === "otp-required") {
-    wantsCode.value = true;
+    needsOtp.value = true;
     return { otp: t("users.codeWanted") };
   }
-  if (status === 401) return { password: t(wantsCode.value ? "users.wrongCode" : "users.wrong") };
+  if (status === 401) return { password: t(needsOtp.value ? "users.wrongCode" : "users.wrong") };
   if (status === 404) return { "": t("users.noProfile") };
 }
 
-/** Leaves this page: back to where it was asked for, else on, so that it is in the history once. */
-function goOn(): void {
+/**
+ * Opens the destination. Goes back if it is the previous page, to avoid a duplicate history entry.
+ */
+function redirect(): void {
   if (history.state?.back === destination.value) router.back();
   else void router.replace(destination.value);
 }
 
-// Also where somebody signs in in another tab.
-watch(userId, (id) => id && goOn(), { immediate: true });
+// Watching the user ID also redirects after a sign-in in another tab.
+watch(userId, (id) => id && redirect(), { immediate: true });
 </script>
 
 <template>
   <div class="page narrow stack">
     <PageTitle :title="t('signIn')" />
     <form ref="form" class="panel stack" novalidate @submit.prevent="submit">
-      <FormField v-slot="{ bind }" :label="t('users.nameOrEmail')" :error="problems.username">
+      <FormField v-slot="{ bind }" :label="t('users.nameOrEmail')" :error="errors.username">
         <input
           v-bind="bind"
           v-model="username"
@@ -71,12 +73,12 @@ watch(userId, (id) => id && goOn(), { immediate: true });
         :label="t('users.password')"
         name="password"
         autocomplete="current-password"
-        :error="problems.password"
+        :error="errors.password"
       />
-      <CodeField v-if="wantsCode" v-model="otp" :error="problems.otp" />
-      <SendButton :label="t('signIn')" :problem="problems['']" :is-sending="isSending" />
-      <p v-if="lacksStep">
-        <a :href="accountPage()">{{ t("users.finishStep") }}</a>
+      <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
+      <SubmitButton :label="t('signIn')" :problem="errors['']" :is-submitting="isSubmitting" />
+      <p v-if="hasRequiredAction">
+        <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
       </p>
       <p>
         <RouterLink :to="{ name: 'forgotten' }">{{ t("users.forgotten") }}</RouterLink>

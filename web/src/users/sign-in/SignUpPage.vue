@@ -1,42 +1,42 @@
 <script setup lang="ts">
-/** Making an account, for a member or an organization. */
+/** The registration page for members and organizations. */
 import { ref, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import type { Failure } from "@/api/failure";
+import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { language, t } from "@/kit/language";
-import { accountPage } from "@/users/accountPage";
+import { accountConsoleUrl } from "@/users/accountPage";
+import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import PasswordField from "@/users/PasswordField.vue";
-import RoleChoice from "@/users/sign-in/RoleChoice.vue";
-import SendButton from "@/users/SendButton.vue";
-import { useSending, type Problems } from "@/users/sending";
 import { register } from "@/users/session";
+import RoleChoice from "@/users/sign-in/RoleChoice.vue";
+import SubmitButton from "@/users/SubmitButton.vue";
 
 const route = useRoute();
 const router = useRouter();
-const lacksStep = ref(false);
-const wished = ref({
+const hasRequiredAction = ref(false);
+const registration = ref({
   role: route.query.role === "organization" ? "organization" : "member",
   username: "",
   email: "",
   password: "",
 });
 
-const { problems, isSending, submit } = useSending(
+const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
-    await register({ ...wished.value, language: language.value });
+    await register({ ...registration.value, language: language.value });
     await router.replace({ name: "welcome", query: route.query });
   },
-  read,
+  mapError,
 );
 
-function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | undefined {
-  lacksStep.value = code === "required-action";
-  if (lacksStep.value) return { "": t("users.stepMissing") };
+function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErrors | undefined {
+  hasRequiredAction.value = code === "required-action";
+  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
   if (code === "already-registered") {
-    return { username: t(mayHaveArrived ? "users.maybeRegistered" : "users.taken") };
+    return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.taken") };
   }
   if (field === "email") return { email: t("users.notAnEmail") };
   if (field === "username") return { username: t("users.badUsername") };
@@ -48,16 +48,16 @@ function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | und
   <div class="page narrow stack">
     <PageTitle :title="t('users.signUp')" />
     <form ref="form" class="panel stack" novalidate @submit.prevent="submit">
-      <RoleChoice v-model="wished.role" />
+      <RoleChoice v-model="registration.role" />
       <FormField
         v-slot="{ bind }"
         :label="t('users.username')"
         :hint="t('users.usernameHint')"
-        :error="problems.username"
+        :error="errors.username"
       >
         <input
           v-bind="bind"
-          v-model="wished.username"
+          v-model="registration.username"
           name="username"
           autocomplete="username"
           autocapitalize="none"
@@ -66,10 +66,10 @@ function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | und
           required
         />
       </FormField>
-      <FormField v-slot="{ bind }" :label="t('users.email')" :error="problems.email">
+      <FormField v-slot="{ bind }" :label="t('users.email')" :error="errors.email">
         <input
           v-bind="bind"
-          v-model="wished.email"
+          v-model="registration.email"
           type="email"
           name="email"
           autocomplete="email"
@@ -78,12 +78,12 @@ function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | und
         />
       </FormField>
       <PasswordField
-        v-model="wished.password"
+        v-model="registration.password"
         :label="t('users.password')"
         name="password"
         autocomplete="new-password"
         :hint="t('users.passwordRules')"
-        :error="problems.password"
+        :error="errors.password"
       />
       <p class="row small">
         {{ t("users.accepting") }}
@@ -94,9 +94,13 @@ function read({ code, field }: Failure, mayHaveArrived: boolean): Problems | und
           t("privacy.title")
         }}</RouterLink>
       </p>
-      <SendButton :label="t('users.signUp')" :problem="problems['']" :is-sending="isSending" />
-      <p v-if="lacksStep">
-        <a :href="accountPage()">{{ t("users.finishStep") }}</a>
+      <SubmitButton
+        :label="t('users.signUp')"
+        :problem="errors['']"
+        :is-submitting="isSubmitting"
+      />
+      <p v-if="hasRequiredAction">
+        <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
       </p>
     </form>
     <p class="row">

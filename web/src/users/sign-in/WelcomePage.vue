@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The first page of a new account: what it likes, or the way to a first event. */
+/** Onboarding after sign-up: members choose interests, and organizations create a first event. */
 import { useRouter } from "vue-router";
 import CityChoice from "@/events/CityChoice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";

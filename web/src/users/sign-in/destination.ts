@@ -1,13 +1,13 @@
-/** Where somebody goes on after signing in or up. */
+/** The redirect target after signing in or signing up. */
 import { computed } from "vue";
 import { useRoute, type RouteLocationRaw } from "vue-router";
 
-/** The page that sent them here, if it is one of this site's; else the first one. */
+/** Returns the `next` query parameter if it is a local path, and the home page otherwise. */
 export function useDestination() {
   const route = useRoute();
   return computed<RouteLocationRaw>(() => {
     const next = String(route.query.next ?? "");
-    // Two slashes, or one that leans the other way, would begin another site's address.
+    // Prevent open redirects: a path that starts with two slashes or `/\` points to another host.
     return /^\/\w/.test(next) ? next : { name: "home" };
   });
 }

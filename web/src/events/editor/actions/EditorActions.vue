@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** What else can be done with an event: doing it again, and calling it off. */
+/** Buttons that duplicate, delete or cancel an event. */
 import { useRouter } from "vue-router";
 import { useDuplicate } from "@/events/editor/actions/duplicate";
 import RemoveEvent from "@/events/editor/actions/RemoveEvent.vue";
-import type { Start } from "@/events/editor/saving/saving";
+import type { EditorData } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
 
 const { id, start, isDraft, isOwner } = defineProps<{
   id: string;
-  start: Start;
+  start: EditorData;
   isDraft: boolean;
   isOwner: boolean;
 }>();

@@ -1,24 +1,24 @@
-/** Beginning with an earlier event: a new draft of it, a week or more later. */
+/** Duplicates an event as a new draft, scheduled one or more weeks later. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { useRouter } from "vue-router";
-import { eventBody, formOf, isSame, type Form } from "@/events/editor/form";
+import { eventBody, toForm, isEqual, type Form } from "@/events/editor/form";
 import {
-  changeTickets,
-  makeDraft,
-  readTickets,
+  saveTicketTypes,
+  createDraft,
+  fetchTicketTypes,
   resumeDraft,
-  setPoster,
+  uploadPoster,
   type DraftAttempt,
-} from "@/events/editor/saving/store";
-import { wallTimeOf } from "@/events/editor/when/wallClock";
-import { weeksLater } from "@/events/editor/when/when";
+} from "@/events/editor/saving/requests";
+import { moveToFutureWeek } from "@/events/editor/schedule/schedule";
+import { toWallTime } from "@/events/editor/schedule/wallClock";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
-import { tell } from "@/kit/messages";
-import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
-import { source } from "@/kit/pictures";
+import { imageUrl } from "@/kit/pictures";
+import { showToast } from "@/kit/toasts";
+import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 
-/** Tells whether an event has a poster of its own. */
+/** Returns whether an event has a poster other than the default image. */
 export function hasOwnPoster({ poster }: Partial<Event>): boolean {
   return Boolean(poster) && !poster?.includes("/events/default.");
 }
@@ -28,50 +28,51 @@ export function useDuplicate() {
   const cache = useQueryCache();
   return useMutation({
     mutation: async (event: Event) => {
-      const earlier = formOf(event, await readTickets(event.eventId), "UTC");
-      const today = wallTimeOf(new Date().toISOString(), earlier.when.timeZone).day;
-      // What was sold early or for a while ended with that night.
-      const tickets = earlier.tickets.map((ticket) => ({
+      const original = toForm(event, await fetchTicketTypes(event.eventId), "UTC");
+      const today = toWallTime(new Date().toISOString(), original.when.timeZone).day;
+      // Drop sale periods and price phases, because their dates belong to the original event.
+      const tickets = original.tickets.map((ticket) => ({
         ...ticket,
         ...{ id: "", saleStart: "", saleEnd: "", phases: [] },
       }));
-      const form = { ...earlier, when: weeksLater(earlier.when, today), tickets };
-      const id = await makeCopy(event.eventId, form);
+      const form = { ...original, when: moveToFutureWeek(original.when, today), tickets };
+      const id = await createCopy(event.eventId, form);
       try {
-        if (hasOwnPoster(event)) await setPoster(id, await picture(event.poster ?? ""));
-        const changes = { made: tickets, changed: [], removed: [] };
-        await changeTickets(id, changes, form, () => undefined);
+        if (hasOwnPoster(event)) await uploadPoster(id, await fetchPoster(event.poster ?? ""));
+        const changes = { created: tickets, changed: [], removed: [] };
+        await saveTicketTypes(id, changes, form, () => undefined);
       } catch {
-        tell(t("editor.duplicatedPartly"), "bad");
+        showToast(t("editor.duplicatedPartly"), "bad");
       }
       return id;
     },
     onSuccess: async (id) => {
       await cache.invalidateQueries({ key: ["events", "search"] }, false);
       await router.push({ name: "editEvent", params: { id } });
-      tell(t("editor.duplicated"));
+      showToast(t("editor.duplicated"));
     },
-    onError: () => tell(t("problem.notSaved"), "bad"),
+    onError: () => showToast(t("problem.notSaved"), "bad"),
   });
 }
 
-/** Returns the id of a new draft; its attempt stays on the device until a good response. */
-async function makeCopy(originalId: string, form: Form): Promise<string> {
-  const name = `copy:${originalId}`;
-  const tried = own<DraftAttempt>(name);
-  const isRepeated = tried && isSame(eventBody(tried.form, "DRAFT"), eventBody(form, "DRAFT"));
-  let id = isRepeated && (await resumeDraft(tried, true))?.eventId;
+/** Creates the draft and returns its ID. The attempt is stored so that a retry reuses its key. */
+async function createCopy(originalId: string, form: Form): Promise<string> {
+  const storageKey = `copy:${originalId}`;
+  const previousAttempt = getUserItem<DraftAttempt>(storageKey);
+  const isRetry =
+    previousAttempt && isEqual(eventBody(previousAttempt.form, "DRAFT"), eventBody(form, "DRAFT"));
+  let id = isRetry && (await resumeDraft(previousAttempt, true))?.eventId;
   if (!id) {
     const attempt = { form, key: crypto.randomUUID() };
-    keepOwn(name, attempt);
-    id = await makeDraft(attempt);
+    setUserItem(storageKey, attempt);
+    id = await createDraft(attempt);
   }
-  forgetOwn(name);
+  removeUserItem(storageKey);
   return id;
 }
 
-async function picture(url: string): Promise<Blob> {
-  const answer = await fetch(source(url, 1280));
-  if (!answer.ok) throw new Error(`no poster: ${answer.status}`);
-  return answer.blob();
+async function fetchPoster(url: string): Promise<Blob> {
+  const response = await fetch(imageUrl(url, 1280));
+  if (!response.ok) throw new Error(`poster download failed: ${response.status}`);
+  return response.blob();
 }

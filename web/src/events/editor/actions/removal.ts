@@ -1,19 +1,19 @@
-/** Taking an event away: a draft disappears, a public one is cancelled and paid back. */
+/** Deletes a draft, or cancels a published event and refunds its tickets. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { body, events } from "@/api/client";
-import { Failure } from "@/api/failure";
+import { ApiError } from "@/api/errors";
 
-export function useRemoval() {
+export function useRemoveEvent() {
   const cache = useQueryCache();
   return useMutation({
     mutation: async ({ id, isPublished }: { id: string; isPublished: boolean }) => {
-      // A draft that has been published meanwhile would be cancelled.
+      // `ifStatus` prevents cancelling a draft that was published in the meantime.
       const query = { ifStatus: isPublished ? "PUBLISHED" : "DRAFT" };
       try {
         await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
       } catch (error) {
-        // Only its creator is offered this: a draft that is "not theirs" is gone already.
-        if (isPublished || !(error instanceof Failure && error.status === 403)) throw error;
+        // Only the creator sees this action, so a 403 means that the draft is already deleted.
+        if (isPublished || !(error instanceof ApiError && error.status === 403)) throw error;
       }
     },
     onSettled: () => cache.invalidateQueries({ key: ["events"] }, false),

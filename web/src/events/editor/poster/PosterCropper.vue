@@ -1,7 +1,7 @@
 <script setup lang="ts">
-/** Cuts a picture to a poster's shape: by dragging, by buttons, or with arrows, plus and minus. */
+/** Crops an image to the poster's aspect ratio by dragging, with buttons or with the keyboard. */
 import { onMounted, ref, useTemplateRef, watch } from "vue";
-import { moved, part, POSTER, type Crop } from "@/events/editor/poster/crop";
+import { adjustCrop, cropRect, POSTER, type Crop } from "@/events/editor/poster/crop";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 
@@ -9,17 +9,17 @@ const { picture } = defineProps<{ picture: ImageBitmap }>();
 const emit = defineEmits<{ cut: [poster: Blob] }>();
 
 const STEP = 0.1;
-const CLOSER = 1.2;
+const ZOOM_FACTOR = 1.2;
 const QUALITY = 0.9;
 const STEPS = {
   ArrowLeft: [-STEP, 0, 1],
   ArrowRight: [STEP, 0, 1],
   ArrowUp: [0, -STEP, 1],
   ArrowDown: [0, STEP, 1],
-  "+": [0, 0, CLOSER],
-  "-": [0, 0, 1 / CLOSER],
+  "+": [0, 0, ZOOM_FACTOR],
+  "-": [0, 0, 1 / ZOOM_FACTOR],
 } as const;
-const SIGNS = { ArrowLeft: "←", ArrowRight: "→", ArrowUp: "↑", ArrowDown: "↓" };
+const ARROWS = { ArrowLeft: "←", ArrowRight: "→", ArrowUp: "↑", ArrowDown: "↓" };
 
 const canvas = useTemplateRef<HTMLCanvasElement>("canvas");
 const crop = ref<Crop>({ zoom: 1, x: 0.5, y: 0.5 });
@@ -27,7 +27,7 @@ const crop = ref<Crop>({ zoom: 1, x: 0.5, y: 0.5 });
 function draw(): void {
   const context = canvas.value?.getContext("2d");
   if (!context) return;
-  const { left, top, width, height } = part(picture, crop.value);
+  const { left, top, width, height } = cropRect(picture, crop.value);
   // JPEG has no transparency.
   context.fillStyle = "white";
   context.fillRect(0, 0, POSTER.width, POSTER.height);
@@ -40,18 +40,18 @@ function isStep(name: string): name is keyof typeof STEPS {
 
 function step(name: string): boolean {
   if (!isStep(name)) return false;
-  const [right, down, closer] = STEPS[name];
-  crop.value = moved(picture, crop.value, right, down, closer);
+  const [right, down, zoomFactor] = STEPS[name];
+  crop.value = adjustCrop(picture, crop.value, right, down, zoomFactor);
   return true;
 }
 
 function drag({ buttons, movementX, movementY }: PointerEvent): void {
   const { clientWidth = 1, clientHeight = 1 } = canvas.value ?? {};
   if (!buttons) return;
-  crop.value = moved(picture, crop.value, -movementX / clientWidth, -movementY / clientHeight);
+  crop.value = adjustCrop(picture, crop.value, -movementX / clientWidth, -movementY / clientHeight);
 }
 
-function cut(): void {
+function confirmCrop(): void {
   canvas.value?.toBlob((poster) => poster && emit("cut", poster), "image/jpeg", QUALITY);
 }
 
@@ -82,10 +82,12 @@ watch(crop, draw);
         @click="step(name)"
       >
         <AppIcon v-if="name === '+' || name === '-'" :name="name === '+' ? 'plus' : 'minus'" />
-        <span v-else aria-hidden="true">{{ SIGNS[name] }}</span>
+        <span v-else aria-hidden="true">{{ ARROWS[name] }}</span>
       </button>
     </p>
-    <button type="button" class="button main" @click="cut">{{ t("editor.cropDone") }}</button>
+    <button type="button" class="button main" @click="confirmCrop">
+      {{ t("editor.cropDone") }}
+    </button>
   </div>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** An event's poster: chosen from a file, and cut to its shape. */
+/** Selects an image file and crops it for use as the event's poster. */
 import { ref, shallowRef } from "vue";
 import EventPoster from "@/events/EventPoster.vue";
 import PosterCropper from "@/events/editor/poster/PosterCropper.vue";
@@ -7,32 +7,32 @@ import FormField from "@/kit/components/FormField.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 
-/** What is shown now; empty without a poster. */
+/** `url` is the current poster's URL, or empty if the event has no poster. */
 const { url } = defineProps<{ url: string }>();
 const emit = defineEmits<{ choose: [poster: Blob] }>();
 
-const TYPES = "image/jpeg,image/png,image/webp,image/gif,image/avif";
+const ACCEPTED_TYPES = "image/jpeg,image/png,image/webp,image/gif,image/avif";
 const picture = shallowRef<ImageBitmap>();
-const isCutting = ref(false);
+const isCropping = ref(false);
 const error = ref("");
 
 async function open(event: Event): Promise<void> {
   const input = event.target as HTMLInputElement;
   const file = input.files?.[0];
-  // The same file can be chosen again.
+  // Reset the input so that selecting the same file again fires a change event.
   input.value = "";
   if (!file) return;
   error.value = "";
   try {
     picture.value = await createImageBitmap(file);
-    isCutting.value = true;
+    isCropping.value = true;
   } catch {
     error.value = t("editor.problem.picture");
   }
 }
 
-function take(poster: Blob): void {
-  isCutting.value = false;
+function onCropped(poster: Blob): void {
+  isCropping.value = false;
   emit("choose", poster);
 }
 </script>
@@ -47,10 +47,10 @@ function take(poster: Blob): void {
       :hint="t('editor.posterHint')"
       :error="error"
     >
-      <input v-bind="bind" type="file" :accept="TYPES" @change="open" />
+      <input v-bind="bind" type="file" :accept="ACCEPTED_TYPES" @change="open" />
     </FormField>
-    <ModalDialog v-model="isCutting" :title="t('editor.cropTitle')">
-      <PosterCropper v-if="picture" :picture="picture" @cut="take" />
+    <ModalDialog v-model="isCropping" :title="t('editor.cropTitle')">
+      <PosterCropper v-if="picture" :picture="picture" @cut="onCropped" />
     </ModalDialog>
   </div>
 </template>

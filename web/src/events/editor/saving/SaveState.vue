@@ -1,27 +1,27 @@
 <script setup lang="ts">
-/** Says quietly whether what was typed is saved. */
+/** Shows the editor's save status. */
 import { computed, watch } from "vue";
-import type { Failure } from "@/api/failure";
+import type { ApiError } from "@/api/errors";
 import type { SaveState } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
-import { announce } from "@/kit/messages";
-import { money } from "@/kit/money";
+import { formatMoney } from "@/kit/money";
+import { announce } from "@/kit/toasts";
 
-const { state, failure } = defineProps<{ state: SaveState; failure: Failure | null }>();
+const { state, failure } = defineProps<{ state: SaveState; failure: ApiError | null }>();
 
-const isBad = computed(() => state === "failed" || state === "refused");
-const words = computed(() => {
-  // The least price is the payment provider's, and only told by a refusal.
-  const [, least, currency] = /at least ([\d.]+) ([A-Z]{3})/.exec(failure?.message ?? "") ?? [];
+const isError = computed(() => state === "failed" || state === "refused");
+const text = computed(() => {
+  // The payment provider's minimum price is available only from the error message.
+  const [, minimum, currency] = /at least ([\d.]+) ([A-Z]{3})/.exec(failure?.message ?? "") ?? [];
   return currency
-    ? t("editor.tooCheap", { least: money(Number(least), currency) })
+    ? t("editor.tooCheap", { least: formatMoney(Number(minimum), currency) })
     : t(`editor.state.${state}`);
 });
-watch(isBad, (bad) => announce(bad ? words.value : t("editor.state.saved")));
+watch(isError, (hasError) => announce(hasError ? text.value : t("editor.state.saved")));
 </script>
 
 <template>
-  <p class="small" :class="{ bad: isBad }">{{ words }}</p>
+  <p class="small" :class="{ bad: isError }">{{ text }}</p>
 </template>
 
 <style scoped>

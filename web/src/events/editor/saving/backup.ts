@@ -1,45 +1,47 @@
-/** What is typed and not saved yet, kept on this device over a reload, until signing out. */
+/** Backs up unsaved editor changes in browser storage until the user signs out. */
 import type { Form } from "@/events/editor/form";
-import type { DraftAttempt } from "@/events/editor/saving/store";
-import { forgetOwn, keepOwn, own } from "@/kit/ownStorage";
+import type { DraftAttempt } from "@/events/editor/saving/requests";
+import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { onSignOut, userId } from "@/users/session";
 
 export interface Backup {
-  /** What was saved when it was typed. */
-  earlier: Form;
-  typed: Form;
-  /** The first save of a new event, while it has no good response. */
-  tried?: DraftAttempt;
+  /** The saved form on which the edits are based. */
+  base: Form;
+  edited: Form;
+  /** The request that creates the draft, stored until the request is confirmed. */
+  draftAttempt?: DraftAttempt;
 }
 
-/** What this tab has kept, as JSON by key. */
-const ofThisTab = new Map<string, string>();
+/** The backups written by this tab, as JSON by storage key. */
+const tabBackups = new Map<string, string>();
 
-// A session that expires takes the device's copies along; these wait for the same person's next one.
+// Session expiry clears user storage, so move backups to sessionStorage for the next sign-in.
 onSignOut(() => {
-  for (const [name, backup] of ofThisTab) sessionStorage.setItem(name, backup);
-  ofThisTab.clear();
+  for (const [name, backup] of tabBackups) sessionStorage.setItem(name, backup);
+  tabBackups.clear();
 });
 
-function key(eventId: string): string {
+function storageKey(eventId: string): string {
   return `event:${userId.value}:${eventId || "new"}`;
 }
 
-export function keep(eventId: string, backup: Backup): void {
+export function saveBackup(eventId: string, backup: Backup): void {
   if (!userId.value) return;
-  keepOwn(key(eventId), backup);
-  ofThisTab.set(key(eventId), JSON.stringify(backup));
+  setUserItem(storageKey(eventId), backup);
+  tabBackups.set(storageKey(eventId), JSON.stringify(backup));
 }
 
-export function kept(eventId: string): Backup | null {
-  const waiting = JSON.parse(sessionStorage.getItem(key(eventId)) ?? "null") as Backup | null;
-  sessionStorage.removeItem(key(eventId));
-  const found = own<Backup>(key(eventId)) ?? waiting;
-  if (found) keep(eventId, found);
-  return found;
+export function loadBackup(eventId: string): Backup | null {
+  const sessionBackup = JSON.parse(
+    sessionStorage.getItem(storageKey(eventId)) ?? "null",
+  ) as Backup | null;
+  sessionStorage.removeItem(storageKey(eventId));
+  const backup = getUserItem<Backup>(storageKey(eventId)) ?? sessionBackup;
+  if (backup) saveBackup(eventId, backup);
+  return backup;
 }
 
-export function forget(eventId: string): void {
-  forgetOwn(key(eventId));
-  ofThisTab.delete(key(eventId));
+export function deleteBackup(eventId: string): void {
+  removeUserItem(storageKey(eventId));
+  tabBackups.delete(storageKey(eventId));
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Prices that count until a moment, before the last one does. */
+/** Edits price phases, such as early-bird prices, that apply before the regular price. */
 import { nextTick, useTemplateRef } from "vue";
 import PriceInput from "@/events/editor/tickets/PriceInput.vue";
 import type { Phase } from "@/events/editor/tickets/tickets";
@@ -72,7 +72,7 @@ legend {
     grid-template-columns: minmax(0, 1fr) auto;
   }
 
-  /* Day and time need the whole width. */
+  /* The date and time input needs the full row. */
   .phase > :nth-child(2) {
     grid-area: 2 / 1 / 3 / -1;
   }

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** A price, typed and read in the page's language: `15,50`. */
+/** A price input that uses the locale's number format, such as `15,50`. */
 import { ref, watch } from "vue";
 import { locale } from "@/kit/language";
-import { amount } from "@/kit/money";
+import { parseAmount } from "@/kit/money";
 
 const { currency } = defineProps<{ currency: string }>();
 const price = defineModel<number | null>({ required: true });
 
-const text = ref(written());
+const text = ref(formatValue());
 
-function written(): string {
+function formatValue(): string {
   if (price.value === null) return "";
   const digits = new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions();
   return new Intl.NumberFormat(locale.value, {
@@ -18,12 +18,12 @@ function written(): string {
   }).format(price.value);
 }
 
-function read(): void {
-  price.value = amount(text.value);
+function parseValue(): void {
+  price.value = parseAmount(text.value);
 }
 
 watch(price, () => {
-  if (amount(text.value) !== price.value) text.value = written();
+  if (parseAmount(text.value) !== price.value) text.value = formatValue();
 });
 </script>
 
@@ -32,7 +32,7 @@ watch(price, () => {
     v-model="text"
     inputmode="decimal"
     autocomplete="off"
-    @input="read"
-    @change="price !== null && (text = written())"
+    @input="parseValue"
+    @change="price !== null && (text = formatValue())"
   />
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One kind of ticket: its name, price and number; the rest where it is wanted. */
+/** The fields of one ticket type: name, price, quantity and collapsible advanced options. */
 import { computed, reactive, useId } from "vue";
 import PhaseFields from "@/events/editor/tickets/PhaseFields.vue";
 import PriceInput from "@/events/editor/tickets/PriceInput.vue";
@@ -19,15 +19,15 @@ const {
 const ticket = defineModel<TicketFields>({ required: true });
 const emit = defineEmits<{ remove: [] }>();
 
-const heading = useId();
-// What was not typed yet is no mistake.
-const untyped = reactive(
+const headingId = useId();
+// Do not show errors for fields that the user has not touched yet.
+const untouched = reactive(
   new Set<TicketProblem | undefined>(ticket.value.id ? [] : ["name", "price"]),
 );
 const error = computed(() =>
-  problem && !untyped.has(problem) ? t(`editor.problem.${problem}`) : "",
+  problem && !untouched.has(problem) ? t(`editor.problem.${problem}`) : "",
 );
-const hasMore = computed(() =>
+const hasAdvancedOptions = computed(() =>
   Boolean(
     ticket.value.phases.length ||
     ticket.value.saleStart ||
@@ -36,7 +36,7 @@ const hasMore = computed(() =>
   ),
 );
 
-function whole(event: InputEvent | Event): number | null {
+function parseInteger(event: InputEvent | Event): number | null {
   const { value } = event.target as HTMLInputElement;
   return /^\d+$/.test(value) ? Number(value) : null;
 }
@@ -47,9 +47,9 @@ function errorOf(...problems: TicketProblem[]): string {
 </script>
 
 <template>
-  <div class="panel stack" role="group" :aria-labelledby="heading">
+  <div class="panel stack" role="group" :aria-labelledby="headingId">
     <header class="row apart">
-      <h2 :id="heading">{{ ticket.name || t("editor.ticket") }}</h2>
+      <h2 :id="headingId">{{ ticket.name || t("editor.ticket") }}</h2>
       <button type="button" class="button plain" @click="emit('remove')">
         {{ t("editor.remove") }}<span class="unseen"> {{ ticket.name }}</span>
       </button>
@@ -67,7 +67,7 @@ function errorOf(...problems: TicketProblem[]): string {
           maxlength="60"
           required
           :readonly="isNameFixed"
-          @change="untyped.delete('name')"
+          @change="untouched.delete('name')"
         />
       </FormField>
       <FormField
@@ -81,7 +81,7 @@ function errorOf(...problems: TicketProblem[]): string {
           v-model="ticket.price"
           :currency="currency"
           required
-          @change="untyped.delete('price')"
+          @change="untouched.delete('price')"
         />
       </FormField>
       <FormField v-slot="{ bind }" :label="t('editor.quantity')" :error="errorOf('quantity')">
@@ -91,11 +91,11 @@ function errorOf(...problems: TicketProblem[]): string {
           inputmode="numeric"
           maxlength="6"
           required
-          @input="ticket.quantity = whole($event)"
+          @input="ticket.quantity = parseInteger($event)"
         />
       </FormField>
     </div>
-    <details :open="hasMore">
+    <details :open="hasAdvancedOptions">
       <summary>{{ t("editor.ticketMore") }}</summary>
       <div class="stack">
         <div class="fields wide">
@@ -111,7 +111,7 @@ function errorOf(...problems: TicketProblem[]): string {
               :value="ticket.buyerLimit"
               inputmode="numeric"
               maxlength="6"
-              @input="ticket.buyerLimit = whole($event)"
+              @input="ticket.buyerLimit = parseInteger($event)"
             />
           </FormField>
         </div>

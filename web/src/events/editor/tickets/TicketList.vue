@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** What is sold for an event: any number of types, or none where it is free. */
+/** Edits the ticket types of an event. An event with free entry needs none. */
 import { computed, nextTick, useTemplateRef } from "vue";
 import TicketRow from "@/events/editor/tickets/TicketFields.vue";
-import { newTicket, ticketProblem, type TicketFields } from "@/events/editor/tickets/tickets";
+import { newTicket, validateTicket, type TicketFields } from "@/events/editor/tickets/tickets";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
@@ -15,8 +15,8 @@ const CURRENCIES = ["EUR", "GBP", "CHF", "USD", "CZK", "DKK", "NOK", "PLN", "SEK
 const MAX_TYPES = 50;
 const list = useTemplateRef<HTMLElement>("list");
 const adding = useTemplateRef<HTMLElement>("adding");
-// All types share it, so it changes with the only one.
-const isFixed = computed(() => tickets.value.filter(({ id }) => id).length > 1);
+// All ticket types share one currency, which is locked once more than one type is saved.
+const isCurrencyLocked = computed(() => tickets.value.filter(({ id }) => id).length > 1);
 
 async function add(): Promise<void> {
   tickets.value.push(newTicket(tickets.value.length ? "" : t("editor.standard")));
@@ -25,7 +25,7 @@ async function add(): Promise<void> {
 }
 
 function remove(key: string): void {
-  tickets.value = tickets.value.filter((one) => one.key !== key);
+  tickets.value = tickets.value.filter((ticket) => ticket.key !== key);
   adding.value?.focus();
 }
 </script>
@@ -39,7 +39,7 @@ function remove(key: string): void {
         <TicketRow
           v-model="tickets[index]!"
           :currency="currency"
-          :problem="ticketProblem(ticket, tickets)"
+          :problem="validateTicket(ticket, tickets)"
           :is-name-fixed="isPublic && ticket.id !== ''"
           @remove="remove(ticket.key)"
         />
@@ -56,7 +56,7 @@ function remove(key: string): void {
         <AppIcon name="plus" />{{ t("editor.ticketAdd") }}
       </button>
       <FormField v-if="tickets.length" v-slot="{ bind }" :label="t('editor.currency')">
-        <select v-bind="bind" v-model="currency" :disabled="isFixed">
+        <select v-bind="bind" v-model="currency" :disabled="isCurrencyLocked">
           <option v-for="code in new Set([...CURRENCIES, currency])" :key="code">{{ code }}</option>
         </select>
       </FormField>

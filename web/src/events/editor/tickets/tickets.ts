@@ -1,24 +1,24 @@
-/** What is sold for an event, as it is typed. */
+/** The form model for ticket types. */
 import type { components } from "@/api/types/ticketing";
-import type { When } from "@/events/editor/when/when";
-import { instantOf, wallTimeOf } from "@/events/editor/when/wallClock";
+import type { Schedule } from "@/events/editor/schedule/schedule";
+import { toUtc, toWallTime } from "@/events/editor/schedule/wallClock";
 
 export type TicketType = components["schemas"]["TicketTypeView"];
 export type TicketTypeBody = components["schemas"]["TicketTypeInput"];
 
 export interface Phase {
-  /** By the place's clock: `2026-10-25T02:30`. */
+  /** The end of the price phase in the venue's local time, such as `2026-10-25T02:30`. */
   until: string;
   price: number | null;
 }
 
 export interface TicketFields {
-  /** Tells rows apart that have no id yet. */
+  /** Identifies the form row, including rows that have no server ID yet. */
   key: string;
-  /** Empty until it is saved. */
+  /** The server ID, which is empty until the ticket type is saved. */
   id: string;
   name: string;
-  /** Other clients write it; it has no field here, and stays. */
+  /** Not editable in this app. The value set by other API clients is preserved. */
   description?: string | null;
   price: number | null;
   quantity: number | null;
@@ -26,10 +26,10 @@ export interface TicketFields {
   saleStart: string;
   saleEnd: string;
   phases: Phase[];
-  /** Stored times, in UTC, that the fields cannot tell: with seconds, or in a repeated hour. */
+  /** Stored UTC times that the inputs cannot represent: with seconds, or in a repeated DST hour. */
   exactTimes?: string[];
   sold: number;
-  /** Waiting for their payment. */
+  /** The number of tickets held for unpaid orders. */
   held: number;
 }
 
@@ -49,37 +49,38 @@ export function newTicket(name: string): TicketFields {
   };
 }
 
-/** Returns the fields of a type. */
-export function ticketOf(type: TicketType, { timeZone }: When): TicketFields {
-  const wall = (utc?: string | null) => (utc ? wallText(utc, timeZone) : "");
+/** Converts a ticket type from the API to form values. */
+export function toTicketFields(type: TicketType, { timeZone }: Schedule): TicketFields {
+  const toLocal = (utc?: string | null) => (utc ? utcToLocal(utc, timeZone) : "");
   const times = [type.saleStart, type.saleEnd, ...type.phases.map(({ until }) => until)];
-  const isCut = (utc: string) => Date.parse(utc) !== Date.parse(utcOf(wall(utc), timeZone) ?? "");
+  const losesPrecision = (utc: string) =>
+    Date.parse(utc) !== Date.parse(localToUtc(toLocal(utc), timeZone) ?? "");
   return {
     key: type.id,
     id: type.id,
     name: type.type,
     description: type.description,
-    // Services of an earlier version do not tell it: then it is asked for, and never saved as 0.
-    price: type.lastPrice ?? null,
+    price: type.lastPrice,
     quantity: type.requestedQuantity ?? type.totalQuantity,
     buyerLimit: type.buyerLimit ?? null,
-    saleStart: wall(type.saleStart),
-    saleEnd: wall(type.saleEnd),
-    phases: type.phases.map(({ until, price }) => ({ until: wall(until), price })),
-    exactTimes: times.flatMap((utc) => (utc && isCut(utc) ? utc : [])),
+    saleStart: toLocal(type.saleStart),
+    saleEnd: toLocal(type.saleEnd),
+    phases: type.phases.map(({ until, price }) => ({ until: toLocal(until), price })),
+    exactTimes: times.flatMap((utc) => (utc && losesPrecision(utc) ? utc : [])),
     sold: type.soldQuantity - type.heldQuantity,
     held: type.heldQuantity,
   };
 }
 
-/** Returns a type as services take it. */
+/** Builds the request body for a ticket type. */
 export function ticketBody(
   ticket: TicketFields,
-  { timeZone }: When,
+  { timeZone }: Schedule,
   currency: string,
 ): TicketTypeBody {
   const utc = (text: string) =>
-    ticket.exactTimes?.find((one) => wallText(one, timeZone) === text) ?? utcOf(text, timeZone);
+    ticket.exactTimes?.find((time) => utcToLocal(time, timeZone) === text) ??
+    localToUtc(text, timeZone);
   return {
     type: ticket.name.trim(),
     description: ticket.description,
@@ -97,7 +98,7 @@ export function ticketBody(
 }
 
 /** Returns a ticket type whose schedule has moved with the event, given both local start times. */
-export function rescheduled(
+export function rescheduleTicket(
   ticket: TicketFields,
   oldStart: string,
   newStart: string,
@@ -116,38 +117,41 @@ const MAX_PRICE = 999_999.99;
 
 export type TicketProblem = "name" | "twice" | "price" | "quantity" | "sale" | "phases";
 
-/** Returns what keeps a type from being saved. */
-export function ticketProblem(
+/** Returns a ticket type's first validation error, or undefined if the type is valid. */
+export function validateTicket(
   ticket: TicketFields,
   others: TicketFields[],
 ): TicketProblem | undefined {
-  const name = folded(ticket);
+  const name = normalizedName(ticket);
   if (!name) return "name";
-  if (others.some((other) => other.key !== ticket.key && folded(other) === name)) return "twice";
-  if (!isPrice(ticket.price)) return "price";
+  if (others.some((other) => other.key !== ticket.key && normalizedName(other) === name))
+    return "twice";
+  if (!isValidPrice(ticket.price)) return "price";
   if (!ticket.quantity || ticket.quantity < 1) return "quantity";
   if (ticket.saleStart && ticket.saleEnd && ticket.saleStart >= ticket.saleEnd) return "sale";
   const ends = ticket.phases.map(({ until }) => until);
   const isInOrder = ends.every((end, index) => end && (!index || end > (ends[index - 1] ?? "")));
-  return isInOrder && ticket.phases.every(({ price }) => isPrice(price)) ? undefined : "phases";
+  return isInOrder && ticket.phases.every(({ price }) => isValidPrice(price))
+    ? undefined
+    : "phases";
 }
 
-/** Tells whether a price can be charged: there are no parts of cents. */
-function isPrice(price: number | null): boolean {
+/** Returns whether a price is within the limit and has at most two decimals. */
+function isValidPrice(price: number | null): boolean {
   return price !== null && price <= MAX_PRICE && Number(price.toFixed(2)) === price;
 }
 
-/** Returns a name as services compare it. */
-export function folded({ name }: { name: string }): string {
+/** Normalizes a ticket type's name for case-insensitive comparison. */
+export function normalizedName({ name }: { name: string }): string {
   return name.trim().toLowerCase();
 }
 
-function utcOf(text: string, timeZone: string): string | null {
+function localToUtc(text: string, timeZone: string): string | null {
   const [day, time] = text.split("T");
-  return day && time ? `${instantOf({ day, time, isSecond: false }, timeZone)}Z` : null;
+  return day && time ? `${toUtc({ day, time, isSecondOccurrence: false }, timeZone)}Z` : null;
 }
 
-function wallText(utc: string, timeZone: string): string {
-  const { day, time } = wallTimeOf(utc, timeZone);
+function utcToLocal(utc: string, timeZone: string): string {
+  const { day, time } = toWallTime(utc, timeZone);
   return `${day}T${time}`;
 }

@@ -1,0 +1,43 @@
+/** Helpers that sign in demo users and register new users. */
+import { expect, type Browser, type Page } from "@playwright/test";
+
+export const PASSWORD = "notteBuona24!";
+export type Role = "visitor" | "member" | "organization" | "platform";
+const USERNAMES = { member: "alice95", organization: "sunset", platform: "eventonight" };
+
+/** Signs in as the role's demo user. Returns the user ID, or an empty string for a visitor. */
+export async function signIn(page: Page, role: Role): Promise<string> {
+  if (role === "visitor") return "";
+  await page.goto("/en/about");
+  const session = await page.evaluate(
+    async (credentials) => {
+      localStorage.setItem("signed-in", "yes");
+      const response = await fetch("/api/users/session", {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body: JSON.stringify(credentials),
+      });
+      return response.json();
+    },
+    { username: USERNAMES[role], password: PASSWORD },
+  );
+  return session.id;
+}
+
+/** Registers the user `<role>-<runId>` through the sign-up form in a new browser context. */
+export async function signUp(
+  browser: Browser,
+  role: "Member" | "Organization",
+  runId: string,
+): Promise<Page> {
+  const page = await (await browser.newContext()).newPage();
+  const name = `${role.toLowerCase()}-${runId}`;
+  await page.goto("/en/sign-up");
+  await page.getByRole("radio", { name: role }).check();
+  await page.getByLabel("Username").fill(name);
+  await page.getByLabel("E-mail").fill(`${name}@example.com`);
+  await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
+  await page.getByRole("button", { name: "Create an account" }).click();
+  await expect(page.getByRole("heading", { name: `Welcome, ${name}` })).toBeVisible();
+  return page;
+}

@@ -1,0 +1,24 @@
+/**
+ * API responses that services/frontend embeds in the HTML, so the first render needs no request.
+ *
+ * The responses are fetched anonymously and may be slightly stale.
+ */
+import { createQuerySerializer } from "openapi-fetch";
+import { mayBeSignedIn } from "@/users/session";
+
+const MAX_AGE_MS = 10_000;
+
+const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+const elements = document.querySelectorAll<HTMLScriptElement>("script[data-answer]");
+const responses = new Map([...elements].map((script) => [script.dataset.answer, script.text]));
+// Back and forward navigations reuse cached HTML, whose embedded responses are outdated.
+if (navigation?.type === "back_forward") responses.clear();
+
+/** Returns the embedded response for a GET request, at most once and only to anonymous visitors. */
+export function takeEmbeddedResponse<T>(path: string, query?: object): T | undefined {
+  const url = query ? `${path}?${createQuerySerializer()(query)}` : path;
+  const text = responses.get(url);
+  if (text === undefined || mayBeSignedIn() || performance.now() > MAX_AGE_MS) return;
+  responses.delete(url);
+  return JSON.parse(text) as T;
+}

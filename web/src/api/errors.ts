@@ -1,0 +1,58 @@
+/** Code of the client-side 503 for a request that was rejected because no token was available. */
+export const TOKEN_UNAVAILABLE = "session-not-renewed";
+
+/** A failed API request, normalized across the error formats of all services. */
+export class ApiError extends Error {
+  /**
+   * @param status The HTTP status, or 0 if no response arrived.
+   * @param field The invalid request field, if the service names one.
+   * @param code The machine-readable error code, if any.
+   * @param retryAfter Seconds to wait before retrying, or 0 if unspecified.
+   */
+  constructor(
+    readonly status: number,
+    message: string,
+    readonly field = "",
+    readonly code = "",
+    readonly retryAfter = 0,
+  ) {
+    super(message);
+  }
+
+  /** Whether the server may have applied the request despite the error. */
+  get isOutcomeUnknown(): boolean {
+    return this.status === 0 || (this.status >= 500 && this.code !== TOKEN_UNAVAILABLE);
+  }
+
+  /** Whether the same request may succeed if it is retried later. */
+  get isTransient(): boolean {
+    return this.isOutcomeUnknown || [401, 408, 429, 503].includes(this.status);
+  }
+}
+
+interface ErrorBody {
+  detail?: string;
+  error?: string;
+  message?: string | string[];
+  field?: string | null;
+  code?: string;
+}
+
+/** Converts an error response with a JSON or plain-text body to an `ApiError`. */
+export function toApiError(response: Response, body: unknown): ApiError {
+  const retryAfter = Number(response.headers.get("Retry-After")) || 0;
+  if (typeof body !== "object" || body === null) {
+    const text = typeof body === "string" ? body : "";
+    return new ApiError(response.status, text, fieldOf(text), "", retryAfter);
+  }
+  const errorBody = body as ErrorBody;
+  const text = errorBody.detail ?? errorBody.message ?? errorBody.error ?? "";
+  const message = Array.isArray(text) ? text.join("; ") : text;
+  const field = errorBody.field ?? fieldOf(message);
+  return new ApiError(response.status, message, field, errorBody.code, retryAfter);
+}
+
+/** Extracts the field name from a message such as `title: expected 3 to 200 characters`. */
+function fieldOf(message: string): string {
+  return /^([\w.[\]-]+): /.exec(message)?.[1] ?? "";
+}

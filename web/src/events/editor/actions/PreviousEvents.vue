@@ -1,0 +1,56 @@
+<script setup lang="ts">
+/** A dialog for creating a draft from a previous event. */
+import { computed, ref } from "vue";
+import { uniqueItems } from "@/api/pagination";
+import { useDuplicate } from "@/events/editor/actions/duplicate";
+import { usePreviousEvents } from "@/events/editor/queries";
+import { formatVenue } from "@/events/queries";
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
+import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+import ModalDialog from "@/kit/components/ModalDialog.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { formatDay } from "@/kit/time";
+
+const isOpen = ref(false);
+const list = usePreviousEvents();
+const events = computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId));
+const { mutate, isLoading } = useDuplicate();
+</script>
+
+<template>
+  <button type="button" class="button" @click="isOpen = true">{{ t("editor.earlier") }}</button>
+  <ModalDialog v-model="isOpen" :title="t('editor.earlier')">
+    <p class="quiet">{{ t("editor.earlierHint") }}</p>
+    <QueryResult :query="list">
+      <ul v-if="events.length" class="stack small list">
+        <li v-for="event in events" :key="event.eventId">
+          <button
+            type="button"
+            class="button"
+            :aria-disabled="isLoading"
+            @click="!isLoading && mutate(event)"
+          >
+            <span>{{ event.title || t("event.untitled") }}</span>
+            <span class="quiet small">{{
+              [formatDay(event), formatVenue(event)].filter(Boolean).join(" · ")
+            }}</span>
+          </button>
+        </li>
+      </ul>
+      <EmptyNotice v-else :text="t('editor.noEarlier')" />
+    </QueryResult>
+    <LoadMoreButton :list="list" />
+  </ModalDialog>
+</template>
+
+<style scoped>
+li .button {
+  display: grid;
+  justify-content: start;
+  justify-items: start;
+  inline-size: 100%;
+  border-radius: var(--radius);
+  text-align: start;
+}
+</style>

@@ -1,0 +1,61 @@
+<script setup lang="ts">
+/** The organizer's form for replying to a review. */
+import { onMounted, ref, useTemplateRef } from "vue";
+import { body, interactions } from "@/api/client";
+import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
+import FormField from "@/kit/components/FormField.vue";
+import { t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
+
+const { review } = defineProps<{ review: Review }>();
+const emit = defineEmits<{ done: [] }>();
+
+const field = useTemplateRef("field");
+const text = ref(review.answer?.text ?? "");
+const error = ref("");
+const { mutateAsync, isLoading } = useReviewChange(() => {
+  const path = { event_id: review.eventId, user_id: review.userId };
+  return body(
+    interactions.PUT("/events/{event_id}/reviews/{user_id}/answer", {
+      params: { path },
+      body: { text: text.value },
+    }),
+  );
+});
+
+async function submit(): Promise<void> {
+  if (isLoading.value) return;
+  error.value = text.value.trim() ? "" : t("interactions.answerMissing");
+  if (error.value) return field.value?.focus();
+  try {
+    await mutateAsync();
+    showToast(t("interactions.answerSaved"));
+    emit("done");
+  } catch {
+    showToast(t("problem.notSaved"), "bad");
+  }
+}
+
+onMounted(() => field.value?.focus());
+</script>
+
+<template>
+  <form class="stack small" novalidate @submit.prevent="submit">
+    <FormField
+      v-slot="{ bind }"
+      :label="t('interactions.answerField')"
+      :hint="t('interactions.answerHint')"
+      :error="error"
+    >
+      <textarea v-bind="bind" ref="field" v-model="text" maxlength="2000" />
+    </FormField>
+    <p class="row">
+      <button type="submit" class="button main" :aria-disabled="isLoading">
+        {{ t("interactions.answerPublish") }}
+      </button>
+      <button type="button" class="button" @click="emit('done')">
+        {{ t("interactions.reviewCancel") }}
+      </button>
+    </p>
+  </form>
+</template>

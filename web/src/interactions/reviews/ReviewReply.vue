@@ -1,0 +1,60 @@
+<script setup lang="ts">
+/** The organizer's reply to a review. The event's organizers can write, edit and delete it. */
+import { computed, ref, useTemplateRef } from "vue";
+import { body, interactions } from "@/api/client";
+import { ignoreNotFound } from "@/interactions/errors";
+import ReplyForm from "@/interactions/reviews/ReplyForm.vue";
+import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
+import { useFocusFallback } from "@/kit/focus";
+import { t } from "@/kit/language";
+import { formatRelativeTime } from "@/kit/time";
+import { showToast } from "@/kit/toasts";
+import { userId } from "@/users/session";
+import UserName from "@/users/UserName.vue";
+
+const { review } = defineProps<{ review: Review }>();
+
+const isWriting = ref(false);
+useFocusFallback(useTemplateRef("part"));
+const mayReply = computed(() =>
+  [review.creatorId, ...review.collaboratorIds].includes(userId.value),
+);
+const { mutate: withdraw } = useReviewChange(async () => {
+  const path = { event_id: review.eventId, user_id: review.userId };
+  await body(
+    interactions.DELETE("/events/{event_id}/reviews/{user_id}/answer", { params: { path } }),
+  )
+    .catch(ignoreNotFound)
+    .catch(() => showToast(t("problem.notSaved"), "bad"));
+});
+</script>
+
+<template>
+  <div v-if="mayReply || review.answer" ref="part" tabindex="-1">
+    <ReplyForm v-if="isWriting" :review="review" @done="isWriting = false" />
+    <div v-else-if="review.answer" class="notice stack small">
+      <p class="row apart">
+        <UserName :id="review.answer.userId" :size="28" />
+        <span class="quiet small">{{ formatRelativeTime(review.answer.createdAt) }}</span>
+      </p>
+      <p class="prose">{{ review.answer.text }}</p>
+      <p v-if="mayReply" class="row small">
+        <button type="button" class="button" @click="isWriting = true">{{ t("edit") }}</button>
+        <button type="button" class="button" @click="withdraw()">
+          {{ t("interactions.answerWithdraw") }}
+        </button>
+      </p>
+    </div>
+    <p v-else>
+      <button type="button" class="button" @click="isWriting = true">
+        {{ t("interactions.answerWrite") }}
+      </button>
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.notice {
+  background: var(--sunken);
+}
+</style>

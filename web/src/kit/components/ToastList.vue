@@ -1,0 +1,54 @@
+<script setup lang="ts">
+/** Shows toasts above all other content, including modal dialogs. */
+import { nextTick, useTemplateRef, watch } from "vue";
+import AppIcon from "@/kit/components/AppIcon.vue";
+import { t } from "@/kit/language";
+import { dismissToast, toasts } from "@/kit/toasts";
+
+const list = useTemplateRef("list");
+
+watch(toasts, async ({ length: count }) => {
+  await nextTick();
+  // Reopen the popover to raise it above any dialog that has opened since.
+  if (list.value?.matches(":popover-open")) list.value.hidePopover();
+  if (count) list.value?.showPopover();
+});
+</script>
+
+<template>
+  <ul ref="list" class="messages" popover="manual">
+    <li v-for="toast in toasts" :key="toast.id" :class="['notice', toast.kind]">
+      {{ toast.text }}
+      <button
+        type="button"
+        class="button plain"
+        :aria-label="t('close')"
+        @click="dismissToast(toast.id)"
+      >
+        <AppIcon name="cross" />
+      </button>
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+.messages {
+  inset-block: auto calc(var(--bar) + 1rem);
+  inset-inline: auto 1rem;
+  inline-size: min(26rem, calc(100vw - 2rem));
+  margin: 0;
+  padding: 0;
+  border: 0;
+  background: transparent;
+  color: inherit;
+}
+
+li {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--gap-small);
+  margin-block-start: var(--gap-small);
+  box-shadow: var(--shadow);
+}
+</style>

@@ -1,0 +1,91 @@
+/** Maps each notification type to its text and link. */
+import type { Key, Values } from "@/kit/language";
+import type { Kind, Notification } from "@/notifications/queries";
+
+export interface NotificationContent {
+  key: Key;
+  /** The names included in the notification. Missing names are fetched by ID. */
+  names: { person?: string; event?: string };
+  personId: string;
+  eventId: string;
+  avatar: string;
+  to: { name: string; params?: Record<string, string>; hash?: string };
+}
+
+type Destination = "event" | "reviews" | "person" | "tickets" | "sales" | "order" | "invitations";
+
+const DESTINATIONS: Record<Kind, Destination> = {
+  like: "event",
+  follow: "person",
+  review: "reviews",
+  new_event: "event",
+  "review-answered": "reviews",
+  "event-changed": "event",
+  "event-cancelled": "event",
+  reminder: "event",
+  "follow-suggestion": "person",
+  "friend-goes": "event",
+  "order-confirmed": "tickets",
+  "order-refunded": "tickets",
+  "payment-failed": "event",
+  "payment-disputed": "event",
+  "tickets-sold": "sales",
+  "tickets-refunded": "sales",
+  "refund-failed": "order",
+  "collaboration-invited": "invitations",
+};
+/** Prefixes of the metadata fields that describe the acting user, as in `followerId`. */
+const ACTOR_PREFIXES = ["user", "follower", "creator", "organization"] as const;
+/** The possible outcomes of a payment dispute. */
+const OUTCOMES = ["won", "lost"] as const;
+
+const UNKNOWN: NotificationContent = {
+  key: "notifications.unknown",
+  names: {},
+  personId: "",
+  eventId: "",
+  avatar: "",
+  to: { name: "notifications" },
+};
+
+/** Returns the translation key, names and link of a notification. */
+export function notificationContent({
+  type,
+  metadata,
+}: Pick<Notification, "type" | "metadata">): NotificationContent {
+  const text = (name: string) => (typeof metadata[name] === "string" ? metadata[name] : "");
+  // A long-open tab can receive notification types that a newer release added.
+  if (!(type in DESTINATIONS)) return UNKNOWN;
+  const prefix = ACTOR_PREFIXES.find((candidate) => text(`${candidate}Id`));
+  const personId = prefix ? text(`${prefix}Id`) : "";
+  const eventId = text("eventId");
+  const outcome = OUTCOMES.find((candidate) => candidate === text("outcome"));
+  const routes = {
+    event: { name: "event", params: { id: eventId } },
+    reviews: { name: "event", params: { id: eventId }, hash: "#reviews" },
+    person: { name: "user", params: { id: personId } },
+    sales: { name: "sales", params: { id: eventId } },
+    tickets: { name: "tickets" },
+    order: { name: "order", params: { id: text("orderId") } },
+    invitations: { name: "invitations" },
+  };
+  return {
+    key: outcome ? `notifications.dispute-${outcome}` : `notifications.${type}`,
+    names: { person: prefix && text(`${prefix}Name`), event: text("eventName") },
+    personId,
+    eventId,
+    avatar: prefix ? text(`${prefix}Avatar`) : "",
+    to: routes[DESTINATIONS[type]],
+  };
+}
+
+/** Returns the placeholder values for a notification's translated text. */
+export function messageValues(
+  content: NotificationContent,
+  others: number,
+  person = "",
+  event = "",
+): Values {
+  const { names } = content;
+  return { person: names.person || person, event: names.event || event, others, all: others + 1 };
+}

@@ -1,0 +1,15 @@
+<script setup lang="ts">
+/** The 404 page. */
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
+import PageTitle from "@/kit/components/PageTitle.vue";
+import { t } from "@/kit/language";
+</script>
+
+<template>
+  <div class="page narrow">
+    <PageTitle :title="t('missing.title')" />
+    <EmptyNotice :text="t('missing.text')">
+      <RouterLink :to="{ name: 'explore' }" class="button main">{{ t("nav.explore") }}</RouterLink>
+    </EmptyNotice>
+  </div>
+</template>

@@ -1,0 +1,69 @@
+/** Offline support: registers the service worker, caches tickets and handles app updates. */
+import { watch } from "vue";
+import { useRouter } from "vue-router";
+import { t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
+import { affectsTickets, usePushes, type Push } from "@/notifications/realtime";
+import { pathWithoutLanguage } from "@/router";
+import { isOrganization, userId } from "@/users/session";
+
+const WORKER_URL = "/sw.js";
+
+/** Caches the app and the user's tickets after sign-in, when the browser is idle. */
+export function useOfflineSupport(): void {
+  watch(
+    userId,
+    (id) => {
+      if (id) requestIdle(() => void prepareForOffline().catch(() => undefined));
+    },
+    { immediate: true },
+  );
+  usePushes((push) => affectsTickets(push) && refreshOfflineTickets(push).catch(() => undefined));
+  if ("serviceWorker" in navigator) useAppUpdates(navigator.serviceWorker);
+}
+
+async function prepareForOffline(): Promise<void> {
+  // Do not cache in development, where files change with every edit.
+  if (import.meta.env.PROD) await navigator.serviceWorker?.register(WORKER_URL);
+  // Organizations sell tickets and do not need offline tickets of their own.
+  if (isOrganization.value) return;
+  const { cacheTickets } = await import("@/ticketing/tickets/offlineCache");
+  await cacheTickets();
+}
+
+async function refreshOfflineTickets({ data }: Push): Promise<void> {
+  const { cacheTickets, refreshCachedTickets } = await import("@/ticketing/tickets/offlineCache");
+  if (data.type === "order-confirmed") await cacheTickets();
+  else await refreshCachedTickets(String(data.metadata?.eventId));
+}
+
+/** Announces a new app version and loads it on the next navigation, so that no input is lost. */
+function useAppUpdates(workers: ServiceWorkerContainer): void {
+  let isControlled = workers.controller !== null;
+  let isOutdated = false;
+
+  workers.addEventListener("controllerchange", () => {
+    if (isControlled) showToast(t("site.newVersion"));
+    isOutdated = isControlled;
+    isControlled = true;
+  });
+  document.addEventListener("visibilitychange", async () => {
+    if (document.hidden) return;
+    const worker = await workers.getRegistration();
+    await worker?.update().catch(() => undefined);
+  });
+  useRouter().beforeEach((to, from) => {
+    if (!isOutdated || pathWithoutLanguage(to) === pathWithoutLanguage(from)) return;
+    // In a back navigation, the location has already changed to the target.
+    if (location.href === new URL(to.fullPath, location.origin).href) location.reload();
+    else location.assign(to.fullPath);
+    // Never resolve, so that the router does nothing while the page unloads.
+    return new Promise(() => undefined);
+  });
+}
+
+function requestIdle(callback: () => void): void {
+  // Safari does not support requestIdleCallback.
+  if ("requestIdleCallback" in window) requestIdleCallback(callback);
+  else setTimeout(callback, 1_000);
+}

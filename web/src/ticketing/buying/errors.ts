@@ -1,0 +1,35 @@
+/** Maps checkout errors to messages for the buyer. */
+import { ApiError } from "@/api/errors";
+import { t, type Key } from "@/kit/language";
+
+const BY_CODE: Record<string, Key> = {
+  "sold-out": "ticketing.gone",
+  "in-carts": "ticketing.inCarts",
+  "own-hold": "ticketing.ownHold",
+  "price-changed": "ticketing.priceChanged",
+  "paid-meanwhile": "ticketing.paidMeanwhile",
+  "too-many-unpaid": "ticketing.unpaid",
+  "sale-not-begun": "ticketing.changed",
+  "sale-over": "ticketing.changed",
+  "payment-refused": "ticketing.refused",
+};
+const BY_STATUS: Record<number, Key> = {
+  0: "ticketing.offline",
+  401: "problem.signedOut",
+  404: "ticketing.changed",
+  429: "problem.busy",
+  503: "problem.busy",
+};
+
+export function checkoutErrorMessage(error: Error): string {
+  if (!(error instanceof ApiError)) return t("problem.other");
+  if (error.code === "cool-down")
+    return t("ticketing.coolDown", { minutes: Math.ceil(error.retryAfter / 60) });
+  if (error.code === "buyer-limit") {
+    const limit = /at most (\d+) for each buyer/.exec(error.message)?.[1];
+    return (
+      t("ticketing.overLimit") + (limit ? ` ${t("ticketing.limit", { count: Number(limit) })}` : "")
+    );
+  }
+  return t(BY_CODE[error.code] ?? BY_STATUS[error.status] ?? "problem.other");
+}

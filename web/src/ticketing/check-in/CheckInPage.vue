@@ -1,0 +1,113 @@
+<script setup lang="ts">
+/** The check-in page. Checks in the ticket from the URL, if any, and then each scanned ticket. */
+import { computed, onMounted, ref, watch } from "vue";
+import { useRoute } from "vue-router";
+import { ApiError } from "@/api/errors";
+import { enqueue } from "@/api/queue";
+import { useEvent } from "@/events/queries";
+import PageTitle from "@/kit/components/PageTitle.vue";
+import { t } from "@/kit/language";
+import { formatDay } from "@/kit/time";
+import {
+  parseTicketCode,
+  useCheckIn,
+  useUndoCheckIn,
+  verdict,
+  type Code,
+} from "@/ticketing/check-in/admission";
+import { rememberCheckInEvent, defaultCheckInEvent } from "@/ticketing/check-in/checkInEvent";
+import CheckInResult from "@/ticketing/check-in/CheckInResult.vue";
+import CodeScanner from "@/ticketing/check-in/CodeScanner.vue";
+import { useWakeLock } from "@/ticketing/wakeLock";
+import { userId } from "@/users/session";
+
+const route = useRoute();
+/** The event being checked in. If it cannot be determined, the first ticket's event is used. */
+const eventId = ref(route.query.event ? String(route.query.event) : undefined);
+const { data: event } = useEvent(() => eventId.value ?? "");
+const code = ref<Code | null>(parseTicketCode(route.fullPath));
+const { mutateAsync, data, error, isLoading, reset } = useCheckIn();
+const undoCheckIn = useUndoCheckIn();
+const mayRetry = computed(
+  () => error.value && !(error.value instanceof ApiError && error.value.status === 403),
+);
+const canSwitchEvent = computed(
+  () =>
+    data.value?.refusal === "other-event" &&
+    (!eventId.value || data.value.event.creatorId === userId.value),
+);
+
+/** Results that were replaced before staff could read them, because another code was queued. */
+const earlierResults = ref<string[]>([]);
+const queuedTicketIds = new Set<string | undefined>();
+
+/** Queues a check-in, because codes can be scanned faster than a slow network responds. */
+async function enqueueCheckIn(next: Code | null): Promise<void> {
+  if (queuedTicketIds.has(next?.ticketId)) return;
+  if (!queuedTicketIds.size) earlierResults.value = [];
+  queuedTicketIds.add(next?.ticketId);
+  await enqueue("door", async () => {
+    await checkIn(next);
+    queuedTicketIds.delete(next?.ticketId);
+    if (next && queuedTicketIds.size) earlierResults.value.push(describeResult(next));
+  });
+}
+
+async function checkIn(next: Code | null): Promise<void> {
+  code.value = next;
+  reset();
+  if (!next) return;
+  eventId.value ??= await defaultCheckInEvent();
+  const admission = await mutateAsync({ code: next, eventId: eventId.value }).catch(
+    () => undefined,
+  );
+  if (admission?.refusal !== "other-event") eventId.value ??= admission?.event.id;
+}
+
+function describeResult({ ticketId }: Code): string {
+  const kind = data.value ? verdict(data.value) : mayRetry.value ? "unknown" : "refused";
+  return `${data.value?.attendeeName ?? ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
+}
+
+function undo({ ticketId }: Code): void {
+  undoCheckIn.mutateAsync(ticketId).then(
+    // The next attendee's result may already be on the screen.
+    () => (code.value?.ticketId === ticketId ? enqueueCheckIn(null) : undefined),
+    () => undefined,
+  );
+}
+
+function switchEvent(): void {
+  eventId.value = data.value?.event.id;
+  void enqueueCheckIn(code.value);
+}
+
+useWakeLock(() => true);
+watch(eventId, (id) => id && rememberCheckInEvent(id), { immediate: true });
+onMounted(() => code.value && enqueueCheckIn(code.value));
+</script>
+
+<template>
+  <div class="page narrow stack">
+    <PageTitle :title="t('ticketing.door')" unseen />
+    <p v-if="event" class="strong">{{ event.title }} · {{ formatDay(event) }}</p>
+    <CheckInResult :admission="data" :error="error" :is-checking="isLoading" />
+    <p v-for="result in earlierResults" :key="result" class="notice strong">
+      {{ t("ticketing.justBefore", { verdict: result }) }}
+    </p>
+    <p v-if="mayRetry && code">
+      <button type="button" class="button" @click="enqueueCheckIn(code)">{{ t("retry") }}</button>
+    </p>
+    <p v-if="canSwitchEvent">
+      <button type="button" class="button" @click="switchEvent">
+        {{ t("ticketing.changeDoor", { title: data?.event.title ?? "" }) }}
+      </button>
+    </p>
+    <CodeScanner @read="enqueueCheckIn(parseTicketCode($event))" />
+    <p v-if="data?.admitted && code">
+      <button type="button" class="button" @click="undo(code)">
+        {{ t("ticketing.undoCheckIn") }}
+      </button>
+    </p>
+  </div>
+</template>

@@ -1,0 +1,63 @@
+<script setup lang="ts">
+/** Reads ticket codes from the camera, the keyboard or a barcode scanner. */
+import { onScopeDispose, ref, useTemplateRef } from "vue";
+import FormField from "@/kit/components/FormField.vue";
+import { t } from "@/kit/language";
+import { isGlobalKeyPress } from "@/site/shortcuts";
+import { parseTicketCode } from "@/ticketing/check-in/admission";
+import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
+
+const emit = defineEmits<{ read: [text: string] }>();
+
+const field = useTemplateRef("field");
+// Browsers offer the camera only on HTTPS and localhost.
+const hasCamera = "mediaDevices" in navigator;
+const isCameraOn = ref(false);
+const text = ref("");
+const error = ref("");
+
+function submit(): void {
+  error.value = parseTicketCode(text.value) ? "" : t("ticketing.noCode");
+  // Emit invalid codes too, so that the previous attendee's result is cleared.
+  emit("read", text.value);
+  if (!error.value) text.value = "";
+}
+
+/** Focuses the field on any key press, so that barcode scanner input never triggers shortcuts. */
+function redirectKeysToField(event: KeyboardEvent): void {
+  if (!/^\S$/.test(event.key) || !isGlobalKeyPress(event)) return;
+  event.stopPropagation();
+  field.value?.focus({ preventScroll: true });
+}
+
+window.addEventListener("keydown", redirectKeysToField, true);
+onScopeDispose(() => window.removeEventListener("keydown", redirectKeysToField, true));
+</script>
+
+<template>
+  <div class="stack">
+    <CameraScanner v-if="isCameraOn" @read="emit('read', $event)" />
+    <button v-if="hasCamera" type="button" class="button main" @click="isCameraOn = !isCameraOn">
+      {{ isCameraOn ? t("ticketing.cameraOff") : t("ticketing.cameraOn") }}
+    </button>
+    <form novalidate @submit.prevent="submit">
+      <FormField
+        v-slot="{ bind }"
+        :label="t('ticketing.typeCode')"
+        :hint="t('ticketing.typeCodeHint')"
+        :error="error"
+      >
+        <div class="row small">
+          <input ref="field" v-model="text" v-bind="bind" autocomplete="off" spellcheck="false" />
+          <button class="button">{{ t("ticketing.check") }}</button>
+        </div>
+      </FormField>
+    </form>
+  </div>
+</template>
+
+<style scoped>
+.row {
+  flex-wrap: nowrap;
+}
+</style>

@@ -1,0 +1,68 @@
+/** Parses ticket codes and checks tickets in. */
+import { useMutation } from "@pinia/colada";
+import { body, ticketing } from "@/api/client";
+import type { components } from "@/api/types/ticketing";
+import { parseUtc } from "@/kit/time";
+import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { useTicketingChange } from "@/ticketing/orders/orders";
+
+export type Admission = components["schemas"]["AdmissionView"];
+
+/** The contents of a ticket's QR code. */
+export interface Code {
+  ticketId: string;
+  signature?: string;
+}
+
+/** A check-in result. `again` means checked in within the last minute, usually a double scan. */
+export type Verdict = "admitted" | "again" | "refused";
+
+const DOUBLE_SCAN_MS = 60_000;
+// Limit how long an idempotency key is reused. A later scan may be another person with a copy.
+const KEY_REUSE_MS = 10 * 60_000;
+
+/** Extracts the ticket ID and signature from a code or URL. Returns `null` if there is no ID. */
+export function parseTicketCode(text: string): Code | null {
+  const [, ticketId, signature] = /(ticket_[\w-]+)(?:\?(?:.*&)?s=([^&#\s]+))?/.exec(text) ?? [];
+  return ticketId ? { ticketId, signature: signature && decodeURIComponent(signature) } : null;
+}
+
+/** Returns the check-in mutation. Retrying after a lost response returns the original result. */
+export function useCheckIn() {
+  return useMutation({
+    mutation: async ({ code, eventId }: { code: Code; eventId?: string }) => {
+      // Persist the idempotency key, because a phone's camera app opens a new page for each scan.
+      const storageKey = `admission:${code.ticketId}`;
+      const lastAttempt = getUserItem<{ key: string; at: number }>(storageKey);
+      const key =
+        lastAttempt && Date.now() - lastAttempt.at < KEY_REUSE_MS
+          ? lastAttempt.key
+          : crypto.randomUUID();
+      setUserItem(storageKey, { key, at: Date.now() });
+      const admission = await body(
+        ticketing.POST("/tickets/{ticket_id}/admission", {
+          params: { path: { ticket_id: code.ticketId }, header: { "Idempotency-Key": key } },
+          body: { signature: code.signature, eventId },
+        }),
+      );
+      removeUserItem(storageKey);
+      return admission;
+    },
+  });
+}
+
+export function useUndoCheckIn() {
+  return useTicketingChange("ticketing.checkInUndone", (ticketId) =>
+    body(
+      ticketing.DELETE("/tickets/{ticket_id}/admission", {
+        params: { path: { ticket_id: ticketId } },
+      }),
+    ),
+  );
+}
+
+export function verdict({ admitted, refusal, usedAt }: Admission, now = Date.now()): Verdict {
+  if (admitted) return "admitted";
+  const isRecent = usedAt && now - parseUtc(usedAt).getTime() < DOUBLE_SCAN_MS;
+  return refusal === "used" && isRecent ? "again" : "refused";
+}

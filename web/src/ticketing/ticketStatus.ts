@@ -1,0 +1,23 @@
+/** Helpers for ticket statuses. */
+import { t, type Key } from "@/kit/language";
+import type { Ticket } from "@/ticketing/types";
+
+const STATUS_LABELS: Record<string, Key> = {
+  USED: "ticketing.used",
+  CANCELLED: "ticketing.void",
+  REFUNDED: "ticketing.refunded",
+};
+
+/** Returns whether a ticket was ever paid for, even if it was refunded later. */
+export function isPaid({ status }: Ticket): boolean {
+  return !["PENDING_PAYMENT", "PAYMENT_FAILED"].includes(status.value);
+}
+
+/** Returns a ticket's status label, or an empty string for an active ticket. */
+export function ticketStatusLabel({
+  status,
+  isDisputed,
+}: Pick<Ticket, "status" | "isDisputed">): string {
+  const key = isDisputed ? "ticketing.suspended" : STATUS_LABELS[status.value];
+  return key ? t(key) : "";
+}

@@ -1,0 +1,43 @@
+<script setup lang="ts">
+/**
+ * Actions for the user's tickets to an event: download a PDF, add to calendar, request a refund.
+ */
+import type { Event } from "@/events/queries";
+import AppIcon from "@/kit/components/AppIcon.vue";
+import { t } from "@/kit/language";
+import { downloadDocument } from "@/ticketing/files";
+import { fetchTicketsPdf, fetchOrderPdf } from "@/ticketing/tickets/pdf";
+import type { Ticket } from "@/ticketing/types";
+
+const { event, tickets } = defineProps<{ event: Event; tickets: Ticket[] }>();
+
+/** The maximum number of tickets in one PDF. */
+const MAX_PAGES = 100;
+
+async function downloadPdf(): Promise<void> {
+  const name = `${event.title ?? "EvenToNight"}.pdf`;
+  const validTickets = tickets.filter(({ code }) => code);
+  if (validTickets.length <= MAX_PAGES)
+    return downloadDocument(fetchTicketsPdf(event.eventId), name);
+  for (const id of new Set(validTickets.map(({ orderId }) => orderId)))
+    await downloadDocument(fetchOrderPdf(id), name);
+}
+</script>
+
+<template>
+  <p class="row small">
+    <template v-if="tickets.some((ticket) => ticket.code)">
+      <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
+      <a :href="`/api/events/${event.eventId}/calendar`" class="button">
+        <AppIcon name="calendar" />{{ t("event.calendar") }}
+      </a>
+    </template>
+    <RouterLink
+      v-if="tickets.some((ticket) => ticket.price.amount && ticket.status.value === 'ACTIVE')"
+      :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
+      class="button"
+    >
+      {{ t("ticketing.askRefund") }}
+    </RouterLink>
+  </p>
+</template>
