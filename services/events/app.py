@@ -12,7 +12,7 @@ from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
 from services.events.gateways.media import HttpPosterAccess
 from services.events.gateways.ticketing import HttpOrders
-from services.events.http.api import API
+from services.events.http.api import API, RouteDependencies
 from services.events.http.controllers import MediaUrl
 from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendarSecrets
 from services.events.storage.events import (
@@ -120,14 +120,14 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, message_use_cases, group_commit),
         export=user_data.export,
-        dependencies={
-            "events": event_use_cases,
-            "collaborations": collaborations,
-            "search": search,
-            "feed": feed,
-            "calendars": calendars,
-            "media": MediaUrl(settings.public_url("media")),
-        },
+        dependencies=RouteDependencies(
+            events=event_use_cases,
+            collaborations=collaborations,
+            search=search,
+            feed=feed,
+            calendars=calendars,
+            media=MediaUrl(settings.public_url("media")),
+        ),
         prepare=[cursor_key.prepare, events.index_maintenance.prepare],
         jobs={"completion": background.run_completion, **events.jobs},
         indexes={**INDEXES, **FEED_INDEXES, **RELATION_INDEXES, **CALENDAR_INDEXES},

@@ -52,7 +52,7 @@ async def count_hits(events: MongoEvents, visitor: Identity | None) -> int:
 async def test_organizer_finds_new_word_on_other_replica_before_cache_invalidation(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ChangeStream, "is_whole", True)
+    monkeypatch.setattr(ChangeStream, "is_up_to_date", True)
     await database.ensure_indexes(INDEXES)
     writer = MongoEvents(database)
     other_replica = MongoEvents(database)

@@ -1,10 +1,17 @@
 """Defines the events API: controllers, error format and OpenAPI parameter descriptions."""
 
+from typing import TypedDict
+
+from services.events.application.calendars import CalendarUseCases
+from services.events.application.collaborations import CollaborationUseCases
+from services.events.application.events import EventUseCases
+from services.events.application.feed import FeedUseCases
+from services.events.application.search import SearchEvents
 from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
 from services.events.domain.times import WHEN_VALUES
 from services.events.http.calendars import CalendarController
 from services.events.http.collaborations import CollaborationController
-from services.events.http.controllers import EventController
+from services.events.http.controllers import EventController, MediaUrl
 from services.events.http.feed import FeedController
 from services.events.http.internal import get_event_details
 from services.events.http.search import SearchController
@@ -157,3 +164,14 @@ API = Api(
     error_format=error_object,
     parameters=PARAMETERS,
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    events: EventUseCases
+    collaborations: CollaborationUseCases
+    search: SearchEvents
+    feed: FeedUseCases
+    calendars: CalendarUseCases
+    media: MediaUrl
