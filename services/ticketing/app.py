@@ -28,7 +28,7 @@ from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.provider import TicketingSettings as Settings
 from services.ticketing.gateways.provider import build_provider
 from services.ticketing.gateways.rates import CentralBankRates
-from services.ticketing.http.api import API
+from services.ticketing.http.api import API, RouteDependencies
 from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
 from services.ticketing.storage.events import MongoEvents
 from services.ticketing.storage.indexes import INDEXES
@@ -168,18 +168,18 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, consumer_use_cases),
         export=user_data.export,
-        dependencies={
-            "checkouts": checkouts,
-            "payments": payments,
-            "webhooks": webhooks,
-            "events": event_use_cases,
-            "types": ticket_type_use_cases,
-            "refunds": refunds,
-            "orders": order_use_cases,
-            "sales": sales,
-            "tickets": tickets,
-            "return_urls": return_urls,
-        },
+        dependencies=RouteDependencies(
+            checkouts=checkouts,
+            payments=payments,
+            webhooks=webhooks,
+            events=event_use_cases,
+            types=ticket_type_use_cases,
+            refunds=refunds,
+            orders=order_use_cases,
+            sales=sales,
+            tickets=tickets,
+            return_urls=return_urls,
+        ),
         checks={"payments": provider.ping} if provider else {},
         close=[provider.close] if provider else [],
         prepare=[link_key.prepare, ticket_keys.prepare],

@@ -200,7 +200,7 @@ class Sale(RuleBasedStateMachine):
     def expire_session(self, order_id: str) -> None:
         self.apply_update(order_id, ENDED)
 
-    @rule(order_id=ids, place=st.integers(0, 3))
+    @rule(order_id=ids, index=st.integers(0, 3))
     def revoke_ticket(self, order_id: str, index: int) -> None:
         order = self.orders[order_id]
         try:

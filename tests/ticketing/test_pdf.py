@@ -115,7 +115,7 @@ async def test_test_mode_ticket_keeps_simulation_notice_after_switch_to_live_pay
 
 @pytest.mark.parametrize("name", NAMES)
 def test_bundled_fonts_cover_names_in_each_script(name: str) -> None:
-    page = f'#set document(title: "x")\n#set text(font: "Noto Sans")\n{name}'
+    page = f'#set document(title: "x")\n#set text(font: ("Noto Sans", "Vazirmatn"))\n{name}'
     fonts = load_fonts()
     # Compiling as PDF/UA fails if a character has no glyph.
     document = typst.compile(page.encode(), font_paths=fonts, pdf_standards="ua-1")

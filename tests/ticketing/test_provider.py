@@ -239,7 +239,7 @@ async def test_paid_session_is_found_after_idempotency_key_expires(
     provider, simulated = simulation
     order = replace(paid_order(), payment=Payment(), created_at=datetime.now(UTC))
     simulated.pay((await provider.create_session(order, CANCEL)).id)
-    monkeypatch.setattr(Store, "answer", lambda *_: None)
+    monkeypatch.setattr(Store, "get_response", lambda *_: None)
     expired = replace(order, checkout=replace(order.checkout, ends_at=order.created_at))
     assert (
         await provider._find_session_id(expired, CANCEL) is None

@@ -9,10 +9,10 @@ import { basename, join } from "node:path";
 
 import { decompress } from "wawoff2";
 
-const FONT_PACKAGE = /^@fontsource(-variable)?\/(noto-|unifontex)/;
+const FONT_PACKAGE = /^@fontsource(-variable)?\/(noto-|unifontex|vazirmatn)/;
 const UPRIGHT_FONT = /-(wght|400)-normal\.woff2$/;
-// Most Noto packages repeat these subsets of Noto Sans.
-const REPEATED_SUBSET = /^noto-(sans|serif)-\w+-(latin|cyrillic|vietnamese)-/;
+// Most packages repeat these subsets of Noto Sans.
+const REPEATED_SUBSET = /^(noto-(sans|serif)-\w+|vazirmatn)-(latin|cyrillic|vietnamese)-/;
 
 const outputDirectory = process.argv[2];
 const { devDependencies } = JSON.parse(readFileSync("package.json", "utf8"));

@@ -1,7 +1,8 @@
 // Renders one page per ticket. The input is JSON with texts already in the buyer's language.
 #let data = json(bytes(sys.inputs.data))
 #set document(title: data.title, author: "EvenToNight")
-#set text(font: "Noto Sans", size: 11pt, lang: data.language)
+// Arabic uses Vazirmatn, because text extraction duplicates the dotted letters of Noto Sans Arabic.
+#set text(font: ("Noto Sans", "Vazirmatn"), size: 11pt, lang: data.language)
 #set page(
   paper: "a4",
   margin: (x: 22mm, y: 20mm),

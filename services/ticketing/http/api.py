@@ -1,5 +1,7 @@
 """Defines the ticketing API: its routes, error format and parameter descriptions."""
 
+from typing import TypedDict
+
 from services.kit.http.api_docs.openapi import (
     Parameters,
     described,
@@ -8,6 +10,15 @@ from services.kit.http.api_docs.openapi import (
 )
 from services.kit.http.app import Api
 from services.kit.http.error_responses import status_object
+from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.orders import OrderUseCases
+from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.sales import SalesUseCases
+from services.ticketing.application.ticket_types import TicketTypeUseCases
+from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.http.orders import (
     ORDER_STATUSES,
     OrderListController,
@@ -30,6 +41,7 @@ from services.ticketing.http.tickets import (
     payment_webhook,
     ticket_keys,
 )
+from services.ticketing.http.urls import SameSiteReturnUrls
 
 PRICE = "In major units of `currency`. Other currencies are converted at ECB reference rates."
 PARAMETERS: Parameters = {
@@ -99,3 +111,18 @@ API = Api(
     parameters=PARAMETERS,
     status="ok",
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    checkouts: CheckoutUseCases
+    payments: PaymentUseCases
+    webhooks: WebhookUseCases
+    events: EventUseCases
+    types: TicketTypeUseCases
+    refunds: RefundUseCases
+    orders: OrderUseCases
+    sales: SalesUseCases
+    tickets: TicketUseCases
+    return_urls: SameSiteReturnUrls
