@@ -1,1 +1,1 @@
-"""Serves the web app: its files, and pages that say what they show before any script runs."""
+"""The frontend service: serves the web app's files and HTML pages, and the sale health report."""

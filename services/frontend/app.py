@@ -1,14 +1,17 @@
-"""Wires the web service."""
+"""Settings and dependency wiring of the frontend service."""
 
 from functools import partial
 
 import httpx
 
-from services.frontend import domain
-from services.frontend.application import Pages
-from services.frontend.domain import MapSource
-from services.frontend.gateways import HttpSubjects, keep_probing
-from services.frontend.http import build_app
+from services.frontend.application.pages import Pages
+from services.frontend.application.sale_health import SaleHealthCheck
+from services.frontend.domain.pages import MapSource, with_map
+from services.frontend.gateways.page_data import HttpPageData
+from services.frontend.gateways.probe import probe_periodically
+from services.frontend.gateways.prometheus import HttpPrometheus
+from services.frontend.http.pages import build_app
+from services.frontend.http.sale_health import router
 from services.frontend.storage import BuiltApp
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
@@ -16,13 +19,10 @@ from services.kit.runtime import http_client
 from services.kit.runtime.health import Health
 from services.kit.runtime.settings import CallerSettings, TileUrl, Url
 from services.kit.service import Service
-from services.sale_health.application import SaleNights
-from services.sale_health.gateways import HttpPrometheus
-from services.sale_health.http import router
 
 
 class Settings(CallerSettings, frozen=True, kw_only=True):
-    """What web needs besides; `consoles` are `name=address`, with spaces between them."""
+    """Settings of the frontend service. `consoles` is a space-separated list of ``name=URL``."""
 
     events_url: Url
     users_url: Url
@@ -34,37 +34,47 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
     consoles: str = ""
 
 
-def sale_nights(settings: Settings, client: httpx.AsyncClient) -> SaleNights:
-    """Return what tells how tonight's sale goes."""
-    place = settings.prometheus_url
-    namespace = settings.prometheus_namespace
-    consoles = dict(one.split("=", 1) for one in settings.consoles.split())
-    watcher = HttpPrometheus(place, namespace, client) if place else None
-    return SaleNights(watcher=watcher, consoles=consoles)
+def build_sale_health_check(settings: Settings, client: httpx.AsyncClient) -> SaleHealthCheck:
+    """Build the use case that reports the health of ticket sales."""
+    url = settings.prometheus_url
+    consoles = dict(entry.split("=", 1) for entry in settings.consoles.split())
+    monitoring = HttpPrometheus(url, settings.prometheus_namespace, client) if url else None
+    return SaleHealthCheck(monitoring=monitoring, consoles=consoles)
 
 
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
-    source = MapSource(settings.map_tiles, settings.map_attribution)
+    """Build the frontend service without opening any connections."""
+    map_source = MapSource(tiles=settings.map_tiles, attribution=settings.map_attribution)
     app = BuiltApp()
     client = http_client.new_client("frontend")
     pages = Pages(
-        shell=domain.with_map(app.shell, source),
+        shell=with_map(app.shell, map_source),
         summaries=app.summaries,
         scripts=app.scripts,
         origin=f"{settings.public_scheme}://{settings.host}",
-        subjects=HttpSubjects(settings.events_url, settings.users_url, client),
+        page_data=HttpPageData(
+            events_url=settings.events_url, users_url=settings.users_url, client=client
+        ),
     )
-    # Pages are served whether or not others answer.
+    # There are no readiness checks, because pages are served even if other services are down.
     health = Health("frontend", {})
-    site = build_app(app, pages, health, source.host, [router(sale_nights(settings, client))])
-    asks_keycloak = http_client.new_client("frontend", settings.keycloak_ca_file)
-    keys = SigningKeys(settings.realm_url, asks_keycloak)
+    sale_health = build_sale_health_check(settings, client)
+    site = build_app(
+        files=app,
+        pages=pages,
+        health=health,
+        tiles_host=map_source.host,
+        extra_routers=[router(sale_health)],
+    )
+    keycloak_client = http_client.new_client("frontend", settings.keycloak_ca_file)
+    keys = SigningKeys(settings.realm_url, keycloak_client)
     issuer = settings.token_issuer
     site.state.verifier = TokenVerifier(keys, issuer=issuer, audience=settings.token_audience)
-    first = {"keys": keys.keep_fresh}
-    close = [client.aclose, asks_keycloak.aclose]
-    jobs = {"probe": partial(keep_probing, url, client)} if (url := settings.probe_url) else {}
+    early_jobs = {"keys": keys.refresh_periodically}
+    close = [client.aclose, keycloak_client.aclose]
+    jobs = (
+        {"probe": partial(probe_periodically, url, client)} if (url := settings.probe_url) else {}
+    )
     return Service(
-        name="frontend", app=site, health=health, first_jobs=first, jobs=jobs, close=close
+        name="frontend", app=site, health=health, early_jobs=early_jobs, jobs=jobs, close=close
     )

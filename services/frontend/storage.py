@@ -1,4 +1,4 @@
-"""The built web app, as its build left it: read once, served from memory."""
+"""Loads the built web app into memory at startup."""
 
 import hashlib
 import json
@@ -10,16 +10,16 @@ from typing import Final
 import msgspec
 
 from services.contracts.errors import UnavailableError
-from services.frontend.domain import File, Scripts
+from services.frontend.domain.pages import File, Scripts
 
 FILES: Final = Path(__file__).parent / "files"
 SHELL: Final = "index.html"
 SUMMARIES: Final = "summaries.json"
 SCRIPTS: Final = "scripts.json"
-# By preference; each file that gains by it lies there compressed, too.
+# File suffixes of the precompressed copies, by content encoding, in order of preference.
 CODINGS: Final = {"br": ".br", "gzip": ".gz"}
-OWN: Final = {SHELL, SUMMARIES, SCRIPTS}
-# Slim images have no /etc/mime.types.
+NOT_SERVED: Final = {SHELL, SUMMARIES, SCRIPTS}
+# These types are listed here because slim container images have no /etc/mime.types.
 TYPES: Final = {
     ".woff2": "font/woff2",
     ".js": "text/javascript",
@@ -28,13 +28,13 @@ TYPES: Final = {
 
 
 class BuiltApp:
-    """The files of a folder.
+    """The web app's build output, held in memory.
 
     Args:
-        folder: where the build wrote them.
+        folder: the build output directory.
 
     Raises:
-        UnavailableError: there is none.
+        UnavailableError: the web app has not been built.
     """
 
     def __init__(self, folder: Path = FILES) -> None:
@@ -46,11 +46,13 @@ class BuiltApp:
         self._files = {
             str(path.relative_to(folder)): _file(path)
             for path in folder.rglob("*")
-            if path.is_file() and path.suffix not in CODINGS.values() and path.name not in OWN
+            if path.is_file()
+            and path.suffix not in CODINGS.values()
+            and path.name not in NOT_SERVED
         }
 
     def get(self, name: str) -> File | None:
-        """Return a file, ``None`` where there is none."""
+        """Return a static file, or ``None`` if it does not exist."""
         return self._files.get(name)
 
 
@@ -58,11 +60,11 @@ def _file(path: Path) -> File:
     content = path.read_bytes()
     guessed = TYPES.get(path.suffix) or mimetypes.guess_type(path.name)[0]
     coded = {
-        coding: beside.read_bytes()
+        coding: compressed_path.read_bytes()
         for coding, suffix in CODINGS.items()
-        if (beside := path.with_name(path.name + suffix)).exists()
+        if (compressed_path := path.with_name(path.name + suffix)).exists()
     }
     etag = f'"{hashlib.sha256(content).hexdigest()[:32]}"'
-    # No browser asks for the plain forms, and they are more than half of the app's bytes.
+    # Drop the uncompressed copy to save memory, since every browser accepts gzip.
     plain = None if "gzip" in coded else content
     return File(plain, guessed or "application/octet-stream", etag, coded)

@@ -1,1 +1,1 @@
-"""Pictures: posters and avatars."""
+"""The media service: stores and serves posters, avatars and chat pictures."""

@@ -1,4 +1,4 @@
-"""Wires the media service."""
+"""Settings and dependency wiring of the media service."""
 
 from services.kit.context import Context
 from services.kit.runtime.settings import CaFile, Text, Url
@@ -10,14 +10,14 @@ from services.media.application.pictures import PictureUseCases
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
 from services.media.gateways.broker import BrokerErasureReports
-from services.media.gateways.default_pictures import keep_defaults
+from services.media.gateways.default_pictures import restore_defaults_periodically
 from services.media.gateways.image_pool import ImageWorkerPool
 from services.media.gateways.store import ObjectStore
-from services.media.http.api import API
+from services.media.http.api import API, RouteDependencies
 
 
 class Settings(KitSettings, frozen=True, kw_only=True):
-    """What media needs besides."""
+    """Settings of the media service."""
 
     s3_endpoint: Url
     s3_bucket: Text
@@ -28,27 +28,33 @@ class Settings(KitSettings, frozen=True, kw_only=True):
 
 
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the media service without opening any connections."""
     context = Context("media", settings)
     store = ObjectStore(
-        settings.s3_endpoint,
-        settings.s3_bucket,
-        settings.s3_access_key,
-        settings.s3_secret_key,
-        settings.s3_region,
-        settings.s3_ca_file,
+        endpoint=settings.s3_endpoint,
+        bucket=settings.s3_bucket,
+        access_key=settings.s3_access_key,
+        secret_key=settings.s3_secret_key,
+        region=settings.s3_region,
+        ca_file=settings.s3_ca_file,
     )
     pool = ImageWorkerPool()
-    pictures = PictureUseCases(store, pool)
-    variants = Variants(store, pool)
-    poster_access = PosterAccess(store)
-    erasure = Erasure(store, BrokerErasureReports(context.broker))
+    pictures = PictureUseCases(store=store, processor=pool)
+    variants = Variants(store=store, processor=pool)
+    poster_access = PosterAccess(store=store)
+    erasure = Erasure(store=store, reports=BrokerErasureReports(context.broker))
+    consumer_use_cases = messaging.UseCases(erasure=erasure, poster_access=poster_access)
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, messaging.UseCases(erasure, poster_access)),
+        context.consumers(messaging.subscriptions, consumer_use_cases),
         export=erasure.export,
-        dependencies={"pictures": pictures, "variants": variants, "poster_access": poster_access},
+        dependencies=RouteDependencies(
+            pictures=pictures, variants=variants, poster_access=poster_access
+        ),
         checks={"s3": store.ping},
-        jobs={"defaults": lambda: keep_defaults(store), "erasure": erasure.purge_old_tombstones},
+        jobs={
+            "defaults": lambda: restore_defaults_periodically(store),
+            "erasure": erasure.purge_old_tombstones,
+        },
         close=[variants.close, pool.close],
     )

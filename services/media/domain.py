@@ -1,21 +1,27 @@
-"""Where pictures live, which are let in and in which sizes they are shown; no I/O."""
+"""Object keys, upload limits and variant sizes of pictures. No I/O."""
 
 import hashlib
 import re
+from collections.abc import AsyncIterator
 from dataclasses import dataclass
+from datetime import datetime
 from enum import StrEnum
 from typing import Final
 from urllib.parse import unquote
 
-from services.contracts.errors import InvalidError, NotFoundError
+import msgspec
+
+from services.contracts.errors import InvalidError, NotFoundError, UnavailableError
 from services.contracts.pictures import EXTENSIONS, NAMES, PRIVATE
 
 KINDS: Final = tuple(NAMES)
 DEFAULTS: Final = ("default.png", "events/default.png", "users/default.png")
 MAX_PIXELS: Final = 40_000_000
-MAX_SIDE: Final = 16_383  # what the narrowest of the formats, WebP, can hold
+MAX_SIDE: Final = 16_383  # WebP's maximum, the lowest of the supported formats.
 MAX_FRAMES: Final = 300
-MAX_MOVING_PIXELS: Final = 120_000_000
+MAX_ANIMATION_PIXELS: Final = 120_000_000
+# Re-encoding can make a crafted upload many times larger.
+MAX_STORED_BYTES: Final = 25_000_000
 FORMATS: Final = {
     "JPEG": "image/jpeg",
     "PNG": "image/png",
@@ -25,7 +31,7 @@ FORMATS: Final = {
 }
 WIDTHS: Final = (320, 640, 1280)
 MAX_PATH: Final = 512
-# Kept beside the pictures and never shown by their keys.
+# Internal key prefixes. Clients cannot request objects under these prefixes directly.
 VARIANTS: Final = "variants"
 TOMBSTONES: Final = "tombstones"
 ACCESS_RULES: Final = "access"
@@ -36,9 +42,48 @@ _ID = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,63}")
 _UNSAFE = re.compile(r"[^A-Za-z0-9._-]+")
 _SEGMENT = re.compile(r"[^\x00-\x1f\x7f-\x9f\\/]+")
 
+# Start offset (inclusive) and end offset (exclusive).
+ByteRange = tuple[int, int]
+
+
+class DecodingAbortedError(UnavailableError):
+    """Image processing timed out, or the worker process crashed."""
+
+
+class ObjectMetadata(msgspec.Struct, frozen=True):
+    """Metadata of a stored object. ``etag`` has no quotes, and ``size`` is in bytes."""
+
+    key: str
+    media_type: str
+    size: int
+    etag: str
+    modified: datetime
+
+
+class StoredObject(msgspec.Struct, frozen=True):
+    """A stored object whose content is streamed on demand."""
+
+    metadata: ObjectMetadata
+    content: AsyncIterator[bytes]
+
+
+class ObjectEntry(msgspec.Struct, frozen=True):
+    """An entry in a bucket listing. ``size`` is in bytes."""
+
+    key: str
+    size: int
+    modified: datetime
+
+
+class EncodedImage(msgspec.Struct, frozen=True):
+    """An image file produced by the image processor."""
+
+    content: bytes
+    media_type: str
+
 
 class ImageEncoding(StrEnum):
-    """How a sized picture is encoded; plain is JPEG, or PNG for what is see-through."""
+    """The format of a resized picture. ``PLAIN`` is JPEG, or PNG if there is transparency."""
 
     AVIF = "avif"
     WEBP = "webp"
@@ -47,19 +92,19 @@ class ImageEncoding(StrEnum):
 
 @dataclass(frozen=True)
 class Owner:
-    """Whom pictures belong to: a user, an event or a chat message."""
+    """The user, event or chat message that a picture belongs to."""
 
     kind: str
     id: str
 
     @property
     def prefix(self) -> str:
-        """The part of keys that all of them share."""
+        """The key prefix of the owner's pictures."""
         return f"{self.kind}/{self.id}/"
 
     @property
     def variants(self) -> str:
-        """The part of keys that the sized forms of all of them share."""
+        """The key prefix of the resized copies of the owner's pictures."""
         return f"{VARIANTS}/{self.prefix}"
 
     @property
@@ -69,29 +114,29 @@ class Owner:
 
     @property
     def tombstone_key(self) -> str:
-        """The key of what is remembered once they are gone; it does not tell who they were."""
+        """The key of the owner's deletion marker. It contains only a hash of the owner's ID."""
         return f"{TOMBSTONES}/{self.kind}/{hashlib.sha256(self.id.encode()).hexdigest()}"
 
 
-def width(text: str | None) -> int | None:
-    """Return the width in pixels that is asked for, ``None`` for a picture as it is.
+def parse_width(text: str | None) -> int | None:
+    """Parse the ``width`` query parameter, in pixels. ``None`` selects the original size.
 
     Raises:
-        InvalidError: pictures are not made in this one.
+        InvalidError: the width is not one of `WIDTHS`.
     """
-    known = {str(one): one for one in WIDTHS}
+    widths = {str(width): width for width in WIDTHS}
     if text is None:
         return None
-    if text not in known:
-        raise InvalidError(f"width: expected one of {', '.join(known)}", field="width")
-    return known[text]
+    if text not in widths:
+        raise InvalidError(f"width: expected one of {', '.join(widths)}", field="width")
+    return widths[text]
 
 
-def owner(kind: str, entity_id: str) -> Owner:
-    """Return a checked owner.
+def parse_owner(kind: str, entity_id: str) -> Owner:
+    """Validate an owner kind and ID, and return the `Owner`.
 
     Raises:
-        InvalidError: an unknown kind or not an id.
+        InvalidError: the kind is unknown or the ID is malformed.
     """
     if kind not in KINDS:
         raise InvalidError(f"type: expected one of {', '.join(KINDS)}", field="type")
@@ -100,62 +145,63 @@ def owner(kind: str, entity_id: str) -> Owner:
     return Owner(kind, entity_id)
 
 
-def key(belongs_to: Owner, file_name: str) -> str:
-    """Return the key of a file; its name is reduced to safe characters."""
-    bare = file_name.replace("\\", "/").rpartition("/")[2]
-    safe = _UNSAFE.sub("_", bare).lstrip(".")[-100:]
+def object_key(owner: Owner, file_name: str) -> str:
+    """Return the object key for a file name, with unsafe characters replaced."""
+    base_name = file_name.replace("\\", "/").rpartition("/")[2]
+    safe = _UNSAFE.sub("_", base_name).lstrip(".")[-100:]
     if not safe:
         raise InvalidError("file: expected a file name", field="file")
-    return belongs_to.prefix + safe
+    return owner.prefix + safe
 
 
-def writable_key(belongs_to: Owner, file_name: str) -> str:
-    """Return the key of a file that is to be stored: only by the few names that pictures have.
+def writable_key(owner: Owner, file_name: str) -> str:
+    """Return the object key for an upload. Only fixed names such as ``avatar.jpg`` are allowed.
 
     Raises:
-        InvalidError: another name.
+        InvalidError: the file name is not allowed.
     """
-    wanted = key(belongs_to, file_name)
-    stem = NAMES[belongs_to.kind]
-    if wanted not in {f"{belongs_to.prefix}{stem}.{extension}" for extension in EXTENSIONS}:
-        names = (
-            f"{', '.join(f'{stem}.{one}' for one in EXTENSIONS[:-1])} or {stem}.{EXTENSIONS[-1]}"
-        )
+    key = object_key(owner, file_name)
+    stem = NAMES[owner.kind]
+    if key not in {f"{owner.prefix}{stem}.{extension}" for extension in EXTENSIONS}:
+        *others, last = (f"{stem}.{extension}" for extension in EXTENSIONS)
+        names = f"{', '.join(others)} or {last}"
         raise InvalidError(f"file: expected the file name {names}", field="file")
-    return wanted
+    return key
 
 
-def variant(original: str, etag: str, width: int, form: ImageEncoding) -> str:
-    """Return the key of a sized form of one version of a picture."""
-    return f"{VARIANTS}/{original}/{etag}/{width}.{form}"
+def variant_key(original: str, etag: str, width: int, encoding: ImageEncoding) -> str:
+    """Return the object key of a resized copy of one version of a picture."""
+    return f"{VARIANTS}/{original}/{etag}/{width}.{encoding}"
 
 
-def readable(path: str) -> str:
-    """Return the key of a requested path.
+def readable_key(path: str) -> str:
+    """Return the object key for a request path.
 
     Raises:
-        NotFoundError: the path cannot be a key, or is one that is not shown.
+        NotFoundError: the path is not a valid key, or has a private prefix.
     """
-    wanted = unquote(path).strip("/")
-    segments = wanted.split("/")
-    plain = all(_SEGMENT.fullmatch(one) and one not in {".", ".."} for one in segments)
-    fits = len(wanted.encode(errors="replace")) <= MAX_PATH  # S3 counts bytes
-    if not plain or not fits or segments[0] in {VARIANTS, TOMBSTONES, ACCESS_RULES, *PRIVATE}:
+    key = unquote(path).strip("/")
+    segments = key.split("/")
+    is_safe = all(
+        _SEGMENT.fullmatch(segment) and segment not in {".", ".."} for segment in segments
+    )
+    fits = len(key.encode(errors="replace")) <= MAX_PATH  # S3 limits keys in bytes.
+    if not is_safe or not fits or segments[0] in {VARIANTS, TOMBSTONES, ACCESS_RULES, *PRIVATE}:
         raise NotFoundError("no such picture")
-    return wanted
+    return key
 
 
-def fallback(wanted: str) -> str:
-    """Return the key of the default picture for a missing one."""
-    first = wanted.partition("/")[0]
-    return f"{first}/default.png" if first in KINDS else "default.png"
+def default_key(key: str) -> str:
+    """Return the key of the default picture that is served when `key` does not exist."""
+    kind = key.partition("/")[0]
+    return f"{kind}/default.png" if kind in KINDS else "default.png"
 
 
-def check(width: int, height: int, frames: int) -> None:
-    """Check a picture's size as its header tells it, before any pixel is decoded.
+def check_dimensions(width: int, height: int, frames: int) -> None:
+    """Check an image's dimensions and frame count against the upload limits.
 
     Raises:
-        InvalidError: says what is too much and what the limit is.
+        InvalidError: a limit is exceeded. The message names the limit.
     """
     pixels = width * height
     if width < 1 or height < 1:
@@ -166,7 +212,7 @@ def check(width: int, height: int, frames: int) -> None:
         raise InvalidError(f"file: at most {MAX_PIXELS} pixels", field="file")
     if frames > MAX_FRAMES:
         raise InvalidError(f"file: at most {MAX_FRAMES} frames", field="file")
-    if frames > 1 and pixels * frames > MAX_MOVING_PIXELS:
+    if frames > 1 and pixels * frames > MAX_ANIMATION_PIXELS:
         raise InvalidError(
-            f"file: at most {MAX_MOVING_PIXELS} pixels in all frames together", field="file"
+            f"file: at most {MAX_ANIMATION_PIXELS} pixels in all frames together", field="file"
         )

@@ -1,1 +1,1 @@
-"""Demo people and nights, brought in through the public API."""
+"""Creates demo accounts and events through the public API."""

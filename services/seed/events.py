@@ -1,14 +1,14 @@
-"""The demo nights, always around today: made by rule from places, themes and tags."""
+"""Generates the demo events from lists of venues and themes, with dates relative to today."""
 
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
-from services.seed.people import ORGANIZATIONS
+from services.seed.demo_accounts import ORGANIZATIONS
 
 
 @dataclass(frozen=True)
 class Place:
-    """A venue of our invention in a real city; coordinates in degrees."""
+    """A fictional venue in a real city. Coordinates are in degrees."""
 
     name: str
     city: str
@@ -61,19 +61,19 @@ THEMES: tuple[tuple[str, str, tuple[str, ...]], ...] = (
     ("Noir", "Vestiti di nero, suoni scuri.", ("Black Party", "Club", "Electronic")),
 )
 
-# Days from today; tonight and the weekend are full, the months after it thin out.
+# Event dates in days from today. Most events fall within the first week.
 DAYS_AHEAD = (0, 0, 1, 1, 2, 2, 3, 4, 5, 5, 6, 6, 8, 9, 12, 13, 19, 20, 26, 27, 40, 55, 75, 100)
 DRAFT_EVERY = 11
 CANCEL_EVERY = 13
 COMPLETE_EVERY = 18
 OVER_EVERY = 25
-TOGETHER_EVERY = 9
+COLLABORATOR_EVERY = 9
 COUNT = 68
 COMPLETE_SECONDS = 30
-# Of a night that is over at once, so that somebody who was there can be asked for a review.
-SHORTEST = timedelta(minutes=1)
-# Final statuses of nights that begin while the demo comes in.
-BEGUN = frozenset({"completed", "over"})
+# Duration of the events that end right after seeding, so that the app can prompt for a review.
+SHORT_DURATION = timedelta(minutes=1)
+# Final statuses of the events that start while seeding is still running.
+STARTED_STATUSES = frozenset({"completed", "over"})
 
 
 @dataclass(frozen=True)
@@ -92,15 +92,15 @@ class DemoEvent:
 
 
 def demo_events(now: datetime) -> list[DemoEvent]:
-    """Return the demo nights of a day; ``now`` is naive UTC.
+    """Return the demo events, dated relative to ``now`` (naive UTC).
 
-    Those to be ``completed`` or ``over`` lie a few seconds ahead, so that the platform
-    completes them by itself: nothing can be published in the past. Only the latter end soon, too.
+    The API rejects past dates, so ``completed`` and ``over`` events start a few seconds from now. A
+    ``completed`` event has no end date. An ``over`` event ends a minute after it starts.
     """
-    return [_night(index, now) for index in range(COUNT)]
+    return [_demo_event(index, now) for index in range(COUNT)]
 
 
-def _night(index: int, now: datetime) -> DemoEvent:
+def _demo_event(index: int, now: datetime) -> DemoEvent:
     name, description, tags = THEMES[index % len(THEMES)]
     place = PLACES[(index * 5) % len(PLACES)]
     organizer = ORGANIZATIONS[index % len(ORGANIZATIONS)]
@@ -116,14 +116,14 @@ def _night(index: int, now: datetime) -> DemoEvent:
         tags=tags,
         final_status=final_status,
         end=_end(date, final_status),
-        collaborators=(partner,) if index % TOGETHER_EVERY == 0 else (),
+        collaborators=(partner,) if index % COLLABORATOR_EVERY == 0 else (),
     )
 
 
 def _end(start: datetime, final_status: str) -> datetime | None:
     if final_status == "completed":
-        return None  # As in an event from an old client, which completes at its start.
-    return start + (SHORTEST if final_status == "over" else timedelta(hours=6))
+        return None  # An event without an end date completes when it starts.
+    return start + (SHORT_DURATION if final_status == "over" else timedelta(hours=6))
 
 
 def _final_status(index: int) -> str:
@@ -139,7 +139,7 @@ def _final_status(index: int) -> str:
 
 
 def _date(index: int, now: datetime, final_status: str) -> datetime:
-    if final_status in BEGUN:
+    if final_status in STARTED_STATUSES:
         return now.replace(microsecond=0) + timedelta(seconds=COMPLETE_SECONDS)
     day = (now + timedelta(days=DAYS_AHEAD[index % len(DAYS_AHEAD)])).replace(
         hour=20 + index % 4, minute=0, second=0, microsecond=0

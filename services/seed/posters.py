@@ -24,36 +24,36 @@ Color = tuple[int, int, int]
 
 def poster(title: str, place: str, when: str) -> bytes:
     """Return a JPEG poster of 960 x 1200 pixels."""
-    dice = _dice(title)
-    night, dusk, glow = dice.choice(PALETTES)
-    picture = _gradient(SIZE, night, dusk)
-    dice.choice((_moon, _rays, _waves, _confetti))(picture, dice, glow)
-    pen = ImageDraw.Draw(picture, "RGBA")
-    pen.rectangle((0, 760, SIZE[0], SIZE[1]), fill=(*night, 205))
+    rng = _seeded_rng(title)
+    dark, mid, light = rng.choice(PALETTES)
+    picture = _gradient(SIZE, dark, mid)
+    rng.choice((_moon, _rays, _waves, _confetti))(picture, rng, light)
+    draw = ImageDraw.Draw(picture, "RGBA")
+    draw.rectangle((0, 760, SIZE[0], SIZE[1]), fill=(*dark, 205))
     y = 800
     for line in textwrap.wrap(title, 18)[:3]:
-        pen.text((60, y), line, font=ImageFont.load_default(84), fill="white")
+        draw.text((60, y), line, font=ImageFont.load_default(84), fill="white")
         y += 98
-    pen.line((60, 1105, 240, 1105), fill=glow, width=6)
-    pen.text((60, 1125), f"{place}  |  {when}", font=ImageFont.load_default(36), fill=glow)
+    draw.line((60, 1105, 240, 1105), fill=light, width=6)
+    draw.text((60, 1125), f"{place}  |  {when}", font=ImageFont.load_default(36), fill=light)
     return _jpeg(picture)
 
 
 def avatar(name: str) -> bytes:
     """Return a JPEG portrait of 400 x 400 pixels with the name's initials."""
-    dice = _dice(name)
-    night, dusk, glow = dice.choice(PALETTES)
-    picture = _gradient(AVATAR, dusk, night)
-    _confetti(picture, dice, glow)
+    rng = _seeded_rng(name)
+    dark, mid, light = rng.choice(PALETTES)
+    picture = _gradient(AVATAR, mid, dark)
+    _confetti(picture, rng, light)
     initials = "".join(word[0] for word in name.split() if word[0].isalnum())[:2].upper()
     font = ImageFont.load_default(170)
-    pen = ImageDraw.Draw(picture)
-    pen.text((200, 200), initials, font=font, fill="white", anchor="mm")
+    draw = ImageDraw.Draw(picture)
+    draw.text((200, 200), initials, font=font, fill="white", anchor="mm")
     return _jpeg(picture)
 
 
-def _dice(name: str) -> random.Random:
-    return random.Random(hashlib.sha256(name.encode()).digest())  # noqa: S311 - pictures
+def _seeded_rng(name: str) -> random.Random:
+    return random.Random(hashlib.sha256(name.encode()).digest())  # noqa: S311 - not security
 
 
 def _jpeg(picture: Image.Image) -> bytes:
@@ -67,25 +67,25 @@ def _gradient(size: tuple[int, int], top: Color, bottom: Color) -> Image.Image:
     return Image.composite(Image.new("RGB", size, bottom), Image.new("RGB", size, top), mask)
 
 
-def _moon(picture: Image.Image, dice: random.Random, glow: Color) -> None:
-    x = dice.randint(250, 650)
-    y = dice.randint(220, 460)
-    r = dice.randint(130, 230)
+def _moon(picture: Image.Image, rng: random.Random, light: Color) -> None:
+    x = rng.randint(250, 650)
+    y = rng.randint(220, 460)
+    r = rng.randint(130, 230)
     halo = Image.new("RGBA", picture.size)
     ImageDraw.Draw(halo).ellipse(
-        (x - r - 60, y - r - 60, x + r + 60, y + r + 60), fill=(*glow, 120)
+        (x - r - 60, y - r - 60, x + r + 60, y + r + 60), fill=(*light, 120)
     )
     blurred = halo.filter(ImageFilter.GaussianBlur(60))
     picture.paste(blurred, (0, 0), blurred)
-    ImageDraw.Draw(picture).ellipse((x - r, y - r, x + r, y + r), fill=glow)
+    ImageDraw.Draw(picture).ellipse((x - r, y - r, x + r, y + r), fill=light)
 
 
-def _rays(picture: Image.Image, dice: random.Random, glow: Color) -> None:
-    pen = ImageDraw.Draw(picture, "RGBA")
-    x = dice.randint(200, 700)
+def _rays(picture: Image.Image, rng: random.Random, light: Color) -> None:
+    draw = ImageDraw.Draw(picture, "RGBA")
+    x = rng.randint(200, 700)
     y = 760
     for index in range(18):
-        angle = math.pi * (index + dice.random() * 0.4) / 18
+        angle = math.pi * (index + rng.random() * 0.4) / 18
         a = angle
         b = angle + 0.07
         far = 1300
@@ -94,25 +94,25 @@ def _rays(picture: Image.Image, dice: random.Random, glow: Color) -> None:
             (x - far * math.cos(a), y - far * math.sin(a)),
             (x - far * math.cos(b), y - far * math.sin(b)),
         ]
-        pen.polygon(points, fill=(*glow, 60 + 60 * (index % 2)))
+        draw.polygon(points, fill=(*light, 60 + 60 * (index % 2)))
 
 
-def _waves(picture: Image.Image, dice: random.Random, glow: Color) -> None:
-    pen = ImageDraw.Draw(picture, "RGBA")
-    shift = dice.random() * 6
+def _waves(picture: Image.Image, rng: random.Random, light: Color) -> None:
+    draw = ImageDraw.Draw(picture, "RGBA")
+    shift = rng.random() * 6
     for row in range(16):
         height = 60 * math.sin(row / 3 + shift)
         points = [
             (x, 120 + row * 40 + height * math.sin(x / 90 + shift)) for x in range(-10, 980, 10)
         ]
-        pen.line(points, fill=(*glow, 70 + row * 9), width=8)
+        draw.line(points, fill=(*light, 70 + row * 9), width=8)
 
 
-def _confetti(picture: Image.Image, dice: random.Random, glow: Color) -> None:
-    pen = ImageDraw.Draw(picture, "RGBA")
+def _confetti(picture: Image.Image, rng: random.Random, light: Color) -> None:
+    draw = ImageDraw.Draw(picture, "RGBA")
     width, height = picture.size
     for _ in range(90):
-        x = dice.random() * width
-        y = dice.random() * height
-        r = 4 + dice.random() * width / 30
-        pen.ellipse((x - r, y - r, x + r, y + r), fill=(*glow, dice.randint(30, 170)))
+        x = rng.random() * width
+        y = rng.random() * height
+        r = 4 + rng.random() * width / 30
+        draw.ellipse((x - r, y - r, x + r, y + r), fill=(*light, rng.randint(30, 170)))

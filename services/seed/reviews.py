@@ -1,10 +1,10 @@
-"""What the demo's members write of the nights they were at, and what they are answered."""
+"""Demo reviews and the organizers' replies."""
 
 from typing import NamedTuple
 
 
 class Review(NamedTuple):
-    """A review with one to five stars; the answer is the organizer's, empty for none."""
+    """A review with one to five stars. `answer` is the organizer's reply, or empty."""
 
     rating: int
     title: str
@@ -12,7 +12,7 @@ class Review(NamedTuple):
     answer: str = ""
 
 
-# By the number of the night and who bought a ticket. Alice's are left to whoever tries the demo.
+# Keyed by event index and buyer. Alice has no reviews, so that demo users can write them.
 REVIEWS = {
     (17, "emma_lopez"): Review(
         5, "Tres salas", "Y ninguna cola en la barra.", "¡Gracias, Emma! Hasta la próxima luna."

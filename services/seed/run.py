@@ -1,4 +1,4 @@
-"""Brings the demo in: accounts, profiles, nights; what is there already is left alone."""
+"""Loads the demo data through the API. Existing data is left unchanged, so reruns are safe."""
 
 import asyncio
 import json
@@ -13,18 +13,18 @@ import httpx
 import msgspec
 
 from services.kit.runtime.time_zones import zone_at
-from services.seed import people, posters, sales
-from services.seed.events import BEGUN, COMPLETE_SECONDS, DemoEvent, demo_events
-from services.seed.people import EVERYBODY, PASSWORD, Person
+from services.seed import demo_accounts, posters, sales
+from services.seed.conversations import CONVERSATIONS, Conversation
+from services.seed.demo_accounts import ALL_ACCOUNTS, PASSWORD, DemoAccount
+from services.seed.events import COMPLETE_SECONDS, STARTED_STATUSES, DemoEvent, demo_events
 from services.seed.reviews import REVIEWS, Review
-from services.seed.talks import TALKS, Talk
 
 CALL_SECONDS = 30.0
-TRIES = 4
-AT_ONCE = 4
-PAGE = 20
-PAGES = 50
-# For a service to hear of something: of a night's beginning, at the latest.
+MAX_ATTEMPTS = 4
+MAX_CONCURRENT_REQUESTS = 4
+PAGE_SIZE = 20
+MAX_PAGES = 50
+# Maximum wait for a change to reach another service. The longest wait is for an event to start.
 SYNC_SECONDS = COMPLETE_SECONDS + 30.0
 # How many organizations a member follows, and how many events of each they like.
 FOLLOWED = 3
@@ -33,35 +33,35 @@ SERVICES = ("users", "events", "media", "interactions", "chat", "ticketing", "no
 
 
 class SeedError(Exception):
-    """The API does not answer, or not as it should."""
+    """The API is unreachable or returned an unexpected response."""
 
 
 class Session(msgspec.Struct, frozen=True):
-    """Somebody signed in."""
+    """A signed-in user's ID and Authorization header."""
 
     id: str
     headers: dict[str, str]
 
 
 def accounts() -> list[dict[str, str]]:
-    """Return the demo accounts for people to read."""
+    """Return the names, credentials and roles of the demo accounts."""
     return [
         {
-            "name": one.name,
-            "username": one.username,
-            "email": one.email,
+            "name": account.name,
+            "username": account.username,
+            "email": account.email,
             "password": PASSWORD,
-            "role": one.role,
+            "role": account.role,
         }
-        for one in EVERYBODY
+        for account in ALL_ACCOUNTS
     ]
 
 
 class Seed:
-    """One run against a gateway.
+    """One seeding run against a gateway.
 
     Args:
-        gateway: address of the main host.
+        gateway: base URL of the gateway.
         client: HTTP client.
     """
 
@@ -69,169 +69,185 @@ class Seed:
         self._gateway = gateway.rstrip("/")
         self._base = f"{self._gateway}/api"
         self._client = client
-        self._gate = asyncio.Semaphore(AT_ONCE)
+        self._semaphore = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
         self._event_ids: dict[int, str] = {}
-        self.made = {"accounts": 0, "events": 0, "tickets": 0}
+        self.created = {"accounts": 0, "events": 0, "tickets": 0}
 
     async def run(self) -> None:
-        """Bring in what is missing.
+        """Create the demo data that does not exist yet.
 
         Raises:
-            SeedError: the API refuses or does not answer.
+            SeedError: the API is unreachable or rejects a request.
         """
-        found = await asyncio.gather(*(self._account(one) for one in EVERYBODY))
-        sessions = {one.username: session for one, session in zip(EVERYBODY, found, strict=True)}
-        _say(f"{len(sessions)} accounts, {self.made['accounts']} of them new")
-        wanted = demo_events(datetime.now(UTC).replace(tzinfo=None))
-        known = await asyncio.gather(
-            *(self._events_by_title(sessions[one.username]) for one in people.ORGANIZATIONS)
+        session_list = await asyncio.gather(
+            *(self._seed_account(account) for account in ALL_ACCOUNTS)
         )
-        stored = {one.username: own for one, own in zip(people.ORGANIZATIONS, known, strict=True)}
-        for statuses in (BEGUN, {"published"}, {"cancelled"}, {"draft"}):
+        sessions = {
+            account.username: session
+            for account, session in zip(ALL_ACCOUNTS, session_list, strict=True)
+        }
+        _print_progress(f"{len(sessions)} accounts, {self.created['accounts']} of them new")
+        events = demo_events(datetime.now(UTC).replace(tzinfo=None))
+        existing = await asyncio.gather(
+            *(
+                self._events_by_title(sessions[account.username])
+                for account in demo_accounts.ORGANIZATIONS
+            )
+        )
+        stored = {
+            account.username: by_title
+            for account, by_title in zip(demo_accounts.ORGANIZATIONS, existing, strict=True)
+        }
+        for statuses in (STARTED_STATUSES, {"published"}, {"cancelled"}, {"draft"}):
             await asyncio.gather(
                 *(
-                    self._night(one, number, sessions, stored[one.organizer].get(one.title))
-                    for number, one in enumerate(wanted)
-                    if one.final_status in statuses
+                    self._seed_event(
+                        event, number, sessions, stored[event.organizer].get(event.title)
+                    )
+                    for number, event in enumerate(events)
+                    if event.final_status in statuses
                 )
             )
-        _say(f"{len(wanted)} events, {self.made['events']} of them new")
-        _say(f"{self.made['tickets']} tickets sold")
-        await self._interact(sessions, wanted)
+        _print_progress(f"{len(events)} events, {self.created['events']} of them new")
+        _print_progress(f"{self.created['tickets']} tickets sold")
+        await self._interact(sessions, events)
 
-    async def _interact(self, sessions: dict[str, Session], nights: list[DemoEvent]) -> None:
-        """Have the members follow, like, write and review."""
-        organizations = [sessions[one.username] for one in people.ORGANIZATIONS]
+    async def _interact(self, sessions: dict[str, Session], events: list[DemoEvent]) -> None:
+        """Create the members' follows, likes, chat messages and reviews."""
+        organizations = [sessions[account.username] for account in demo_accounts.ORGANIZATIONS]
         liked = await asyncio.gather(
             *(
-                self._taste(sessions[one.username], organizations, start)
-                for start, one in enumerate(people.MEMBERS)
+                self._follow_and_like(sessions[account.username], organizations, start)
+                for start, account in enumerate(demo_accounts.MEMBERS)
             )
         )
-        _say(f"{sum(liked)} likes, and whom the members follow")
-        await asyncio.gather(*(self._talk(one, sessions) for one in TALKS))
-        _say(f"{sum(len(one.lines) for one in TALKS)} messages in {len(TALKS)} conversations")
+        _print_progress(f"{sum(liked)} likes of events by followed organizations")
+        await asyncio.gather(
+            *(self._seed_conversation(conversation, sessions) for conversation in CONVERSATIONS)
+        )
+        message_count = sum(len(conversation.lines) for conversation in CONVERSATIONS)
+        _print_progress(f"{message_count} messages in {len(CONVERSATIONS)} conversations")
         reviewed = [
             await self._review(
-                review, self._event_ids[number], sessions[name], sessions[nights[number].organizer]
+                review, self._event_ids[number], sessions[name], sessions[events[number].organizer]
             )
             for (number, name), review in REVIEWS.items()
         ]
-        _say(f"{sum(reviewed)} reviews")
+        _print_progress(f"{sum(reviewed)} reviews")
 
-    async def _account(self, person: Person) -> Session:
-        login = {"username": person.username, "password": PASSWORD}
-        answer = await self._call("POST", "users/login", json=login, expected={200, 401})
-        new = answer.status_code == httpx.codes.UNAUTHORIZED
+    async def _seed_account(self, account: DemoAccount) -> Session:
+        login = {"username": account.username, "password": PASSWORD}
+        response = await self._call("POST", "users/login", json=login, expected={200, 401})
+        new = response.status_code == httpx.codes.UNAUTHORIZED
         if new:
-            body = {**login, "email": person.email, "role": person.role}
-            answer = await self._call("POST", "users/register", json=body, expected={201, 400})
-            if answer.status_code == httpx.codes.BAD_REQUEST:
-                # An earlier try made it, though its response did not arrive.
-                answer = await self._call("POST", "users/login", json=login, expected={200})
-        fields = answer.json()
+            body = {**login, "email": account.email, "role": account.role}
+            response = await self._call("POST", "users/register", json=body, expected={201, 400})
+            if response.status_code == httpx.codes.BAD_REQUEST:
+                # An earlier attempt created the account, but its response was lost.
+                response = await self._call("POST", "users/login", json=login, expected={200})
+        fields = response.json()
         session = Session(fields["id"], {"Authorization": f"Bearer {fields['accessToken']}"})
-        # Not only where it is new: an earlier run may have been cut off here.
+        # Check existing accounts too, because an earlier run may have been interrupted here.
         if "/default." in fields["profile"]["avatar"] and not fields["profile"].get("bio"):
-            await self._profile(person, session)
-        self.made["accounts"] += new
+            await self._seed_profile(account, session)
+        self.created["accounts"] += new
         return session
 
-    async def _profile(self, person: Person, session: Session) -> None:
-        birth = f"{person.birth_year}-06-15T00:00:00.000Z" if person.birth_year else None
+    async def _seed_profile(self, account: DemoAccount, session: Session) -> None:
+        birth = f"{account.birth_year}-06-15T00:00:00.000Z" if account.birth_year else None
         body = {
             "accountDTO": {
                 "darkMode": True,
-                "language": person.language,
+                "language": account.language,
                 "birthDate": birth,
-                "interests": list(person.interests),
+                "interests": list(account.interests),
             },
             "profileDTO": {
-                "name": person.name,
-                "bio": person.bio,
-                "contacts": [person.link] if person.link else [],
+                "name": account.name,
+                "bio": account.bio,
+                "contacts": [account.link] if account.link else [],
             },
         }
         path = f"users/{session.id}"
         await self._call("PUT", path, json=body, headers=session.headers, expected={204})
-        picture = await asyncio.to_thread(posters.avatar, person.name)
+        picture = await asyncio.to_thread(posters.avatar, account.name)
         files = {"avatar": ("image.jpg", picture, "image/jpeg")}
         await self._call(
             "POST", f"{path}/avatar", files=files, headers=session.headers, expected={200}
         )
 
     async def _events_by_title(self, session: Session) -> dict[str, Any]:
-        found: dict[str, Any] = {}
-        for page in range(PAGES):
-            query = {"organizationId": session.id, "limit": PAGE, "offset": page * PAGE}
-            answer = await self._call(
+        events: dict[str, Any] = {}
+        for page in range(MAX_PAGES):
+            query = {"organizationId": session.id, "limit": PAGE_SIZE, "offset": page * PAGE_SIZE}
+            response = await self._call(
                 "GET", "events/search", params=query, headers=session.headers, expected={200}
             )
-            body = answer.json()
-            found |= {one.get("title", ""): one for one in body["items"]}
+            body = response.json()
+            events |= {event.get("title", ""): event for event in body["items"]}
             if not body["hasMore"]:
                 break
-        return found
+        return events
 
-    async def _night(
-        self, night: DemoEvent, number: int, sessions: dict[str, Session], stored: Any
+    async def _seed_event(
+        self, event: DemoEvent, number: int, sessions: dict[str, Session], stored: Any
     ) -> None:
-        """Make a night, or go on with a `stored` one at which an earlier run was cut off."""
-        event_id = stored["eventId"] if stored else await self._create(night, sessions)
+        """Create an event, or finish a `stored` event that an interrupted run left incomplete."""
+        event_id = stored["eventId"] if stored else await self._create(event, sessions)
         self._event_ids[number] = event_id
-        if night.final_status == "draft" or (stored and stored["status"] != "PUBLISHED"):
+        if event.final_status == "draft" or (stored and stored["status"] != "PUBLISHED"):
             return
-        # Invitations to drafts stay pending. A user of the demo may have declined this one.
-        for name in night.collaborators:
+        # Accept collaboration invitations. A 404 means that a demo user has declined.
+        for name in event.collaborators:
             path = f"events/{event_id}/collaboration"
             await self._call("PUT", path, headers=sessions[name].headers, expected={204, 404})
         path = f"events/{event_id}"
-        headers = sessions[night.organizer].headers
+        headers = sessions[event.organizer].headers
         types = stored and await self._call(
             "GET", f"ticketing/{path}/ticket-types", headers=headers, expected={200}
         )
         if not (types and types.json()):
-            await self._sell(event_id, night, number, sessions)
-        if night.final_status == "cancelled":
+            await self._sell(event_id, event, number, sessions)
+        if event.final_status == "cancelled":
             await self._call("DELETE", path, headers=headers, expected={200})
 
-    async def _create(self, night: DemoEvent, sessions: dict[str, Session]) -> str:
-        organizer = sessions[night.organizer]
-        others = [sessions[one].id for one in night.collaborators]
-        zone = ZoneInfo(zone_at(night.place.lat, night.place.lon) or "UTC")
-        when = night.date.replace(tzinfo=UTC).astimezone(zone).strftime("%d.%m. %H:%M")
+    async def _create(self, event: DemoEvent, sessions: dict[str, Session]) -> str:
+        organizer = sessions[event.organizer]
+        collaborator_ids = [sessions[username].id for username in event.collaborators]
+        zone = ZoneInfo(zone_at(event.place.lat, event.place.lon) or "UTC")
+        when = event.date.replace(tzinfo=UTC).astimezone(zone).strftime("%d.%m. %H:%M")
         files = {
-            "event": (None, json.dumps(_event(night, organizer.id, others))),
+            "event": (None, json.dumps(_event_payload(event, organizer.id, collaborator_ids))),
             "poster": (
                 "image.jpg",
-                await asyncio.to_thread(posters.poster, night.title, night.place.name, when),
+                await asyncio.to_thread(posters.poster, event.title, event.place.name, when),
                 "image/jpeg",
             ),
         }
-        answer = await self._until_known(files, organizer)
-        self.made["events"] += 1
-        return str(answer.json()["eventId"])
+        response = await self._post_event(files, organizer)
+        self.created["events"] += 1
+        return str(response.json()["eventId"])
 
     async def _sell(
-        self, event_id: str, night: DemoEvent, number: int, sessions: dict[str, Session]
+        self, event_id: str, event: DemoEvent, number: int, sessions: dict[str, Session]
     ) -> None:
-        """Sell tickets for a night, and have some members buy one."""
-        organizer = sessions[night.organizer]
+        """Create an event's ticket types and buy tickets for some members."""
+        organizer = sessions[event.organizer]
         type_ids = []
-        for sale in sales.sales(night, number):
-            made = await self._call(
+        for ticket_type in sales.ticket_types(event, number):
+            response = await self._call(
                 "POST",
                 f"ticketing/events/{event_id}/ticket-types",
-                json=sale._asdict(),
+                json=ticket_type._asdict(),
                 headers=organizer.headers,
                 expected={201},
             )
-            type_ids.append(made.json()["id"])
-        for place, name in enumerate(sales.buyers(number)):
-            await self._buy(type_ids[place % len(type_ids)], name, sessions[name])
+            type_ids.append(response.json()["id"])
+        for index, name in enumerate(sales.buyers(number)):
+            await self._buy(type_ids[index % len(type_ids)], name, sessions[name])
 
     async def _buy(self, type_id: str, name: str, member: Session) -> None:
-        """Have a member buy a ticket; the simulated payment page is reached as browsers do."""
+        """Buy a ticket for a member and pay on the payment simulator's checkout page."""
         body = {
             "userId": member.id,
             "items": [{"ticketTypeId": type_id, "attendeeName": name}],
@@ -239,142 +255,155 @@ class Seed:
             "cancelUrl": f"{self._gateway}/",
         }
         headers = member.headers | {"Idempotency-Key": f"demo {type_id}"}
-        begun = await self._call(
+        checkout = await self._call(
             "POST", "ticketing/checkout-sessions", json=body, headers=headers, expected={201}
         )
-        page = httpx.URL(begun.json()["redirectUrl"])
+        page = httpx.URL(checkout.json()["redirectUrl"])
         if page.host.startswith("payments."):
             host = {"Host": page.netloc.decode()}
             url = f"{self._gateway}{page.path}"
             await self._client.post(url, data={"do": "pay"}, headers=host, timeout=CALL_SECONDS)
-        self.made["tickets"] += 1
+        self.created["tickets"] += 1
 
-    async def _taste(self, member: Session, organizations: list[Session], start: int) -> int:
-        """Have a member follow some organizations and like their next events; return how many."""
+    async def _follow_and_like(
+        self, member: Session, organizations: list[Session], start: int
+    ) -> int:
+        """Follow some organizations and like their next events. Return the number of likes."""
         liked = 0
         for step in range(FOLLOWED):
             followed = organizations[(start + step * step) % len(organizations)]
             path = f"interactions/users/{member.id}/following"
             body = {"followedId": followed.id}
-            await self._once_known(path, member, json=body)
+            await self._post_when_replicated(path, member, json=body)
             query = {"organizationId": followed.id, "limit": LIKED}
-            found = await self._call("GET", "events/search", params=query, expected={200})
-            for event in found.json()["items"]:
-                await self._once_known(f"interactions/events/{event['eventId']}/likes", member)
+            results = await self._call("GET", "events/search", params=query, expected={200})
+            for event in results.json()["items"]:
+                await self._post_when_replicated(
+                    f"interactions/events/{event['eventId']}/likes", member
+                )
                 liked += 1
-        if self.made["accounts"]:  # A later run must not undo a change of these settings.
+        if self.created["accounts"]:  # A later run must not undo a change of these settings.
             privacy = {"hidesLikes": False, "hidesAttendance": False, "showsFutureAttendance": True}
             path = f"interactions/users/{member.id}/privacy"
             await self._call("PUT", path, json=privacy, headers=member.headers, expected={200})
         return liked
 
-    async def _talk(self, talk: Talk, sessions: dict[str, Session]) -> None:
-        """Have two write to each other; by its key, each line is stored once."""
-        writers = sessions[talk.member], sessions[talk.organization]
+    async def _seed_conversation(
+        self, conversation: Conversation, sessions: dict[str, Session]
+    ) -> None:
+        """Send a conversation's messages, with idempotency keys to prevent duplicates."""
+        writers = sessions[conversation.member], sessions[conversation.organization]
         path = f"chat/users/{writers[0].id}/conversations"
         body = {"recipientId": writers[1].id}
-        for number, line in enumerate(talk.lines):
+        for number, line in enumerate(conversation.lines):
             writer = writers[number % 2]
-            key = {"Idempotency-Key": f"demo {talk.member} {talk.organization} {number}"}
-            answer = await self._once_known(
+            key = f"demo {conversation.member} {conversation.organization} {number}"
+            response = await self._post_when_replicated(
                 path,
-                Session(writer.id, writer.headers | key),
-                unknown={400},
+                Session(writer.id, writer.headers | {"Idempotency-Key": key}),
+                retry_on={400},
                 json={**body, "content": line},
             )
-            message = answer.json()
+            message = response.json()
             body = {}
             other = writers[(number + 1) % 2]
             path = f"chat/users/{other.id}/conversations/{message['conversationId']}/messages"
-            if number + 1 < len(talk.lines):  # Whoever answers has read this one.
+            if number + 1 < len(conversation.lines):  # Mark the message as read before replying.
                 query = {"limit": 1, "before": message["number"] + 1}
                 await self._call("GET", path, headers=other.headers, params=query, expected={200})
 
     async def _review(
         self, review: Review, event_id: str, member: Session, organizer: Session
     ) -> bool:
-        """Have a night reviewed once it has begun; ``False`` where no ticket was paid for."""
+        """Post a review once the event has started. Return False if the member has no ticket."""
         path = f"ticketing/users/{member.id}/tickets?eventId={event_id}"
         tickets = await self._call("GET", path, headers=member.headers, expected={200})
-        if not any(one["status"]["value"] in {"ACTIVE", "USED"} for one in tickets.json()["items"]):
+        if not any(
+            ticket["status"]["value"] in {"ACTIVE", "USED"} for ticket in tickets.json()["items"]
+        ):
             return False
         path = f"interactions/events/{event_id}/reviews"
         body = review._asdict()
-        answer = body.pop("answer")
-        own = f"interactions/users/{member.id}/reviews/{event_id}"
-        stored = await self._call("GET", own, expected={200, 404})
+        reply = body.pop("answer")
+        review_path = f"interactions/users/{member.id}/reviews/{event_id}"
+        stored = await self._call("GET", review_path, expected={200, 404})
         if not stored.is_success:
             body["userId"] = member.id
-            await self._once_known(path, member, unknown={400, 404}, json=body)
-        if answer and not stored.json().get("answer"):
+            await self._post_when_replicated(path, member, retry_on={400, 404}, json=body)
+        if reply and not stored.json().get("answer"):
             path = f"{path}/{member.id}/answer"
             headers = organizer.headers
-            await self._call("PUT", path, json={"text": answer}, headers=headers, expected={200})
+            await self._call("PUT", path, json={"text": reply}, headers=headers, expected={200})
         return True
 
-    async def _once_known(
-        self, path: str, member: Session, *, unknown: Collection[int] = (404,), **options: Any
+    async def _post_when_replicated(
+        self, path: str, member: Session, *, retry_on: Collection[int] = (404,), **options: Any
     ) -> httpx.Response:
-        """Post once a service knows whom or what it is about; what was done before is fine."""
+        """POST, retrying while the service has not yet replicated the user or event.
+
+        A 409 counts as success, since an earlier run has already created the resource.
+        """
         deadline = time.monotonic() + SYNC_SECONDS
-        expected = {201, 409, *unknown}
+        expected = {201, 409, *retry_on}
         while True:
-            answer = await self._call(
+            response = await self._call(
                 "POST", path, headers=member.headers, expected=expected, **options
             )
-            if answer.status_code not in unknown:
-                return answer
+            if response.status_code not in retry_on:
+                return response
             if time.monotonic() > deadline:
-                raise SeedError(f"POST {path}: {answer.text[:200]}")
+                raise SeedError(f"POST {path}: {response.text[:200]}")
             await asyncio.sleep(0.5)
 
-    async def _until_known(self, files: Any, organizer: Session) -> httpx.Response:
-        """Create an event once its collaborators, who have just registered, are known there."""
+    async def _post_event(self, files: Any, organizer: Session) -> httpx.Response:
+        """Create an event, retrying until the events service has replicated its collaborators."""
         deadline = time.monotonic() + SYNC_SECONDS
         while True:
-            answer = await self._call(
+            response = await self._call(
                 "POST", "events/", files=files, headers=organizer.headers, expected={201, 400}
             )
-            if answer.status_code == httpx.codes.CREATED:
-                return answer
-            if "collaboratorIds" not in answer.text or time.monotonic() > deadline:
-                raise SeedError(f"an event was refused: {answer.text[:200]}")
+            if response.status_code == httpx.codes.CREATED:
+                return response
+            if "collaboratorIds" not in response.text or time.monotonic() > deadline:
+                raise SeedError(f"event creation failed: {response.text[:200]}")
             await asyncio.sleep(0.5)
 
     async def _call(
         self, method: str, path: str, *, expected: set[int], **options: Any
     ) -> httpx.Response:
-        said = ""
-        for attempt in range(TRIES):
+        last_error = ""
+        for attempt in range(MAX_ATTEMPTS):
             if attempt:
                 await asyncio.sleep(0.5 * 2**attempt)
             try:
-                async with self._gate:
-                    answer = await self._client.request(
+                async with self._semaphore:
+                    response = await self._client.request(
                         method, f"{self._base}/{path}", timeout=CALL_SECONDS, **options
                     )
             except httpx.HTTPError as error:
-                said = repr(error)
+                last_error = repr(error)
                 continue
-            if answer.status_code in expected:
-                return answer
-            said = f"{answer.status_code} {answer.text[:200]}"
-            if answer.status_code not in {429, 502, 503, 504}:
+            if response.status_code in expected:
+                return response
+            last_error = f"{response.status_code} {response.text[:200]}"
+            if response.status_code not in {429, 502, 503, 504}:
                 break
-        raise SeedError(f"{method} {path}: {said}")
+        raise SeedError(f"{method} {path}: {last_error}")
 
 
-def _event(night: DemoEvent, organizer: str, others: list[str]) -> dict[str, object]:
-    place = night.place
+def _event_payload(
+    event: DemoEvent, organizer: str, collaborator_ids: list[str]
+) -> dict[str, object]:
+    place = event.place
     return {
         "creatorId": organizer,
-        "status": "DRAFT" if night.final_status == "draft" else "PUBLISHED",
-        "title": night.title,
-        "description": night.description,
-        "tags": list(night.tags),
-        "date": night.date.isoformat(),
-        "endDate": night.end and night.end.isoformat(),
-        "collaboratorIds": others,
+        "status": "DRAFT" if event.final_status == "draft" else "PUBLISHED",
+        "title": event.title,
+        "description": event.description,
+        "tags": list(event.tags),
+        "date": event.date.isoformat(),
+        "endDate": event.end and event.end.isoformat(),
+        "collaboratorIds": collaborator_ids,
         "location": {
             "name": place.name,
             "city": place.city,
@@ -387,44 +416,44 @@ def _event(night: DemoEvent, organizer: str, others: list[str]) -> dict[str, obj
 
 
 async def seed(gateway: str, wait: float, host: str = "", source: str | None = None) -> None:
-    """Wait for the API, then bring the demo in.
+    """Wait for the API to become ready, then load the demo data.
 
     Args:
-        gateway: address that is connected to.
-        wait: seconds the API may take to be ready.
-        host: main host, where the address has another one.
-        source: IP address that is connected from; ``None`` for any.
+        gateway: URL to connect to.
+        wait: seconds to wait for readiness.
+        host: Host header to send, if it differs from the host in `gateway`.
+        source: local IP address to connect from, or ``None`` for any.
 
     Raises:
-        SeedError: the API is not reachable in time, or refuses.
+        SeedError: the API is not ready in time, or rejects a request.
     """
     transport = httpx.AsyncHTTPTransport(local_address=source)
     headers = {"Host": host} if host else {}
     async with httpx.AsyncClient(headers=headers, transport=transport) as client:
-        await _reachable(client, gateway, wait)
+        await _wait_until_ready(client, gateway, wait)
         await Seed(gateway, client).run()
 
 
-async def _reachable(client: httpx.AsyncClient, gateway: str, wait: float) -> None:
+async def _wait_until_ready(client: httpx.AsyncClient, gateway: str, wait: float) -> None:
     deadline = time.monotonic() + wait
     while True:
         try:
-            # By HEAD, which the gateway's service level does not count.
-            answers = [
+            # Use HEAD, so that failures during startup do not count against the gateway's SLO.
+            responses = [
                 await client.head(f"{gateway.rstrip('/')}/api/{name}/health/ready", timeout=5)
                 for name in SERVICES
             ]
         except httpx.HTTPError as error:
-            trouble = repr(error)
+            last_error = repr(error)
         else:
-            if all(one.is_success for one in answers):
+            if all(response.is_success for response in responses):
                 return
-            trouble = ", ".join(str(one.status_code) for one in answers)
+            last_error = ", ".join(str(response.status_code) for response in responses)
         if time.monotonic() > deadline:
-            raise SeedError(f"{gateway} is not ready within {wait:g} s: {trouble}")
+            raise SeedError(f"{gateway} is not ready within {wait:g} s: {last_error}")
         await asyncio.sleep(0.5)
 
 
-def _say(words: str) -> None:
-    sys.stdout.write(f"  {words}\n")
+def _print_progress(message: str) -> None:
+    sys.stdout.write(f"  {message}\n")
     sys.stdout.flush()

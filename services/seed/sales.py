@@ -1,12 +1,12 @@
-"""What the demo sells for its nights, and who buys it."""
+"""Ticket types and buyers of the demo events."""
 
 from typing import NamedTuple
 
+from services.seed.demo_accounts import MEMBERS
 from services.seed.events import DemoEvent
-from services.seed.people import MEMBERS
 
 FREE = "Free Entry"
-# Of each country; the others have the euro.
+# Currency by country code. Other countries use EUR.
 CURRENCIES = {"gb": "GBP"}
 PRICES = (10, 15, 20, 25)
 VIP_EVERY = 3
@@ -14,8 +14,8 @@ VIP_FACTOR = 3
 BUYERS = 2
 
 
-class Sale(NamedTuple):
-    """A ticket type; the price is in the major unit."""
+class DemoTicketType(NamedTuple):
+    """A demo ticket type. The price is in major currency units, such as euros."""
 
     type: str
     price: int
@@ -24,17 +24,17 @@ class Sale(NamedTuple):
     currency: str
 
 
-def sales(night: DemoEvent, number: int) -> tuple[Sale, ...]:
-    """Return what is sold for a night, by its number among all."""
-    price = 0 if FREE in night.tags else PRICES[number % len(PRICES)]
-    currency = CURRENCIES.get(night.place.code, "EUR")
-    standard = Sale("STANDARD", price, 100 + 50 * (number % 4), "Entrance", currency)
+def ticket_types(event: DemoEvent, number: int) -> tuple[DemoTicketType, ...]:
+    """Return the ticket types of the demo event with index `number`."""
+    price = 0 if FREE in event.tags else PRICES[number % len(PRICES)]
+    currency = CURRENCIES.get(event.place.code, "EUR")
+    standard = DemoTicketType("STANDARD", price, 100 + 50 * (number % 4), "Entrance", currency)
     if price == 0 or number % VIP_EVERY:
         return (standard,)
     table = "Entrance, a table and a drink"
-    return standard, Sale("VIP", price * VIP_FACTOR, 20, table, currency)
+    return standard, DemoTicketType("VIP", price * VIP_FACTOR, 20, table, currency)
 
 
 def buyers(number: int) -> tuple[str, ...]:
-    """Return who of the members goes to a night."""
+    """Return the usernames of the ticket buyers of the demo event with index `number`."""
     return tuple(MEMBERS[(number + 3 * step) % len(MEMBERS)].username for step in range(BUYERS))

@@ -1,1 +1,1 @@
-"""People: accounts, profiles, sign-in."""
+"""The users service: accounts, profiles and sign-in."""

@@ -1,8 +1,8 @@
-"""Changes accounts for whoever runs the product: ``python -m services.users delete NAME``.
+"""Account administration commands: ``python -m services.users COMMAND NAME``.
 
-It runs beside the service, with the same environment. `delete` is for people who ask for it:
-everything else follows as if they had done it themselves, also where their account was deleted at
-Keycloak before. `grant` and `revoke` say who may see how the product runs.
+Run them with the environment of the users service. `delete` erases a user's data in all services,
+even if the Keycloak account is already gone. `grant` and `revoke` manage the platform role, which
+gives access to the sale health page.
 """
 
 import argparse
@@ -12,7 +12,7 @@ import sys
 import uvloop
 
 from services.kit.database_context import DatabaseContext
-from services.kit.runtime.settings import SettingsError, addresses, load
+from services.kit.runtime.settings import SettingsError, load, parse_peers
 from services.users.app import Settings
 from services.users.application.account_deletion import ProfileDeletion
 from services.users.application.receipts import Receipts
@@ -23,15 +23,15 @@ from services.users.storage import MongoCounters, MongoReceipts, MongoUsers
 
 
 async def delete(settings: Settings, name: str) -> str | None:
-    """Delete who has a username or an e-mail address; return the receipt's path.
+    """Delete the user with the given username or email address.
 
     Returns:
-        ``None`` where nobody has it.
+        The URL path of the deletion receipt, or ``None`` if the user does not exist.
     """
     context = DatabaseContext("users", settings)
     database = context.database
     users = MongoUsers(context.database)
-    expected = ("users", *addresses(settings.peers))
+    expected = ("users", *parse_peers(settings.peers))
     try:
         user = await users.by_sign_in(sign_in_name(name))
         if user is None:
@@ -40,7 +40,9 @@ async def delete(settings: Settings, name: str) -> str | None:
             users=users,
             receipts=Receipts(MongoReceipts(database), expected),
             throttle=Throttle(MongoCounters(database)),
-            **context.ports,
+            outbox=context.outbox,
+            intents=context.intents,
+            transaction=database.transaction,
         )
         return f"/receipts/{await deletion.delete_profile(user.id)}"
     finally:
@@ -48,7 +50,7 @@ async def delete(settings: Settings, name: str) -> str | None:
 
 
 async def set_platform(settings: Settings, name: str, *, granted: bool) -> bool:
-    """Say whether somebody may see how the product runs; ``False`` where nobody has the name."""
+    """Grant or revoke a user's platform role. Return ``False`` if the user does not exist."""
     context = DatabaseContext("users", settings)
     try:
         user = await MongoUsers(context.database).by_sign_in(sign_in_name(name))
@@ -61,13 +63,13 @@ async def set_platform(settings: Settings, name: str, *, granted: bool) -> bool:
 
 
 async def run(settings: Settings, command: str, name: str) -> str:
-    """Run a command and return what it did, an empty text where nobody has the name."""
+    """Run a command and return its success message, or "" if the user does not exist."""
     if command == "delete":
         receipt = await delete(settings, name)
-        return f"{name} is deleted; who still has to follow is told at {receipt}" if receipt else ""
+        return f"Deleted {name}. Track the erasure at {receipt}" if receipt else ""
     granted = command == "grant"
-    words = f"{name} may {'now' if granted else 'no longer'} see how the product runs"
-    return words if await set_platform(settings, name, granted=granted) else ""
+    message = f"{name} {'now' if granted else 'no longer'} has the platform role"
+    return message if await set_platform(settings, name, granted=granted) else ""
 
 
 def main() -> int:
@@ -75,16 +77,16 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m services.users", description=__doc__)
     parser.add_argument("command", choices=["delete", "grant", "revoke"])
     parser.add_argument("name", help="username or e-mail address")
-    given = parser.parse_args()
+    args = parser.parse_args()
     try:
-        done = uvloop.run(run(load(Settings, os.environ), given.command, given.name))
+        message = uvloop.run(run(load(Settings, os.environ), args.command, args.name))
     except SettingsError as error:
         sys.stderr.write(f"{error}\n")
         return 2
-    if not done:
-        sys.stderr.write(f"nobody is called {given.name}\n")
+    if not message:
+        sys.stderr.write(f"User not found: {args.name}\n")
         return 1
-    sys.stdout.write(f"{done}\n")
+    sys.stdout.write(f"{message}\n")
     return 0
 
 

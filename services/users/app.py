@@ -1,19 +1,23 @@
-"""Wires the users service."""
+"""Settings and dependency wiring of the users service."""
 
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
-from services.kit.runtime.settings import Peers, addresses
+from services.kit.runtime.settings import Peers, parse_peers
 from services.kit.service import Service
 from services.users import messaging
+from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
 from services.users.application.exports import Exports
-from services.users.application.profiles import Addresses
+from services.users.application.mail_recipients import Contacts
+from services.users.application.passwords import PasswordUseCases
+from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
+from services.users.application.sign_in import SignInUseCases
 from services.users.application.throttle import Throttle
 from services.users.application.use_cases import UseCases
 from services.users.gateways.export_archive import ZipArchive
 from services.users.gateways.keycloak import Keycloak
 from services.users.gateways.personal_data_sources import HttpPeers
-from services.users.http.api import API
+from services.users.http.api import API, RouteDependencies
 from services.users.storage import (
     COLLECTION,
     INDEXES,
@@ -25,7 +29,7 @@ from services.users.storage import (
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
-    """What users needs besides."""
+    """Settings of the users service."""
 
     peers: Peers
     trusted_hops: ProxyCount = 0
@@ -33,36 +37,95 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 
 
 def build(settings: Settings) -> Service:
-    """Return the service; nothing is connected to yet."""
+    """Build the users service without opening any connections."""
     context = PictureContext("users", settings)
-    database = context.database
-    tokens = context.tokens
-    client = context.client
-    users = MongoUsers(database)
-    others = addresses(settings.peers)
-    proxies = TrustedProxies(settings.trusted_hops)
     keycloak = Keycloak.of(context, settings)
-    peers = HttpPeers(others, settings.media_url, tokens, client)
-    use_cases = UseCases(
-        {"users": users, **context.ports},
-        accounts=keycloak,
-        verifier=context.verifier,
-        pictures=context.pictures,
-        addresses=Addresses(settings.public_url("media"), settings.public_url("users")),
-        throttle=Throttle(MongoCounters(database)),
-        reset_requests=MongoResetRequests(database),
-        exports=Exports(users=users, accounts=keycloak, peers=peers, archive=ZipArchive),
-        receipts=Receipts(MongoReceipts(database), (context.name, *others)),
-        verifies_new=settings.send_verification,
-    )
+    use_cases = _build_use_cases(context, settings, keycloak)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
         export=use_cases.exports.export,
-        dependencies={**vars(use_cases), "keys": context.keys, "trusted_proxies": proxies},
+        dependencies=RouteDependencies(
+            profiles=use_cases.profiles,
+            sign_in=use_cases.sign_in,
+            passwords=use_cases.passwords,
+            account_deletion=use_cases.account_deletion,
+            contacts=use_cases.contacts,
+            exports=use_cases.exports,
+            receipts=use_cases.receipts,
+            keys=context.keys,
+            trusted_proxies=TrustedProxies(settings.trusted_hops),
+        ),
         checks={"keycloak": keycloak.ping},
         jobs=use_cases.passwords.jobs,
         indexes=INDEXES,
         recovery_handlers=use_cases.recovery_handlers(),
         cached={COLLECTION: ""},
+    )
+
+
+def _build_use_cases(context: PictureContext, settings: Settings, keycloak: Keycloak) -> UseCases:
+    database = context.database
+    users = MongoUsers(database)
+    urls = PublicUrls(media=settings.public_url("media"), users=settings.public_url("users"))
+    peers = HttpPeers(
+        urls=parse_peers(settings.peers),
+        media_url=settings.media_url,
+        tokens=context.tokens,
+        client=context.client,
+    )
+    throttle = Throttle(counters=MongoCounters(database))
+    receipts = Receipts(store=MongoReceipts(database), expected=(context.name, *peers.names))
+    profiles = ProfileUseCases(
+        users=users,
+        pictures=context.pictures,
+        outbox=context.outbox,
+        intents=context.intents,
+        transaction=database.transaction,
+        urls=urls,
+    )
+    sign_in = SignInUseCases(
+        users=users,
+        accounts=keycloak,
+        verifier=context.verifier,
+        outbox=context.outbox,
+        intents=context.intents,
+        transaction=database.transaction,
+        urls=urls,
+        throttle=throttle,
+    )
+    passwords = PasswordUseCases(
+        users=users,
+        intents=context.intents,
+        accounts=keycloak,
+        throttle=throttle,
+        reset_requests=MongoResetRequests(database),
+        verify_new_accounts=settings.send_verification,
+    )
+    profile_deletion = ProfileDeletion(
+        users=users,
+        outbox=context.outbox,
+        intents=context.intents,
+        transaction=database.transaction,
+        receipts=receipts,
+        throttle=throttle,
+    )
+    account_deletion = AccountDeletion(
+        users=users,
+        accounts=keycloak,
+        intents=context.intents,
+        transaction=database.transaction,
+        receipts=receipts,
+        profile_deletion=profile_deletion,
+    )
+    contacts = Contacts(users=users, accounts=keycloak)
+    exports = Exports(users=users, accounts=keycloak, peers=peers, archive=ZipArchive)
+    return UseCases(
+        profiles=profiles,
+        sign_in=sign_in,
+        passwords=passwords,
+        account_deletion=account_deletion,
+        contacts=contacts,
+        exports=exports,
+        receipts=receipts,
     )

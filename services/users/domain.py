@@ -1,4 +1,4 @@
-"""What an account is and which values it may hold; no I/O."""
+"""The user model and the validation rules for accounts and profiles. No I/O."""
 
 import re
 import unicodedata
@@ -19,8 +19,8 @@ GENDERS: Final = ("male", "female", "other")
 
 MAX_NAME = 255
 MAX_LANGUAGE = 35
-# Keycloak cannot make a client while somebody has the name of its account.
-SERVICE_ACCOUNTS = "service-account-"
+# Reserved prefix: Keycloak cannot create a client if a user has its service account's name.
+SERVICE_ACCOUNT_PREFIX = "service-account-"
 MAX_BIO = 2_000
 MAX_INTERESTS = 40
 MAX_CONTACTS = 20
@@ -32,7 +32,7 @@ _LOOKALIKES = frozenset({"LATIN", "CYRILLIC", "GREEK", "ARMENIAN", "CHEROKEE", "
 
 
 class Account(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """How somebody signs in and what they prefer."""
+    """A user's sign-in names and private preferences."""
 
     username: str
     email: str
@@ -44,7 +44,7 @@ class Account(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Profile(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What everybody may see; ``avatar`` is ``None`` for the default picture."""
+    """A user's public profile. ``avatar`` is ``None`` for the default picture."""
 
     name: str
     avatar: str | None = None
@@ -53,7 +53,7 @@ class Profile(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """Somebody with an account, and the version of what is known of them."""
+    """A registered user. ``version`` increases with every change."""
 
     id: str
     role: str
@@ -62,7 +62,7 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     version: int = 1
 
     def changed(self, *, account: Account | None = None, profile: Profile | None = None) -> "User":
-        """Return the user after a change, one version on."""
+        """Return a copy of the user with the given changes and the next version number."""
         return replace(
             self,
             account=account or self.account,
@@ -71,13 +71,13 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         )
 
     def with_avatar(self, avatar: str | None) -> "User":
-        """Return the user with another picture, ``None`` for the default one."""
+        """Return a copy of the user with a new avatar URL, or ``None`` for the default."""
         return self.changed(profile=replace(self.profile, avatar=avatar))
 
 
 @dataclass(frozen=True, kw_only=True)
 class Registration:
-    """A checked wish to register."""
+    """A validated registration request."""
 
     username: str
     email: str
@@ -94,7 +94,7 @@ class Registration:
 def new_user(
     user_id: str, role: str, username: str, email: str, language: str = DEFAULT_LANGUAGE
 ) -> User:
-    """Return a user as it is right after registration."""
+    """Return a newly registered user with default settings."""
     return User(
         id=user_id,
         role=role,
@@ -112,136 +112,138 @@ def registration(
     language: str | None = None,
     accept_language: str = "",
 ) -> Registration:
-    """Return a checked registration.
+    """Validate and normalize a registration request.
 
     Args:
-        username: as it was sent.
-        email: where mails go.
-        password: the new one.
-        role: member or organization.
-        language: of the profile. Clients that do not send it set it once somebody is signed in.
-        accept_language: what the first mail is written in until then.
+        username: the requested username.
+        email: the email address.
+        password: the new password.
+        role: ``member`` or ``organization``.
+        language: the profile's language, if the client sent one.
+        accept_language: the Accept-Language header, used for emails if `language` is missing.
 
     Raises:
-        InvalidError: names the field that is blank or not of its form.
+        InvalidError: a field is blank or malformed. The error names the field.
     """
     if role not in ROLES:
         raise InvalidError(f"role: expected one of {', '.join(ROLES)}", field="role")
     address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
-    if not _EMAIL.fullmatch(address) or "=?" in address:  # a mail's header would decode that
+    if not _EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
         raise InvalidError("email: expected an address like name@example.com", field="email")
-    name = _free_username(username, address)
-    chosen = spoken_language(language) if language else None
+    name = _unreserved_username(username, address)
+    chosen = supported_language(language) if language else None
     return Registration(
         username=name,
         email=address,
-        password=secret("password", password),
+        password=new_password("password", password),
         role=role,
         language=chosen or DEFAULT_LANGUAGE,
         mail_language=chosen or first_language(accept_language),
     )
 
 
-def _free_username(username: str, address: str) -> str:
-    """Return a new username that is in nobody else's way."""
+def _unreserved_username(username: str, address: str) -> str:
+    """Validate a username, rejecting reserved names and other people's email addresses."""
     name = new_username(username)
-    # People sign in with either, so somebody else's address as a name would keep them out for good.
+    # Sign-in accepts a username or an email, so such a username would lock out the email's owner.
     if _EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
         raise InvalidError("username: an e-mail address must be your own", field="username")
-    if sign_in_name(name).startswith(SERVICE_ACCOUNTS):
-        raise InvalidError(f"username: must not begin with {SERVICE_ACCOUNTS}", field="username")
+    if sign_in_name(name).startswith(SERVICE_ACCOUNT_PREFIX):
+        raise InvalidError(
+            f"username: must not begin with {SERVICE_ACCOUNT_PREFIX}", field="username"
+        )
     return name
 
 
-def spoken_language(value: str) -> str:
-    """Return a language with its region as it was sent, or the default for one we do not speak.
+def supported_language(value: str) -> str:
+    """Return a language tag unchanged if it is supported, otherwise the default language.
 
-    Clients switch to what they read here, and send what they show with every sign-in: one that was
-    refused could not be changed any more.
+    Unsupported languages are not rejected, because clients send their current language
+    automatically and the user could not correct it.
 
     Raises:
-        InvalidError: blank or too long.
+        InvalidError: the value is blank or too long.
     """
     chosen = texts.plain("language", value, MAX_LANGUAGE)
-    known = _LANGUAGE.fullmatch(chosen)
-    return chosen if known and known[1] in LANGUAGES else DEFAULT_LANGUAGE
+    match = _LANGUAGE.fullmatch(chosen)
+    return chosen if match and match[1] in LANGUAGES else DEFAULT_LANGUAGE
 
 
 def one_time_code(value: str) -> str:
-    """Return a code without the spaces that apps show it with.
+    """Remove the spaces that authenticator apps show in a one-time code.
 
     Raises:
-        InvalidError: so long that Keycloak would not read the request, or with control characters.
+        InvalidError: the code is too long or contains control characters.
     """
     return line("otp", "".join(value.split()), MAX_NAME)
 
 
 def new_username(value: str) -> str:
-    """Return a trimmed username that looks like what it is.
+    """Trim a username and check that it cannot visually impersonate another.
 
     Raises:
-        InvalidError: blank, too long, with characters that are not seen, or with a word of letters
-            from alphabets that look alike.
+        InvalidError: the name is blank or too long, has invisible characters, or mixes look-alike
+            alphabets in one word.
     """
     name = texts.plain("username", value, MAX_NAME)
     for word in unicodedata.normalize("NFKC", name).split():
-        scripts = {unicodedata.name(one, "").partition(" ")[0] for one in word if one.isalpha()}
+        scripts = {unicodedata.name(char, "").partition(" ")[0] for char in word if char.isalpha()}
         if len(scripts & _LOOKALIKES) > 1:
             raise InvalidError("username: mixes alphabets in one word", field="username")
     return name
 
 
 def sign_in_name(username: str) -> str:
-    """Return what tells usernames apart: case, width, composition and spacing do not."""
+    """Normalize a username or email for comparison: NFKC, lower case and single spaces."""
     return " ".join(unicodedata.normalize("NFKC", username).lower().split())
 
 
-def secret(name: str, value: str) -> str:
-    """Return a new password in the one form that it is kept in (RFC 8265, OpaqueString).
+def new_password(name: str, value: str) -> str:
+    """Validate a new password and normalize it for storage (RFC 8265, OpaqueString).
 
     Raises:
-        InvalidError: blank, too long, or with control characters.
+        InvalidError: the password is blank or too long, or contains control characters.
     """
     if not value.strip():
         raise InvalidError(f"{name}: must not be blank", field=name)
-    return _opaque(line(name, value, MAX_NAME))
+    return _opaque_string(line(name, value, MAX_NAME))
 
 
-def _opaque(value: str) -> str:
-    """Return a text whose accents are composed and whose spaces are all the usual one."""
-    spaced = "".join(" " if unicodedata.category(one) == "Zs" else one for one in value)
+def _opaque_string(value: str) -> str:
+    """Replace all Unicode spaces with ASCII spaces and normalize to NFC."""
+    spaced = "".join(" " if unicodedata.category(char) == "Zs" else char for char in value)
     return unicodedata.normalize("NFC", spaced)
 
 
 def password_forms(value: str) -> tuple[str, ...]:
-    """Return what a password may be kept as, each once, ours first.
+    """Return the distinct Unicode forms of a password to try at sign-in, the normalized first.
 
-    One that was set on Keycloak's own page is kept as the browser sent it.
+    A password that was set on Keycloak's own page is stored without normalization.
     """
     forms = (
-        _opaque(value),
+        _opaque_string(value),
         value,
         *(unicodedata.normalize(form, value) for form in ("NFC", "NFD")),
     )
     return tuple(dict.fromkeys(forms))
 
 
-def line(name: str, value: str, longest: int) -> str:
-    """Return a text of at most so many characters as it is, all on one line.
+def line(name: str, value: str, max_length: int) -> str:
+    """Check that a field is a single line of at most `max_length` characters, and return it.
 
     Raises:
-        InvalidError: names the field.
+        InvalidError: the value is too long or contains control characters.
     """
-    if len(value) > longest:
-        raise InvalidError(f"{name}: at most {longest} characters", field=name)
-    return texts.sound(name, value)
+    if len(value) > max_length:
+        raise InvalidError(f"{name}: at most {max_length} characters", field=name)
+    return texts.without_controls(name, value)
 
 
 def bio(value: str | None) -> str | None:
-    """Return what somebody says of themselves; blank is nothing.
+    """Validate a profile's bio. A blank bio becomes ``None``.
 
     Raises:
-        InvalidError: longer than 2,000 characters, or nothing to see.
+        InvalidError: the bio exceeds 2,000 characters or has no visible text.
     """
     if value is None or not value.strip():
         return None
@@ -249,7 +251,7 @@ def bio(value: str | None) -> str | None:
 
 
 def gender(value: str | None) -> str | None:
-    """Return a gender or none.
+    """Validate an optional gender.
 
     Raises:
         InvalidError: not one of ``GENDERS``.
@@ -260,7 +262,7 @@ def gender(value: str | None) -> str | None:
 
 
 def birth_date(text: str | None) -> datetime | None:
-    """Return a day of the calendar as its midnight in UTC, wherever it was written.
+    """Parse a birth date as UTC, ignoring any offset so that the calendar day does not shift.
 
     Raises:
         InvalidError: not an ISO 8601 date.
@@ -289,20 +291,20 @@ def interests(values: list[str] | None) -> tuple[str, ...] | None:
 
 
 def contacts(values: list[str] | None, role: str) -> tuple[str, ...] | None:
-    """Return an organization's links; members have none.
+    """Validate an organization's contact URLs. Return ``None`` for members.
 
     Raises:
-        InvalidError: not an http(s) address with a host, or too many.
+        InvalidError: a value is not an HTTP(S) URL, or there are too many.
     """
     if values is None or role != ORGANIZATION:
         return None
     if len(values) > MAX_CONTACTS:
         raise InvalidError(f"contacts: at most {MAX_CONTACTS}", field="contacts")
-    return tuple(texts.web_address("contacts", value) for value in values)
+    return tuple(texts.web_url("contacts", value) for value in values)
 
 
-def followed(account: Account, username: str, email: str) -> Account:
-    """Return an account with the name and address that Keycloak has; empty where it tells none."""
+def with_keycloak_identity(account: Account, username: str, email: str) -> Account:
+    """Return the account with Keycloak's username and email. Empty values are ignored."""
     if username and sign_in_name(username) != sign_in_name(account.username):
         account = replace(account, username=username)
     if email and sign_in_name(email) != sign_in_name(account.email):

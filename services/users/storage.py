@@ -1,4 +1,4 @@
-"""Profiles in MongoDB."""
+"""MongoDB repositories for profiles, password resets, deletion receipts and rate limits."""
 
 import re
 from collections.abc import Mapping
@@ -12,70 +12,70 @@ from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts import texts
-from services.kit.http.paging import Page, Window, cut
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.users.application.ports import PasswordChange, ResetRequest
+from services.users.application.models import PasswordChange, ResetRequest
 from services.users.application.receipts import Receipt, Report
 from services.users.application.throttle import Limit
 from services.users.domain import User, sign_in_name
 
 COLLECTION = "profiles"
 RECEIPTS = "receipts"
-COUNTERS = "counters"
-KNOWN = "known_addresses"
-KNOWN_FOR = timedelta(days=90)
-RESETS = "resets"
+COUNTERS = "rate_counters"
+KNOWN_IP_ADDRESSES = "known_ip_addresses"
+KNOWN_IP_RETENTION = timedelta(days=90)
+PENDING_RESETS = "pending_password_resets"
 MAX_RESETS = 200
 RESET_REQUESTS = "reset_requests"
-# Longer than the calls to Keycloak take; and after so long nobody waits for the mail any more.
+# A claim on a reset request must outlast the Keycloak calls that process it.
 CLAIM_TIMEOUT = timedelta(seconds=45)
 REQUEST_LIFETIME = timedelta(minutes=15)
 
 INDEXES: Indexes = {
     COLLECTION: [
-        IndexModel([("role", ASCENDING), ("createdOrder", ASCENDING)], name="role_order"),
+        IndexModel([("role", ASCENDING), ("createdOrder", ASCENDING)], name="role_createdOrder"),
         IndexModel([("folded", ASCENDING)], name="folded"),
-        IndexModel([("signIn", ASCENDING)], name="sign_in"),
+        IndexModel([("signIn", ASCENDING)], name="signIn"),
     ],
     RECEIPTS: [
         IndexModel("subject", name="subject"),
-        IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
+        IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt"),
     ],
-    RESETS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiry")],
+    PENDING_RESETS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt")],
     RESET_REQUESTS: [
         IndexModel("dueAt"),
-        IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
+        IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt"),
     ],
-    COUNTERS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiry")],
-    KNOWN: [
+    COUNTERS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt")],
+    KNOWN_IP_ADDRESSES: [
         IndexModel("account", name="account"),
-        IndexModel("expiresAt", expireAfterSeconds=0, name="expiry"),
+        IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt"),
     ],
 }
 
 
 class MongoUsers:
-    """Users by id, and by the beginning of their names."""
+    """Stores user profiles and pending password resets."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
-        self._resets = database[RESETS]
+        self._resets = database[PENDING_RESETS]
 
     async def get(self, user_id: str) -> User | None:
-        """Return a user, ``None`` where there is none."""
+        """Return a user, or ``None`` if the user does not exist."""
         row = await self._rows.find_one({"_id": user_id}, session=mongo.session())
         return None if row is None else from_document(row, User)
 
     async def by_sign_in(self, name: str) -> User | None:
-        """Return who signs in with a name or address, as `sign_in_name` writes it."""
+        """Return the user with a username or email address, as normalized by `sign_in_name`."""
         row = await self._rows.find_one({"signIn": name})
         return None if row is None else from_document(row, User)
 
     async def insert(self, user: User) -> bool:
-        """Store a new user; ``False`` where the id is there already."""
+        """Store a new user. Return ``False`` if the ID already exists."""
         row = {"createdOrder": ObjectId(), **_document(user)}
         try:
             await self._rows.insert_one(row, session=mongo.session())
@@ -88,86 +88,86 @@ class MongoUsers:
         change = {"$set": _document(user)}
         await self._rows.update_one({"_id": user.id}, change, session=mongo.session())
 
-    async def keep_password_change(self, user_id: str, change: PasswordChange) -> None:
-        """Remember which session changed the password last."""
+    async def record_password_change(self, user_id: str, change: PasswordChange) -> None:
+        """Record which session last changed the user's password, and when."""
         fields = {"passwordChange": msgspec.to_builtins(change)}
         await self._rows.update_one({"_id": user_id}, {"$set": fields})
 
     async def password_change(self, user_id: str) -> PasswordChange | None:
-        """Return which session changed the password last, as far as it was done here."""
+        """Return the user's last password change through this service, or ``None``."""
         row = await self._rows.find_one({"_id": user_id}, {"passwordChange": 1})
-        kept = (row or {}).get("passwordChange")
-        return None if kept is None else msgspec.convert(kept, PasswordChange)
+        change = (row or {}).get("passwordChange")
+        return None if change is None else msgspec.convert(change, PasswordChange)
 
-    async def expect_reset(self, subject: str, since: int, seconds: int) -> None:
-        """Note that an account's password may be reset by mail, since an epoch second."""
+    async def add_pending_reset(self, subject: str, since: int, seconds: int) -> None:
+        """Record that a reset link was sent at `since` (epoch seconds), valid for `seconds`."""
         until = utc_now() + timedelta(seconds=seconds)
-        # A second mail must not hide a reset by the first that nobody has seen yet.
+        # Use the earliest time, so that a second email cannot hide a reset through the first link.
         change = {"$min": {"since": since}, "$set": {"expiresAt": until}}
         await self._resets.update_one({"_id": subject}, change, upsert=True)
 
-    async def expected_resets(self) -> Mapping[str, int]:
-        """Return the accounts that may be reset, and since when; of many, a sample."""
+    async def pending_resets(self) -> Mapping[str, int]:
+        """Return the send times of pending reset links by account, sampling if there are many."""
         waiting: Document = {"$match": {"expiresAt": {"$gt": utc_now()}}}
         rows = await self._resets.aggregate([waiting, {"$sample": {"size": MAX_RESETS}}])
         return {row["_id"]: row["since"] async for row in rows}
 
-    async def forget_reset(self, subject: str) -> None:
-        """Note that an account's password was reset."""
+    async def remove_pending_reset(self, subject: str) -> None:
+        """Delete an account's pending password reset."""
         await self._resets.delete_one({"_id": subject})
 
     async def remove(self, user_id: str) -> bool:
-        """Forget a user."""
-        done = await self._rows.delete_one({"_id": user_id}, session=mongo.session())
-        return done.deleted_count == 1
+        """Delete a user's profile and return whether it existed."""
+        result = await self._rows.delete_one({"_id": user_id}, session=mongo.session())
+        return result.deleted_count == 1
 
-    async def search(self, prefix: str, role: str | None, asked: Window) -> Page[User]:
-        """Return users, members first, then in the order they came.
+    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
+        """Return a page of users, members first, then in registration order.
 
         Args:
-            prefix: folded; empty for everybody.
-            role: only these.
-            asked: the window.
+            prefix: name prefix with case and accents folded. Empty matches all users.
+            role: return only users with this role.
+            window: offset and limit.
         """
         query: Document = {} if role is None else {"role": role}
         if prefix:
-            query["folded"] = {"$in": _beginnings(prefix)}
+            query["folded"] = {"$in": _prefix_patterns(prefix)}
         rows = self._rows.find(query).sort([("role", ASCENDING), ("createdOrder", ASCENDING)])
-        found = await rows.skip(asked.offset).limit(asked.limit + 1).to_list()
-        return cut([from_document(row, User) for row in found], asked)
+        documents = await rows.skip(window.offset).limit(window.limit + 1).to_list()
+        return page_from_lookahead([from_document(row, User) for row in documents], window)
 
 
 class MongoResetRequests:
-    """The queue of reset mails, shared by all replicas."""
+    """The queue of password reset emails, shared by all replicas."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[RESET_REQUESTS]
         self._clock = clock
 
     async def count(self) -> int:
-        """Return how many wait."""
+        """Return the number of queued reset requests."""
         return await self._rows.count_documents({})
 
     async def add(self, email: str) -> None:
-        """Store one, due at once."""
+        """Queue a reset request that is due immediately."""
         now = self._clock()
         times = {"dueAt": now, "expiresAt": now + REQUEST_LIFETIME}
         await self._rows.insert_one(to_document(ResetRequest(str(ObjectId()), email)) | times)
 
     async def claim(self) -> ResetRequest | None:
-        """Return the one that is due longest; unless it is removed, it is due again soon."""
+        """Claim the oldest due request. Unless removed, it is due again after `CLAIM_TIMEOUT`."""
         now = self._clock()
-        awaited = {"expiresAt": {"$gt": now}}
-        row = await mongo.claim_due(self._rows, awaited, now, until=now + CLAIM_TIMEOUT)
+        not_expired = {"expiresAt": {"$gt": now}}
+        row = await mongo.claim_due(self._rows, not_expired, now, until=now + CLAIM_TIMEOUT)
         return None if row is None else from_document(row, ResetRequest)
 
     async def remove(self, request_id: str) -> None:
-        """Forget one that was looked after."""
+        """Delete a processed reset request."""
         await self._rows.delete_one({"_id": request_id})
 
 
 class MongoReceipts:
-    """Receipts of deletions, each until it expires."""
+    """Stores deletion receipts. A TTL index removes expired receipts."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[RECEIPTS]
@@ -177,12 +177,12 @@ class MongoReceipts:
         await self._rows.insert_one(to_document(receipt), session=mongo.session())
 
     async def get(self, receipt_id: str) -> Receipt | None:
-        """Return a receipt, ``None`` where there is none."""
+        """Return a receipt, or ``None`` if it does not exist."""
         row = await self._rows.find_one({"_id": receipt_id}, session=mongo.session())
         return None if row is None else from_document(row, Receipt)
 
     async def add(self, subject: str, report: Report) -> None:
-        """Add the first report of an expected service."""
+        """Add a report to a receipt, ignoring duplicates and unexpected services."""
         await self._rows.update_one(
             {
                 "subject": subject,
@@ -195,23 +195,23 @@ class MongoReceipts:
 
 
 class MongoCounters:
-    """Counters of failures by the database's clock, each until it expires."""
+    """Stores rate limit counters and known IP addresses, using the database server's clock."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COUNTERS]
-        self._known = database[KNOWN]
+        self._known = database[KNOWN_IP_ADDRESSES]
 
-    async def count(self, key: str, window: timedelta) -> tuple[int, timedelta]:
-        """Count one more, and return how many there are and when their window ends."""
-        open_ = {"$gt": ["$expiresAt", "$$NOW"]}
+    async def increment(self, key: str, window: timedelta) -> tuple[int, timedelta]:
+        """Increment a counter, and return its value and the time left in its window."""
+        is_open = {"$gt": ["$expiresAt", "$$NOW"]}
         until = {"$add": ["$$NOW", _milliseconds(window)]}
         row = await self._rows.find_one_and_update(
             {"_id": key},
             [
                 {
                     "$set": {
-                        "count": {"$cond": [open_, {"$add": ["$count", 1]}, 1]},
-                        "expiresAt": {"$cond": [open_, "$expiresAt", until]},
+                        "count": {"$cond": [is_open, {"$add": ["$count", 1]}, 1]},
+                        "expiresAt": {"$cond": [is_open, "$expiresAt", until]},
                     }
                 },
                 {"$set": {"left": {"$subtract": ["$expiresAt", "$$NOW"]}}},
@@ -222,59 +222,62 @@ class MongoCounters:
         counted = row or {}
         return counted["count"], timedelta(milliseconds=counted["left"])
 
-    async def wait(self, keys: list[str]) -> timedelta:
-        """Return how long the last of these is still blocked."""
+    async def blocked_for(self, keys: list[str]) -> timedelta:
+        """Return the longest remaining block time among the given counter keys."""
         blocked = {"_id": {"$in": keys}, "$expr": {"$gt": ["$blockedUntil", "$$NOW"]}}
         left = {"left": {"$subtract": ["$blockedUntil", "$$NOW"]}}
         rows = await self._rows.find(blocked, left).to_list()
         return timedelta(milliseconds=max((row["left"] for row in rows), default=0))
 
-    async def add(self, limits: Mapping[str, Limit]) -> None:
+    async def add_failure(self, limits: Mapping[str, Limit]) -> None:
         """Count one failure for each key."""
         await self._rows.bulk_write(
-            [UpdateOne({"_id": key}, _failed(limit), upsert=True) for key, limit in limits.items()],
+            [
+                UpdateOne({"_id": key}, _failure_update(limit), upsert=True)
+                for key, limit in limits.items()
+            ],
             ordered=False,
         )
 
-    async def forget(self, key: str) -> None:
-        """Begin a counter anew."""
+    async def reset(self, key: str) -> None:
+        """Reset a counter."""
         await self._rows.delete_one({"_id": key})
 
-    async def know(self, account: str, key: str) -> None:
-        """Remember a mark of an account."""
-        until = {"$add": ["$$NOW", _milliseconds(KNOWN_FOR)]}
+    async def add_known_address(self, account: str, key: str) -> None:
+        """Mark a hashed (account, IP address) pair as known for 90 days."""
+        until = {"$add": ["$$NOW", _milliseconds(KNOWN_IP_RETENTION)]}
         await self._known.update_one(
             {"_id": key}, [{"$set": {"account": account, "expiresAt": until}}], upsert=True
         )
 
-    async def knows(self, key: str) -> bool:
-        """Tell whether a mark is remembered."""
+    async def is_known_address(self, key: str) -> bool:
+        """Return whether a hashed (account, IP address) pair has signed in before."""
         return await self._known.find_one({"_id": key}, {"_id": 1}) is not None
 
     async def forget_account(self, account: str) -> None:
-        """Forget every mark of an account."""
+        """Delete all known IP addresses of an account."""
         await self._known.delete_many({"account": account}, session=mongo.session())
 
 
-def _failed(limit: Limit) -> list[Document]:
-    """Return the update that counts a failure and blocks once there are too many."""
-    more = {"$add": ["$failures", 1]}
-    doubled = {"$pow": [2, {"$min": [20, {"$subtract": ["$failures", limit.free]}]}]}
+def _failure_update(limit: Limit) -> list[Document]:
+    """Return the update pipeline that counts a failure and applies the exponential backoff."""
+    incremented = {"$add": ["$failures", 1]}
+    doubled = {"$pow": [2, {"$min": [20, {"$subtract": ["$failures", limit.threshold]}]}]}
     wait = {
         "$min": [
-            _milliseconds(limit.longest),
-            {"$multiply": [_milliseconds(limit.first), doubled]},
+            _milliseconds(limit.max_delay),
+            {"$multiply": [_milliseconds(limit.first_delay), doubled]},
         ]
     }
     blocked: dict[str, Any] = {
-        "$add": ["$$NOW", {"$cond": [{"$lt": ["$failures", limit.free]}, 0, wait]}]
+        "$add": ["$$NOW", {"$cond": [{"$lt": ["$failures", limit.threshold]}, 0, wait]}]
     }
     is_open = {"$gt": ["$expiresAt", "$$NOW"]}
     end: Document = {"$add": ["$$NOW", _milliseconds(limit.window)]}
     if limit.is_fixed:
         end = {"$cond": [is_open, "$expiresAt", end]}
     return [
-        {"$set": {"failures": {"$cond": [is_open, more, 1]}}},
+        {"$set": {"failures": {"$cond": [is_open, incremented, 1]}}},
         {"$set": {"blockedUntil": blocked, "expiresAt": end}},
     ]
 
@@ -284,7 +287,7 @@ def _milliseconds(length: timedelta) -> int:
 
 
 def _document(user: User) -> Document:
-    """Return the document of a user, with what they are found by."""
+    """Convert a user to a document, adding the normalized fields for search and sign-in."""
     account = user.account
     name = user.profile.name
     return {
@@ -294,7 +297,10 @@ def _document(user: User) -> Document:
     }
 
 
-def _beginnings(prefix: str) -> list[Regex[str]]:
-    """Return patterns for a prefix; its first letters are spelled out, which bounds the index."""
-    heads = map("".join, product(*map(texts.alike, prefix[:3])))
-    return [Regex(f"^{re.escape(head)}{texts.pattern(prefix[3:])}") for head in heads]
+def _prefix_patterns(prefix: str) -> list[Regex[str]]:
+    """Return regexes that match a name prefix, treating equivalent letters as equal.
+
+    The first three letters are expanded into literal alternatives, so MongoDB can use index bounds.
+    """
+    heads = map("".join, product(*map(texts.equivalent_letters, prefix[:3])))
+    return [Regex(f"^{re.escape(head)}{texts.search_pattern(prefix[3:])}") for head in heads]

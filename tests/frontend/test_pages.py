@@ -1,4 +1,4 @@
-"""The web app's pages and files, as browsers and search engines get them."""
+"""Tests of the HTML pages and static files that the frontend service returns."""
 
 import asyncio
 import gzip
@@ -13,11 +13,11 @@ import pytest
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.languages import LANGUAGES
-from services.frontend import domain
-from services.frontend.application import Pages
-from services.frontend.domain import Address, Head, MapSource
-from services.frontend.gateways import HttpSubjects
-from services.frontend.http import POLICY, build_app, policy_with
+from services.frontend.application.pages import Pages
+from services.frontend.domain import pages
+from services.frontend.domain.pages import Head, MapSource, Route
+from services.frontend.gateways.page_data import HttpPageData
+from services.frontend.http.pages import POLICY, build_app, policy_with_tiles
 from services.frontend.storage import BuiltApp
 from services.kit.runtime.health import Health
 
@@ -30,16 +30,16 @@ SHELL = (
 POSTER = "http://media.night.example/events/e1/poster.jpg"
 
 
-class Subjects:
-    """One event and one user; everything else is gone, or away."""
+class PageData:
+    """Fake page data source that counts its calls and can simulate an outage."""
 
     def __init__(self) -> None:
-        self.asked = 0
-        self.away = False
+        self.calls = 0
+        self.unavailable = False
 
     async def event(self, event_id: str) -> Head:
-        self.asked += 1
-        if self.away:
+        self.calls += 1
+        if self.unavailable:
             raise UnavailableError("away")
         if event_id == "off":
             return Head(title="Notte", is_cancelled=True)
@@ -52,30 +52,30 @@ class Subjects:
             picture=POSTER,
             data=data,
             poster=POSTER,
-            answers={"/api/events/e1": '{"title":"</script><script>alert(1)"}'},
+            responses={"/api/events/e1": '{"title":"</script><script>alert(1)"}'},
         )
 
     async def user(self, _: str) -> Head:
         return Head(title="Ada", kind="profile")
 
     async def search(self, searches: Sequence[str]) -> Head:
-        self.asked += 1
-        if self.away:
+        self.calls += 1
+        if self.unavailable:
             await asyncio.Event().wait()
-        return Head(poster=POSTER, answers={f"/api/events/search?{searches[0]}": "[]"})
+        return Head(poster=POSTER, responses={f"/api/events/search?{searches[0]}": "[]"})
 
-    async def coming(self) -> Sequence[str]:
-        self.asked += 1
+    async def upcoming_event_ids(self) -> Sequence[str]:
+        self.calls += 1
         return ["e1"]
 
 
 @pytest.fixture
-def subjects() -> Subjects:
-    return Subjects()
+def page_data() -> PageData:
+    return PageData()
 
 
 @pytest.fixture
-async def site(tmp_path: Path, subjects: Subjects) -> AsyncIterator[httpx.AsyncClient]:
+async def site(tmp_path: Path, page_data: PageData) -> AsyncIterator[httpx.AsyncClient]:
     (tmp_path / "assets").mkdir()
     (tmp_path / "index.html").write_text(SHELL)
     (tmp_path / "summaries.json").write_text(json.dumps(dict.fromkeys(LANGUAGES, "Of the site")))
@@ -91,15 +91,17 @@ async def site(tmp_path: Path, subjects: Subjects) -> AsyncIterator[httpx.AsyncC
         summaries=app.summaries,
         scripts=app.scripts,
         origin=ORIGIN,
-        subjects=subjects,
+        page_data=page_data,
     )
-    made = build_app(app, pages, Health("frontend", {}))
-    transport = httpx.ASGITransport(app=made)  # type: ignore[arg-type]
+    litestar_app = build_app(app, pages, Health("frontend", {}))
+    transport = httpx.ASGITransport(app=litestar_app)  # type: ignore[arg-type]
     async with httpx.AsyncClient(transport=transport, base_url=ORIGIN) as client:
         yield client
 
 
-async def test_an_event_is_told_of_before_any_script_runs(site: httpx.AsyncClient) -> None:
+async def test_event_page_contains_title_preview_and_language_links(
+    site: httpx.AsyncClient,
+) -> None:
     response = await site.get("/it/events/e1")
     assert response.status_code == 200
     text = response.text
@@ -111,13 +113,13 @@ async def test_an_event_is_told_of_before_any_script_runs(site: httpx.AsyncClien
         assert f'hreflang="{language}" href="{ORIGIN}/{language}/events/e1"' in text
 
 
-async def test_the_preview_of_a_cancelled_night_says_so(site: httpx.AsyncClient) -> None:
+async def test_cancelled_event_preview_title_has_localized_prefix(site: httpx.AsyncClient) -> None:
     pages = {language: await site.get(f"/{language}/events/off") for language in LANGUAGES}
     assert all(page.status_code == 200 for page in pages.values())
     assert '<meta property="og:title" content="Annullato · Notte">' in pages["it"].text
 
 
-async def test_a_page_names_what_its_scripts_would_only_ask_for_later(
+async def test_event_page_preloads_scripts_and_poster(
     site: httpx.AsyncClient,
 ) -> None:
     text = (await site.get("/it/events/e1")).text
@@ -129,38 +131,36 @@ async def test_a_page_names_what_its_scripts_would_only_ask_for_later(
     assert "preload" not in (await site.get("/en/about")).text
 
 
-def test_a_poster_is_named_as_the_app_asks_for_it() -> None:
-    """Otherwise browsers would load two."""
-    widths = ", ".join(map(str, domain.POSTER_WIDTHS))
+def test_poster_preload_sizes_match_web_app() -> None:
+    """If the sizes differed, browsers would download the poster twice."""
+    widths = ", ".join(map(str, pages.POSTER_WIDTHS))
     assert f"WIDTHS = [{widths}]" in (ROOT / "web/src/kit/pictures.ts").read_text()
     parts = {"": "home/EventShelf", "explore": "EventCard", "events/:id": "details/EventPage"}
     for page, name in parts.items():
-        assert f'"{domain.POSTER_SIZES[page]}"' in (ROOT / f"web/src/events/{name}.vue").read_text()
+        assert f'"{pages.POSTER_SIZES[page]}"' in (ROOT / f"web/src/events/{name}.vue").read_text()
 
 
 @pytest.mark.parametrize("path", ["/en", "/en/explore", "/en/events/e1"])
-async def test_what_strangers_see_first_comes_with_the_page(
-    site: httpx.AsyncClient, path: str
-) -> None:
+async def test_public_page_embeds_initial_api_response(site: httpx.AsyncClient, path: str) -> None:
     text = (await site.get(path)).text
     assert 'imagesrcset="/api/media/events/e1/poster.jpg?width=320 320w, ' in text
-    (answer,) = re.findall(r'data-answer="([^"]+)">.*?</script></body>', text)
-    assert answer.startswith("/api/events/")
+    (embedded_path,) = re.findall(r'data-answer="([^"]+)">.*?</script></body>', text)
+    assert embedded_path.startswith("/api/events/")
     assert "<script>alert" not in text
 
 
-async def test_a_search_comes_with_the_page_that_it_is_made_on_alone(
-    site: httpx.AsyncClient, subjects: Subjects
+async def test_filtered_or_static_page_embeds_no_search_results(
+    site: httpx.AsyncClient, page_data: PageData
 ) -> None:
     for path in ("/en/explore?when=weekend", "/en/help"):
         assert "data-answer" not in (await site.get(path)).text
-    assert subjects.asked == 0
+    assert page_data.calls == 0
 
 
-async def test_a_page_of_many_events_does_not_wait_for_them(
-    site: httpx.AsyncClient, subjects: Subjects
+async def test_home_page_is_served_when_event_search_hangs(
+    site: httpx.AsyncClient, page_data: PageData
 ) -> None:
-    subjects.away = True
+    page_data.unavailable = True
     async with asyncio.timeout(5):
         response = await site.get("/en")
     assert response.status_code == 200
@@ -168,24 +168,24 @@ async def test_a_page_of_many_events_does_not_wait_for_them(
     assert 'content="Of the site"' in response.text
 
 
-async def test_a_quiet_night_has_the_page_begin_with_the_next_ones() -> None:
-    coming = {"eventId": "e2", "status": "PUBLISHED", "isFree": True, "poster": POSTER}
+async def test_home_page_without_events_tonight_embeds_upcoming_events() -> None:
+    upcoming = {"eventId": "e2", "status": "PUBLISHED", "isFree": True, "poster": POSTER}
 
-    def answer(request: httpx.Request) -> httpx.Response:
-        found = [] if "tonight" in str(request.url) else [coming]
-        return httpx.Response(200, json={"items": found})
+    def respond(request: httpx.Request) -> httpx.Response:
+        events = [] if "tonight" in str(request.url) else [upcoming]
+        return httpx.Response(200, json={"items": events})
 
-    async with httpx.AsyncClient(transport=httpx.MockTransport(answer)) as client:
-        subjects = HttpSubjects("http://events", "http://users", client)
-        head = await subjects.search(domain.FIRST_SEARCHES[""])
-    assert list(head.answers) == [
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
+        page_data = HttpPageData("http://events", "http://users", client)
+        head = await page_data.search(pages.FIRST_SEARCHES[""])
+    assert list(head.responses) == [
         "/api/events/search?limit=12&when=tonight",
         "/api/events/search?limit=12&other=upcoming",
     ]
     assert head.poster == POSTER
 
 
-async def test_texts_of_people_cannot_end_the_data_of_a_page(site: httpx.AsyncClient) -> None:
+async def test_user_text_cannot_break_out_of_json_ld_script(site: httpx.AsyncClient) -> None:
     text = (await site.get("/en/events/e1")).text
     (data,) = re.findall(r'<script type="application/ld\+json">(.*?)</script>', text)
     assert json.loads(data)["name"] == "</script><script>alert(1)"
@@ -207,19 +207,18 @@ async def test_texts_of_people_cannot_end_the_data_of_a_page(site: httpx.AsyncCl
         ("/wp-login.php", 404),
     ],
 )
-async def test_what_is_not_there_is_not_found(
+async def test_known_paths_return_200_and_unknown_paths_404(
     site: httpx.AsyncClient, path: str, status: int
 ) -> None:
     assert (await site.get(path)).status_code == status
 
 
-async def test_a_script_that_is_gone_is_no_page(site: httpx.AsyncClient) -> None:
-    """A browser that runs a page as a script shows nothing but an error."""
+async def test_missing_script_does_not_return_html_shell(site: httpx.AsyncClient) -> None:
     response = await site.get("/assets/gone.js")
     assert "<html" not in response.text
 
 
-async def test_files_never_change_and_go_out_compressed(site: httpx.AsyncClient) -> None:
+async def test_assets_are_immutable_and_compressed(site: httpx.AsyncClient) -> None:
     response = await site.get("/assets/main-1a.js", headers={"Accept-Encoding": "gzip, br"})
     assert response.headers["content-encoding"] == "br"
     assert "immutable" in response.headers["cache-control"]
@@ -236,14 +235,14 @@ async def test_files_never_change_and_go_out_compressed(site: httpx.AsyncClient)
     ("known", "status"),
     [("{}", 304), ("W/{}", 304), ('"older", {}', 304), ("*", 304), ('"older"', 200), ('"*"', 200)],
 )
-async def test_a_file_is_not_sent_to_who_has_it(
+async def test_static_file_with_matching_etag_returns_304(
     site: httpx.AsyncClient, known: str, status: int
 ) -> None:
     headers = {"If-None-Match": known.format((await site.get("/sw.js")).headers["etag"])}
     assert (await site.get("/sw.js", headers=headers)).status_code == status
 
 
-async def test_a_page_is_in_the_readers_language_and_theme(site: httpx.AsyncClient) -> None:
+async def test_page_uses_visitor_language_and_theme(site: httpx.AsyncClient) -> None:
     german = {"Accept-Language": "de-AT,de;q=0.9,en;q=0.5"}
     assert '<html lang="de" data-theme="system">' in (await site.get("/", headers=german)).text
     chosen = {**german, "Cookie": "language=fr; theme=light"}
@@ -252,74 +251,74 @@ async def test_a_page_is_in_the_readers_language_and_theme(site: httpx.AsyncClie
     assert 'data-theme="system"' in (await site.get("/en", headers=forged)).text
 
 
-async def test_pages_may_load_nothing_from_elsewhere(site: httpx.AsyncClient) -> None:
+async def test_page_csp_allows_no_external_hosts(site: httpx.AsyncClient) -> None:
     policy = (await site.get("/en")).headers["content-security-policy"]
     assert policy == POLICY
     assert "unsafe" not in policy
     assert "http" not in policy
 
 
-async def test_a_worker_may_not_do_more_than_its_page(site: httpx.AsyncClient) -> None:
+async def test_service_worker_has_same_csp_as_pages(site: httpx.AsyncClient) -> None:
     assert (await site.get("/sw.js")).headers["content-security-policy"] == POLICY
 
 
-def test_the_host_of_the_maps_tiles_is_all_that_pages_may_ask_besides() -> None:
+def test_map_tiles_add_only_tile_host_to_csp() -> None:
     source = MapSource("https://tiles.example:8443/{z}/{x}/{y}.png?key=1", 'Maps "R" <us>')
-    policy = policy_with(source.host)
+    policy = policy_with_tiles(source.host)
     assert "connect-src 'self' https://tiles.example:8443;" in policy
     assert policy.replace(" https://tiles.example:8443", "") == POLICY
-    page = domain.with_map(SHELL, source)
+    page = pages.with_map(SHELL, source)
     assert f'<meta name="map" content="{source.tiles}"' in page
     assert 'data-attribution="Maps &quot;R&quot; &lt;us&gt;"' in page
 
 
-def test_without_tiles_pages_ask_nobody() -> None:
-    assert policy_with(MapSource().host) == POLICY
-    assert domain.with_map(SHELL, MapSource()) == SHELL
+def test_csp_and_shell_are_unchanged_without_map_tiles() -> None:
+    assert policy_with_tiles(MapSource().host) == POLICY
+    assert pages.with_map(SHELL, MapSource()) == SHELL
 
 
-async def test_a_page_is_served_while_nobody_can_say_what_it_shows(
-    site: httpx.AsyncClient, subjects: Subjects
+async def test_event_page_uses_site_metadata_during_events_outage(
+    site: httpx.AsyncClient, page_data: PageData
 ) -> None:
-    subjects.away = True
+    page_data.unavailable = True
     response = await site.get("/en/events/e1")
     assert response.status_code == 200
     assert 'content="Of the site"' in response.text
-    subjects.away = False
+    page_data.unavailable = False
     assert "Notte" in (await site.get("/en/events/e1")).text
 
 
-async def test_many_readers_of_a_page_are_one_question_for_less_than_a_second(
-    site: httpx.AsyncClient, subjects: Subjects, monkeypatch: pytest.MonkeyPatch
+async def test_page_data_is_cached_for_half_a_second(
+    site: httpx.AsyncClient, page_data: PageData, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.frontend.application.time", time := Mock())
-    for now, asked in ((100.0, 2), (100.4, 2), (100.9, 4)):
+    monkeypatch.setattr("services.frontend.application.pages.time", time := Mock())
+    for now, calls in ((100.0, 2), (100.4, 2), (100.9, 4)):
         time.monotonic.return_value = now
         await site.get("/en/events/e1")
         await site.get("/en/events/gone")
-        assert subjects.asked == asked
+        assert page_data.calls == calls
 
 
-async def test_search_engines_learn_of_the_events(site: httpx.AsyncClient) -> None:
+async def test_sitemap_lists_upcoming_events(site: httpx.AsyncClient) -> None:
     assert f"{ORIGIN}/sitemap.xml" in (await site.get("/robots.txt")).text
     assert f"<loc>{ORIGIN}/it/events/e1</loc>" in (await site.get("/sitemap.xml")).text
 
 
-def test_every_page_of_the_app_is_known_here() -> None:
+def test_known_pages_match_web_app_routes() -> None:
     routes = (ROOT / "web/src/routes.ts").read_text()
     paths = set(re.findall(r'path: "([^"]*)"', routes)) - {":rest(.+)"}
     (topics,) = re.findall(r":topic\(([a-z|]+)\)", routes)
-    expected = {one for one in paths if "(" not in one} | set(topics.split("|"))
-    assert {one.removesuffix("?") for one in expected} | {"chat"} == domain.PAGES
+    expected = {path for path in paths if "(" not in path} | set(topics.split("|"))
+    assert {path.removesuffix("?") for path in expected} | {"chat"} == pages.PAGES
 
 
-def test_a_path_without_a_language_is_in_the_readers() -> None:
-    assert domain.address("/verify/t1", "it") == Address("it", "verify/t1")
-    assert domain.address("/de/explore/", "it") == Address("de", "explore")
+def test_path_without_language_prefix_uses_visitor_language() -> None:
+    assert pages.parse_route("/verify/t1", "it") == Route("it", "verify/t1")
+    assert pages.parse_route("/de/explore/", "it") == Route("de", "explore")
 
 
-async def test_the_sitemap_is_not_searched_for_each_who_asks(
-    site: httpx.AsyncClient, subjects: Subjects
+async def test_concurrent_sitemap_requests_load_events_once(
+    site: httpx.AsyncClient, page_data: PageData
 ) -> None:
     await asyncio.gather(*(site.get("/sitemap.xml") for _ in range(5)))
-    assert subjects.asked == 1
+    assert page_data.calls == 1

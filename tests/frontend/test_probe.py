@@ -1,4 +1,4 @@
-"""The probe of the gateway, before a server that keeps its connections."""
+"""Tests of the gateway probe against a server that keeps connections alive."""
 
 import asyncio
 
@@ -6,7 +6,7 @@ import httpx
 import pytest
 from prometheus_client import REGISTRY
 
-from services.frontend.gateways import probe
+from services.frontend.gateways.probe import probe
 
 
 def success() -> float | None:
@@ -14,13 +14,13 @@ def success() -> float | None:
 
 
 @pytest.mark.parametrize(("status", "expected"), [(200, 1), (404, 0)])
-async def test_only_a_new_connection_with_a_good_answer_counts(status: int, expected: int) -> None:
-    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+async def test_probe_succeeds_only_with_2xx_on_new_connection(status: int, expected: int) -> None:
+    async def respond(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         while await reader.read(4_096):
             writer.write(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % status)
         writer.close()
 
-    server = await asyncio.start_server(answer, "127.0.0.1", 0)
+    server = await asyncio.start_server(respond, "127.0.0.1", 0)
     url = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/ping"
     async with server, httpx.AsyncClient() as client:
         await probe(url, client)

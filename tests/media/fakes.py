@@ -1,4 +1,4 @@
-"""Fakes of what media needs: the object store, the image processor, and other services."""
+"""Fakes of the media service's ports: object store, image processor and erasure reports."""
 
 import hashlib
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -9,18 +9,18 @@ from services.contracts.errors import (
     InvalidError,
 )
 from services.contracts.messages import UserErased
-from services.media.application.ports import (
+from services.media.domain import (
     ByteRange,
     EncodedImage,
+    ImageEncoding,
     ObjectEntry,
     ObjectMetadata,
     StoredObject,
 )
-from services.media.domain import ImageEncoding
 
 
 class ObjectStore(Remote):
-    """Objects by key; an ETag is the hash of the content, and dates are exact to a second."""
+    """In-memory object store. ETags are content hashes, and timestamps have whole seconds."""
 
     def __init__(self, database: Database, clock: Clock) -> None:
         super().__init__(database)
@@ -54,12 +54,12 @@ class ObjectStore(Remote):
         await self._wrote()
 
     async def delete_all(self, prefix: str) -> int:
-        keys = [entry.key async for entry in self.listed(prefix)]
+        keys = [entry.key async for entry in self.list_objects(prefix)]
         for key in keys:
             await self.delete(key)
         return len(keys)
 
-    async def listed(self, prefix: str) -> AsyncIterator[ObjectEntry]:
+    async def list_objects(self, prefix: str) -> AsyncIterator[ObjectEntry]:
         await self._called()
         for key, (metadata, _) in sorted(self.objects.items()):
             if key.startswith(prefix):
@@ -72,7 +72,7 @@ async def _chunks(content: bytes) -> AsyncIterator[bytes]:
 
 
 class ImageProcessor:
-    """Marks what it made; a picture that moves, as GIFs do, has no sized form."""
+    """Fake image processor that appends the width when resizing and treats GIFs as animated."""
 
     def __init__(self) -> None:
         self.resized = 0
@@ -84,17 +84,17 @@ class ImageProcessor:
         return EncodedImage(upload.replace(b" a secret", b""), "image/png")
 
     async def resize(
-        self, read: Callable[[], Awaitable[bytes]], width: int, form: ImageEncoding
+        self, read: Callable[[], Awaitable[bytes]], width: int, encoding: ImageEncoding
     ) -> EncodedImage | None:
         self.resized += 1
         content = await read()
         if content.startswith(b"GIF"):
             return None
-        return EncodedImage(content + f" {width}".encode(), f"image/{form}")
+        return EncodedImage(content + f" {width}".encode(), f"image/{encoding}")
 
 
 class ErasureReports(Remote):
-    """Published reports of erasures."""
+    """Records the published erasure reports."""
 
     def __init__(self, database: Database) -> None:
         super().__init__(database)

@@ -1,4 +1,4 @@
-"""How the routes of media are called."""
+"""Builds a valid sample request for each media route."""
 
 import uuid
 
@@ -7,13 +7,13 @@ from scene import Asked, Call, Scene, request
 
 
 async def _stored(scene: Scene) -> str:
-    """Store a picture of the owner and return its path."""
+    """Upload an avatar for the scene's owner and return its object key."""
     files = {"file": ("avatar.jpg", picture())}
     service = scene.auths["service"]
-    place = f"/users/{scene.owner.id}"
-    answer = await scene.client.media("POST", place, files=files, headers=service)
-    assert answer.status_code == 200, answer.text
-    return str(answer.json()["url"])
+    owner_path = f"/users/{scene.owner.id}"
+    response = await scene.client.media("POST", owner_path, files=files, headers=service)
+    assert response.status_code == 200, response.text
+    return str(response.json()["url"])
 
 
 @request("media GET /{path}")
@@ -25,8 +25,8 @@ async def _default(_: Scene, __: Asked) -> Call:
 @request("media POST /{kind}/{entity_id}")
 @request("media PUT /{kind}/{entity_id}")
 async def _store(scene: Scene, __: Asked) -> Call:
-    place, _, name = (await _stored(scene)).rpartition("/")
-    return Call(f"/{place}", {"files": {"file": (name, picture())}})
+    owner_path, _, name = (await _stored(scene)).rpartition("/")
+    return Call(f"/{owner_path}", {"files": {"file": (name, picture())}})
 
 
 @request("media DELETE /{kind}/{entity_id}/{file_name}")

@@ -1,4 +1,4 @@
-"""What a request's headers ask for, as RFC 9110 has it."""
+"""Tests of conditional requests, range requests and format negotiation (RFC 9110)."""
 
 from datetime import UTC, datetime, timedelta
 from email.utils import format_datetime
@@ -6,12 +6,11 @@ from http import HTTPStatus
 
 import pytest
 
-from services.media.application.ports import ObjectMetadata
-from services.media.domain import ImageEncoding
+from services.media.domain import ImageEncoding, ObjectMetadata
 from services.media.http.conditional import RequestConditions, evaluate, negotiate_encoding
 
 NOON = datetime(2026, 5, 1, 12, 0, 0, 250_000, UTC)
-FOUND = ObjectMetadata("users/u/a.jpg", "image/jpeg", 1000, "abc", NOON)
+METADATA = ObjectMetadata("users/u/a.jpg", "image/jpeg", 1000, "abc", NOON)
 
 
 def date(**ahead: float) -> str:
@@ -19,7 +18,7 @@ def date(**ahead: float) -> str:
 
 
 @pytest.mark.parametrize(
-    ("tags", "known"),
+    ("tags", "is_cached"),
     [
         ('"abc"', True),
         ('W/"abc"', True),
@@ -33,13 +32,13 @@ def date(**ahead: float) -> str:
         ("abc", False),
     ],
 )
-def test_a_known_picture_is_not_sent_again(tags: str, *, known: bool) -> None:
-    verdict = evaluate(RequestConditions(if_none_match=tags), FOUND, is_default=False)
-    assert (verdict.status == HTTPStatus.NOT_MODIFIED) == known
+def test_if_none_match_with_current_etag_returns_304(tags: str, *, is_cached: bool) -> None:
+    result = evaluate(RequestConditions(if_none_match=tags), METADATA, is_default=False)
+    assert (result.status == HTTPStatus.NOT_MODIFIED) == is_cached
 
 
 @pytest.mark.parametrize(
-    ("since", "known", "known_default"),
+    ("since", "is_cached", "is_default_cached"),
     [
         (date(), True, True),
         (date(hours=1), True, False),
@@ -48,19 +47,23 @@ def test_a_known_picture_is_not_sent_again(tags: str, *, known: bool) -> None:
         ("", False, False),
     ],
 )
-def test_a_date_counts_to_the_second(since: str, *, known: bool, known_default: bool) -> None:
-    for is_default, expected in ((False, known), (True, known_default)):
-        verdict = evaluate(RequestConditions(if_modified_since=since), FOUND, is_default=is_default)
-        assert (verdict.status == HTTPStatus.NOT_MODIFIED) == expected
+def test_if_modified_since_is_compared_in_whole_seconds(
+    since: str, *, is_cached: bool, is_default_cached: bool
+) -> None:
+    for is_default, expected in ((False, is_cached), (True, is_default_cached)):
+        result = evaluate(
+            RequestConditions(if_modified_since=since), METADATA, is_default=is_default
+        )
+        assert (result.status == HTTPStatus.NOT_MODIFIED) == expected
 
 
-def test_a_tag_outweighs_a_date() -> None:
-    asked = RequestConditions(if_none_match='"old"', if_modified_since=date())
-    assert evaluate(asked, FOUND, is_default=False).status == HTTPStatus.OK
+def test_if_none_match_takes_precedence_over_if_modified_since() -> None:
+    conditions = RequestConditions(if_none_match='"old"', if_modified_since=date())
+    assert evaluate(conditions, METADATA, is_default=False).status == HTTPStatus.OK
 
 
 @pytest.mark.parametrize(
-    ("wanted", "span"),
+    ("header", "span"),
     [
         ("bytes=0-0", (0, 1)),
         ("bytes=0-99", (0, 100)),
@@ -71,19 +74,19 @@ def test_a_tag_outweighs_a_date() -> None:
         ("BYTES = 1 - 2", (1, 3)),
     ],
 )
-def test_a_part_is_sent(wanted: str, span: tuple[int, int]) -> None:
-    verdict = evaluate(RequestConditions(range=wanted), FOUND, is_default=False)
-    assert (verdict.status, verdict.span) == (HTTPStatus.PARTIAL_CONTENT, span)
+def test_valid_range_returns_206(header: str, span: tuple[int, int]) -> None:
+    result = evaluate(RequestConditions(range=header), METADATA, is_default=False)
+    assert (result.status, result.span) == (HTTPStatus.PARTIAL_CONTENT, span)
 
 
-@pytest.mark.parametrize("wanted", ["bytes=1000-", "bytes=1000-1001", "bytes=-0"])
-def test_a_part_beyond_the_end_is_416(wanted: str) -> None:
-    verdict = evaluate(RequestConditions(range=wanted), FOUND, is_default=False)
-    assert verdict.status == HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE
+@pytest.mark.parametrize("header", ["bytes=1000-", "bytes=1000-1001", "bytes=-0"])
+def test_range_beyond_end_returns_416(header: str) -> None:
+    result = evaluate(RequestConditions(range=header), METADATA, is_default=False)
+    assert result.status == HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE
 
 
 @pytest.mark.parametrize(
-    "wanted",
+    "header",
     [
         "bytes=-",
         "bytes=5-4",
@@ -94,9 +97,10 @@ def test_a_part_beyond_the_end_is_416(wanted: str) -> None:
         f"bytes={'9' * 99}-",
     ],
 )
-def test_what_is_no_single_range_is_the_whole(wanted: str) -> None:
+def test_malformed_or_multiple_ranges_return_200(header: str) -> None:
     assert (
-        evaluate(RequestConditions(range=wanted), FOUND, is_default=False).status == HTTPStatus.OK
+        evaluate(RequestConditions(range=header), METADATA, is_default=False).status
+        == HTTPStatus.OK
     )
 
 
@@ -112,16 +116,16 @@ def test_what_is_no_single_range_is_the_whole(wanted: str) -> None:
         ("nonsense", True),
     ],
 )
-def test_a_part_of_another_version_is_the_whole(condition: str, *, whole: bool) -> None:
-    verdict = evaluate(
-        RequestConditions(range="bytes=0-9", if_range=condition), FOUND, is_default=False
+def test_range_with_outdated_if_range_returns_full_picture(condition: str, *, whole: bool) -> None:
+    result = evaluate(
+        RequestConditions(range="bytes=0-9", if_range=condition), METADATA, is_default=False
     )
-    assert (verdict.status == HTTPStatus.OK) == whole
+    assert (result.status == HTTPStatus.OK) == whole
 
 
-def test_a_known_picture_is_304_whatever_part_is_wanted() -> None:
-    asked = RequestConditions(range="bytes=5000-", if_none_match='"abc"')
-    assert evaluate(asked, FOUND, is_default=False).status == HTTPStatus.NOT_MODIFIED
+def test_matching_etag_returns_304_despite_unsatisfiable_range() -> None:
+    conditions = RequestConditions(range="bytes=5000-", if_none_match='"abc"')
+    assert evaluate(conditions, METADATA, is_default=False).status == HTTPStatus.NOT_MODIFIED
 
 
 @pytest.mark.parametrize(
@@ -142,5 +146,5 @@ def test_a_known_picture_is_304_whatever_part_is_wanted() -> None:
         (",;,", ImageEncoding.WEBP),
     ],
 )
-def test_the_form_is_the_one_that_suits_best(accept: str, expected: ImageEncoding) -> None:
+def test_accept_header_selects_image_format(accept: str, expected: ImageEncoding) -> None:
     assert negotiate_encoding(accept) is expected

@@ -1,4 +1,4 @@
-"""Keys of pictures and bounds of what is let in."""
+"""Tests of picture object keys and upload limits."""
 
 import hashlib
 
@@ -29,8 +29,8 @@ ID = "expected letters, digits, '-' or '_'"
         "/tombstones/users/x",
     ],
 )
-def test_no_path_leaves_the_keys_that_are_shown(path: str) -> None:
-    assert refusal(lambda: domain.readable(path)) == (None, "no such picture")
+def test_unsafe_or_internal_path_is_not_found(path: str) -> None:
+    assert refusal(lambda: domain.readable_key(path)) == (None, "no such picture")
 
 
 @pytest.mark.parametrize(
@@ -43,8 +43,8 @@ def test_no_path_leaves_the_keys_that_are_shown(path: str) -> None:
         ("X/x", "X/x"),
     ],
 )
-def test_a_path_is_the_key_behind_its_escapes(path: str, expected: str) -> None:
-    assert domain.readable(path) == expected
+def test_request_path_is_url_decoded_to_object_key(path: str, expected: str) -> None:
+    assert domain.readable_key(path) == expected
 
 
 @pytest.mark.parametrize(
@@ -58,38 +58,38 @@ def test_a_path_is_the_key_behind_its_escapes(path: str, expected: str) -> None:
     ],
 )
 def test_a_file_name_is_reduced_to_safe_characters(name: str, expected: str) -> None:
-    assert domain.key(Owner("users", "u1"), name) == f"users/u1/{expected}"
+    assert domain.object_key(Owner("users", "u1"), name) == f"users/u1/{expected}"
 
 
 @pytest.mark.parametrize("name", ["...", "", "a/", "a\\"])
-def test_a_file_needs_a_name(name: str) -> None:
-    assert refusal(lambda: domain.key(Owner("users", "u1"), name)) == (
+def test_empty_file_name_is_rejected(name: str) -> None:
+    assert refusal(lambda: domain.object_key(Owner("users", "u1"), name)) == (
         "file",
         "file: expected a file name",
     )
 
 
-def test_owners_are_users_events_and_messages() -> None:
+def test_picture_owner_requires_known_kind_and_valid_id() -> None:
     for kind in ("users", "events", "messages"):
-        assert domain.owner(kind, "A-1_b") == Owner(kind, "A-1_b")
-    assert domain.owner("users", "u" * 64).id == "u" * 64
-    assert refusal(lambda: domain.owner("x", "1")) == (
+        assert domain.parse_owner(kind, "A-1_b") == Owner(kind, "A-1_b")
+    assert domain.parse_owner("users", "u" * 64).id == "u" * 64
+    assert refusal(lambda: domain.parse_owner("x", "1")) == (
         "type",
         "type: expected one of users, events, messages",
     )
     for wrong in ("..", "a/b", "", "_a", "u" * 65, "default.png"):
-        assert refusal(lambda wrong=wrong: domain.owner("users", wrong)) == (  # type: ignore[misc]
+        assert refusal(lambda wrong=wrong: domain.parse_owner("users", wrong)) == (  # type: ignore[misc]
             "entityId",
             f"entityId: {ID}",
         )
 
 
-def test_what_belongs_to_an_owner_is_kept_together() -> None:
+def test_object_keys_are_prefixed_by_owner() -> None:
     owner = Owner("users", "u1")
     digest = hashlib.sha256(b"u1").hexdigest()
     assert (owner.prefix, owner.variants) == ("users/u1/", "variants/users/u1/")
     assert owner.tombstone_key == f"tombstones/users/{digest}"
-    sized = domain.variant("users/u1/a.jpg", "e1", 320, ImageEncoding.WEBP)
+    sized = domain.variant_key("users/u1/a.jpg", "e1", 320, ImageEncoding.WEBP)
     assert sized == "variants/users/u1/a.jpg/e1/320.webp"
 
 
@@ -102,8 +102,8 @@ def test_what_belongs_to_an_owner_is_kept_together() -> None:
         ("users", "users/default.png"),
     ],
 )
-def test_each_kind_has_its_default(wanted: str, expected: str) -> None:
-    assert domain.fallback(wanted) == expected
+def test_default_picture_depends_on_owner_kind(wanted: str, expected: str) -> None:
+    assert domain.default_key(wanted) == expected
     assert expected in domain.DEFAULTS
 
 
@@ -118,8 +118,8 @@ def test_each_kind_has_its_default(wanted: str, expected: str) -> None:
         (8_000, 5_000, 3),
     ],
 )
-def test_a_picture_may_reach_its_bounds(size: tuple[int, int, int]) -> None:
-    domain.check(*size)
+def test_dimensions_at_limit_are_accepted(size: tuple[int, int, int]) -> None:
+    domain.check_dimensions(*size)
 
 
 @pytest.mark.parametrize(
@@ -136,5 +136,5 @@ def test_a_picture_may_reach_its_bounds(size: tuple[int, int, int]) -> None:
         ((8_000, 5_000, 4), "at most 120000000 pixels in all frames together"),
     ],
 )
-def test_a_picture_beyond_them_is_refused(size: tuple[int, int, int], message: str) -> None:
-    assert refusal(lambda: domain.check(*size)) == ("file", f"file: {message}")
+def test_dimensions_over_limit_are_rejected(size: tuple[int, int, int], message: str) -> None:
+    assert refusal(lambda: domain.check_dimensions(*size)) == ("file", f"file: {message}")

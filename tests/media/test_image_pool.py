@@ -1,4 +1,4 @@
-"""Decoding happens in processes that may be slow, greedy or dead without harm."""
+"""Tests that slow, memory-hungry or crashed image workers do not affect the service."""
 
 import asyncio
 import io
@@ -11,8 +11,8 @@ import msgspec
 import pytest
 from PIL import Image
 
-from client import eventually, picture
-from media.image_samples import KINDS, LIAR, moving, opened, telling
+from client import eventually, picture, same_picture
+from media.image_samples import AVIF_WITH_FALSE_SIZE, KINDS, animation, decode, with_metadata
 from services.contracts.errors import InvalidError, UnavailableError
 from services.media import domain
 from services.media.gateways import image_worker as worker
@@ -28,25 +28,25 @@ from services.media.gateways.worker_protocol import (
 
 @pytest.fixture
 async def pool() -> AsyncIterator[ImageWorkerPool]:
-    made = ImageWorkerPool(most=1, idle=0.3)
-    yield made
-    await made.close()
+    pool = ImageWorkerPool(max_workers=1, idle_seconds=0.3)
+    yield pool
+    await pool.close()
 
 
-def _slow() -> io.BytesIO:
+def _large_png() -> io.BytesIO:
     content = io.BytesIO()
     Image.new("RGB", (6000, 6000)).save(content, "PNG", compress_level=1)
     return content
 
 
-async def test_an_idle_worker_ends_and_its_memory_with_it(pool: ImageWorkerPool) -> None:
-    assert (await pool.sanitize(io.BytesIO(picture()))).content == picture()
+async def test_idle_worker_exits(pool: ImageWorkerPool) -> None:
+    assert same_picture((await pool.sanitize(io.BytesIO(picture()))).content, picture())
     worker = pool._free[0]
     assert worker.alive
-    await eventually(lambda: _gone(pool, worker.pid))
+    await eventually(lambda: _has_exited(pool, worker.pid))
 
 
-async def _gone(pool: ImageWorkerPool, pid: int) -> bool:
+async def _has_exited(pool: ImageWorkerPool, pid: int) -> bool:
     return pool._free == [] and not _process(pid).exists()
 
 
@@ -54,7 +54,7 @@ def _process(pid: int) -> Path:
     return Path(f"/proc/{pid}")
 
 
-async def test_a_worker_is_used_again(pool: ImageWorkerPool) -> None:
+async def test_worker_is_reused_after_rejected_image(pool: ImageWorkerPool) -> None:
     await pool.sanitize(io.BytesIO(picture()))
     pid = pool._free[0].pid
     with pytest.raises(InvalidError):
@@ -63,29 +63,29 @@ async def test_a_worker_is_used_again(pool: ImageWorkerPool) -> None:
     assert pool._free[0].pid == pid
 
 
-async def test_what_takes_too_long_is_given_up_and_the_next_is_served() -> None:
-    hasty = ImageWorkerPool(most=1, seconds=20.0)
-    await hasty.sanitize(io.BytesIO(picture()))
-    pid = hasty._free[0].pid
-    hasty._seconds = 0.001
+async def test_task_timeout_kills_worker_and_next_task_succeeds() -> None:
+    pool = ImageWorkerPool(max_workers=1, task_seconds=20.0)
+    await pool.sanitize(io.BytesIO(picture()))
+    pid = pool._free[0].pid
+    pool._task_seconds = 0.001
     with pytest.raises(UnavailableError, match="in time"):
-        await hasty.sanitize(io.BytesIO(_slow().getvalue()))
-    await eventually(lambda: _gone(hasty, pid))
-    hasty._seconds = 20.0
-    assert opened((await hasty.sanitize(io.BytesIO(picture()))).content).size == (60, 80)
-    await hasty.close()
+        await pool.sanitize(io.BytesIO(_large_png().getvalue()))
+    await eventually(lambda: _has_exited(pool, pid))
+    pool._task_seconds = 20.0
+    assert decode((await pool.sanitize(io.BytesIO(picture()))).content).size == (60, 80)
+    await pool.close()
 
 
-async def test_a_picture_that_hides_its_size_costs_no_more_than_its_time() -> None:
-    hasty = ImageWorkerPool(most=1, seconds=20.0)
-    await hasty.sanitize(io.BytesIO(picture()))
-    # Far less than its decoding takes on any machine.
-    hasty._seconds = 0.02
+async def test_avif_with_false_dimensions_is_stopped_by_timeout() -> None:
+    pool = ImageWorkerPool(max_workers=1, task_seconds=20.0)
+    await pool.sanitize(io.BytesIO(picture()))
+    # This timeout is far shorter than decoding the image takes on any machine.
+    pool._task_seconds = 0.02
     with pytest.raises(UnavailableError, match="in time"):
-        await hasty.sanitize(io.BytesIO(LIAR))
-    hasty._seconds = 20.0
-    assert (await hasty.sanitize(io.BytesIO(picture()))).content == picture()
-    await hasty.close()
+        await pool.sanitize(io.BytesIO(AVIF_WITH_FALSE_SIZE))
+    pool._task_seconds = 20.0
+    assert same_picture((await pool.sanitize(io.BytesIO(picture()))).content, picture())
+    await pool.close()
 
 
 async def test_a_dead_worker_is_replaced(pool: ImageWorkerPool) -> None:
@@ -109,10 +109,10 @@ image_worker.main()
 
 
 @pytest.mark.parametrize(
-    ("limit", "answer"), [(130_000_000, Rejected), (worker.MEMORY_BYTES, Encoded)]
+    ("limit", "expected"), [(130_000_000, Rejected), (worker.MEMORY_BYTES, Encoded)]
 )
-async def test_what_needs_too_much_memory_is_refused(limit: int, answer: type) -> None:
-    task = msgspec.msgpack.encode(SanitizeTask(_slow().getvalue()))
+async def test_image_over_worker_memory_limit_is_rejected(limit: int, expected: type) -> None:
+    task = msgspec.msgpack.encode(SanitizeTask(_large_png().getvalue()))
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-c",
@@ -121,22 +121,24 @@ async def test_what_needs_too_much_memory_is_refused(limit: int, answer: type) -
         stdout=asyncio.subprocess.PIPE,
     )
     async with asyncio.timeout(30):
-        said, _ = await process.communicate(len(task).to_bytes(LENGTH_BYTES, "big") + task)
-    assert isinstance(msgspec.msgpack.decode(said[LENGTH_BYTES:], type=Encoded | Rejected), answer)
+        output, _ = await process.communicate(len(task).to_bytes(LENGTH_BYTES, "big") + task)
+    assert isinstance(
+        msgspec.msgpack.decode(output[LENGTH_BYTES:], type=Encoded | Rejected), expected
+    )
 
 
-async def test_a_worker_is_told_no_secrets(
+async def test_worker_environment_contains_no_secrets(
     pool: ImageWorkerPool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("S3_SECRET_KEY", "open-sesame")
     await pool.sanitize(io.BytesIO(picture()))
-    told = _told(pool._free[0].pid)
-    assert b"open-sesame" not in told
-    assert b"PATH=" in told
+    environment = _environment(pool._free[0].pid)
+    assert b"open-sesame" not in environment
+    assert b"PATH=" in environment
 
 
 @pytest.mark.parametrize("attempt", ["open(f'/proc/{os.getppid()}/environ')", "socket.socket()"])
-async def test_who_takes_a_worker_over_opens_nothing(attempt: str) -> None:
+async def test_sandboxed_worker_cannot_open_files_or_sockets(attempt: str) -> None:
     code = f"import os, socket, {worker.__name__} as w; w.serve = lambda *_: {attempt}; w.main()"
     process = await asyncio.create_subprocess_exec(
         sys.executable, "-c", code, stderr=asyncio.subprocess.PIPE
@@ -145,19 +147,19 @@ async def test_who_takes_a_worker_over_opens_nothing(attempt: str) -> None:
         assert b"Too many open files" in (await process.communicate())[1]
 
 
-async def test_a_confined_worker_has_all_that_any_format_needs(pool: ImageWorkerPool) -> None:
-    still = [telling(kind, orientation=6) for kind in KINDS]
-    for content in (*still, moving("GIF", 1), *map(moving, ("GIF", "PNG", "WEBP"))):
+async def test_sandboxed_worker_processes_every_format(pool: ImageWorkerPool) -> None:
+    still = [with_metadata(kind, orientation=6) for kind in KINDS]
+    for content in (*still, animation("GIF", 1), *map(animation, ("GIF", "PNG", "WEBP"))):
         assert isinstance(await pool._run(SanitizeTask(content)), Encoded)
-        for form in domain.ImageEncoding:
-            assert not isinstance(await pool._run(ResizeTask(content, 320, form)), Rejected)
+        for encoding in domain.ImageEncoding:
+            assert not isinstance(await pool._run(ResizeTask(content, 320, encoding)), Rejected)
 
 
-def _told(pid: int) -> bytes:
+def _environment(pid: int) -> bytes:
     return (_process(pid) / "environ").read_bytes()
 
 
-async def test_only_so_many_wait(pool: ImageWorkerPool) -> None:
+async def test_pool_with_full_queue_rejects_upload(pool: ImageWorkerPool) -> None:
     hold = asyncio.Event()
 
     async def held() -> bytes:
@@ -168,30 +170,30 @@ async def test_only_so_many_wait(pool: ImageWorkerPool) -> None:
         asyncio.create_task(pool.resize(held, 320, domain.ImageEncoding.WEBP))
         for _ in range(MAX_WAITING)
     ]
-    await eventually(lambda: _counts(pool, MAX_WAITING))
+    await eventually(lambda: _has_queue_length(pool, MAX_WAITING))
     with pytest.raises(UnavailableError, match="at once"):
         await pool.sanitize(io.BytesIO(picture()))
-    for one in waiting[1:]:
-        one.cancel()
+    for task in waiting[1:]:
+        task.cancel()
     hold.set()
-    made = await waiting[0]
-    assert made is not None
-    await eventually(lambda: _counts(pool, 0))
+    variant = await waiting[0]
+    assert variant is not None
+    await eventually(lambda: _has_queue_length(pool, 0))
 
 
-async def _counts(pool: ImageWorkerPool, expected: int) -> bool:
+async def _has_queue_length(pool: ImageWorkerPool, expected: int) -> bool:
     return pool._waiting == expected
 
 
-async def test_no_more_workers_than_allowed() -> None:
-    two = ImageWorkerPool(most=2)
-    await asyncio.gather(*(two.sanitize(io.BytesIO(picture())) for _ in range(12)))
-    assert 1 <= len(two._free) <= 2
-    await two.close()
-    assert two._free == []
+async def test_pool_does_not_exceed_max_workers() -> None:
+    pool = ImageWorkerPool(max_workers=2)
+    await asyncio.gather(*(pool.sanitize(io.BytesIO(picture())) for _ in range(12)))
+    assert 1 <= len(pool._free) <= 2
+    await pool.close()
+    assert pool._free == []
 
 
-async def test_an_upload_overtakes_resizes_that_wait(pool: ImageWorkerPool) -> None:
+async def test_upload_runs_before_queued_resizes(pool: ImageWorkerPool) -> None:
     async def read() -> bytes:
         return picture()
 
@@ -199,5 +201,5 @@ async def test_an_upload_overtakes_resizes_that_wait(pool: ImageWorkerPool) -> N
         asyncio.create_task(pool.resize(read, 320, domain.ImageEncoding.WEBP)) for _ in range(5)
     ]
     await asyncio.create_task(pool.sanitize(io.BytesIO(picture())))
-    assert sum(one.done() for one in resizes) == 1
+    assert sum(task.done() for task in resizes) == 1
     await asyncio.gather(*resizes)

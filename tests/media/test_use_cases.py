@@ -1,4 +1,4 @@
-"""The use cases of media on fakes: who may write, what is shown, and what an erasure leaves."""
+"""Tests of the media use cases with fakes: writing, reading, resizing and erasure."""
 
 import asyncio
 import io
@@ -20,20 +20,19 @@ from services.kit.messaging.consumer import Delivery
 from services.media import messaging
 from services.media.application.erasure import RETENTION, Erasure
 from services.media.application.pictures import PictureUseCases
-from services.media.application.ports import ObjectMetadata
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
-from services.media.domain import DEFAULTS, ImageEncoding, Owner
+from services.media.domain import DEFAULTS, ImageEncoding, ObjectMetadata, Owner
 
 ANNA = Owner("users", "anna")
-NIGHT = Owner("events", "night")
+EVENT = Owner("events", "night")
 AVATAR = "users/anna/avatar.png"
 POSTER = "events/night/poster.png"
 WEBP = ImageEncoding.WEBP
 
 
 class Context:
-    """The use cases of media, and the fakes they stand on."""
+    """The media use cases, wired to fakes."""
 
     def __init__(self) -> None:
         self.clock = Clock()
@@ -46,15 +45,15 @@ class Context:
         self.variants = Variants(self.store, self.processor)
 
     async def write(
-        self, content: bytes = PICTURE, belongs_to: Owner = ANNA, *, replace: bool = False
+        self, content: bytes = PICTURE, owner: Owner = ANNA, *, replace: bool = False
     ) -> str:
-        """Store a picture a second after the one before."""
+        """Advance the clock by one second and store a picture."""
         self.clock.advance(seconds=1)
-        name = "avatar.png" if belongs_to.kind == "users" else "poster.png"
-        return await self.pictures.write(belongs_to, name, io.BytesIO(content), replace=replace)
+        name = "avatar.png" if owner.kind == "users" else "poster.png"
+        return await self.pictures.write(owner, name, io.BytesIO(content), replace=replace)
 
-    async def sized(self, width: int = 320) -> ObjectMetadata | None:
-        """Return a sized form of the avatar as it is stored now."""
+    async def variant(self, width: int = 320) -> ObjectMetadata | None:
+        """Return a resized variant of the current avatar."""
         original = await self.store.head(AVATAR)
         assert original is not None
         return await self.variants.get_or_create(original, width, WEBP)
@@ -77,9 +76,9 @@ def context() -> Context:
 # Writing
 
 
-async def test_write_stores_what_the_processor_made(context: Context) -> None:
+async def test_write_stores_sanitized_image(context: Context) -> None:
     assert await context.write(PICTURE + b" a secret") == AVATAR
-    stored = await context.pictures.own(ANNA, "avatar.png")
+    stored = await context.pictures.get(ANNA, "avatar.png")
     assert b"".join([chunk async for chunk in stored.content]) == PICTURE
 
 
@@ -92,7 +91,7 @@ async def test_write_stores_what_the_processor_made(context: Context) -> None:
         ("avatar.png", PICTURE, True, NotFoundError),
     ],
 )
-async def test_write_refuses_and_stores_nothing(
+async def test_rejected_write_stores_nothing(
     context: Context, name: str, content: bytes, *, replace: bool, error: type[RefusedError]
 ) -> None:
     with pytest.raises(error):
@@ -100,14 +99,14 @@ async def test_write_refuses_and_stores_nothing(
     assert context.keys() == []
 
 
-async def test_write_over_a_picture_takes_its_variants_along(context: Context) -> None:
+async def test_replacing_picture_deletes_its_variants(context: Context) -> None:
     await context.write()
-    await context.sized()
+    await context.variant()
     await context.write(ANOTHER_PICTURE, replace=True)
     assert context.keys() == [AVATAR]
 
 
-async def test_write_after_the_erasure_or_during_it_leaves_nothing(context: Context) -> None:
+async def test_upload_during_or_after_erasure_is_discarded(context: Context) -> None:
     context.store.meanwhile = lambda: context.handle(UserDeleted(id="anna"))
     for _ in range(2):
         with pytest.raises(NotFoundError, match="gone"):
@@ -115,9 +114,9 @@ async def test_write_after_the_erasure_or_during_it_leaves_nothing(context: Cont
         assert context.keys("users/") == []
 
 
-async def test_delete_takes_the_picture_with_its_variants_once(context: Context) -> None:
+async def test_delete_removes_picture_and_variants(context: Context) -> None:
     await context.write()
-    await context.sized()
+    await context.variant()
     await context.pictures.delete(ANNA, "avatar.png")
     assert context.keys() == []
     with pytest.raises(NotFoundError):
@@ -140,81 +139,81 @@ async def test_delete_takes_the_picture_with_its_variants_once(context: Context)
         ("tombstones/users/x", "default.png"),
     ],
 )
-async def test_find_shows_a_picture_or_the_default_one_of_its_kind(
+async def test_find_returns_picture_or_default_for_owner_kind(
     context: Context, path: str, shown: str
 ) -> None:
     for key in (*DEFAULTS, "variants/users/anna/avatar.png", "tombstones/users/x"):
         await context.store.put(key, PICTURE, "image/png")
     await context.write()
-    found, is_default = await context.pictures.find(path)
-    assert (found.key, is_default) == (shown, shown in DEFAULTS)
+    metadata, is_default = await context.pictures.find(path)
+    assert (metadata.key, is_default) == (shown, shown in DEFAULTS)
 
 
 async def test_find_without_any_default_is_not_found(context: Context) -> None:
-    for read in (context.pictures.find, context.pictures.whole):
+    for read in (context.pictures.find, context.pictures.get_or_default):
         with pytest.raises(NotFoundError):
             await read(AVATAR)
 
 
-async def test_open_returns_a_part_of_the_version_that_was_found_only(context: Context) -> None:
+async def test_open_returns_byte_range_only_while_etag_matches(context: Context) -> None:
     await context.write()
-    found, _ = await context.pictures.find(AVATAR)
-    part = await context.pictures.open(found, (1, 4))
+    metadata, _ = await context.pictures.find(AVATAR)
+    part = await context.pictures.open(metadata, (1, 4))
     assert part is not None
     assert b"".join([chunk async for chunk in part.content]) == b"PNG"
     await context.write(ANOTHER_PICTURE)
-    assert await context.pictures.open(found) is None
+    assert await context.pictures.open(metadata) is None
 
 
 # Variants
 
 
-async def test_variant_is_made_once_however_many_ask(context: Context) -> None:
+async def test_concurrent_requests_create_variant_once(context: Context) -> None:
     await context.write()
-    found = await asyncio.gather(*(context.sized() for _ in range(5)))
-    assert await context.sized() == found[0]
-    assert len(set(found)) == context.processor.resized == 1
+    metadata = await asyncio.gather(*(context.variant() for _ in range(5)))
+    assert await context.variant() == metadata[0]
+    assert len(set(metadata)) == context.processor.resized == 1
 
 
-async def test_variant_of_a_moving_picture_is_not_tried_again(context: Context) -> None:
+async def test_animated_picture_resize_is_not_retried(context: Context) -> None:
     await context.write(b"GIF")
-    assert [await context.sized(width) for width in (320, 640)] == [None, None]
+    assert [await context.variant(width) for width in (320, 640)] == [None, None]
     assert context.processor.resized == 1
 
 
-async def test_variant_of_a_picture_replaced_meanwhile_does_not_stay(context: Context) -> None:
+async def test_variant_is_deleted_if_original_is_replaced_concurrently(context: Context) -> None:
     await context.write()
     context.store.meanwhile = lambda: context.store.put(AVATAR, ANOTHER_PICTURE, "image/png")
-    assert await context.sized() is None
+    assert await context.variant() is None
     assert context.keys("variants/") == []
 
 
-async def test_variant_that_takes_too_long_is_made_for_whoever_asks_later(
+async def test_slow_variant_is_finished_in_background(
     context: Context,
 ) -> None:
     await context.write()
     context.variants = Variants(context.store, context.processor, wait=0)
-    assert await context.sized() is None
+    assert await context.variant() is None
     await idle()
-    assert await context.sized() is not None
+    assert await context.variant() is not None
     assert context.processor.resized == 1
 
 
-async def test_variant_that_cannot_be_stored_leaves_the_original_to_do(context: Context) -> None:
+async def test_variant_store_timeout_falls_back_to_original(context: Context) -> None:
     await context.write()
     context.store.answers_too_late = True
-    assert await context.sized() is None
+    assert await context.variant() is None
     context.store.answers_too_late = False
-    assert await context.sized() is not None
+    assert await context.variant() is not None
 
 
 # Erasure
 
 
-async def test_deleted_user_is_reported_with_what_there_was_at_first(context: Context) -> None:
+async def test_repeated_erasure_reports_original_counts(context: Context) -> None:
     await context.write()
-    await context.write(belongs_to=NIGHT)
-    await context.sized()
+    await context.write(owner=EVENT)
+    await context.variant()
     for _ in range(2):
         await context.handle(UserDeleted(id="anna"))
     assert [report.removed for report in context.reports.sent] == [
@@ -224,24 +223,24 @@ async def test_deleted_user_is_reported_with_what_there_was_at_first(context: Co
     assert context.keys("events/") == [POSTER]
 
 
-async def test_erasure_cut_off_anywhere_reports_right_when_it_starts_again(
+async def test_erasure_retried_after_crash_reports_correct_counts(
     context: Context,
 ) -> None:
     async def erase() -> None:
-        await context.handle(UserDeleted(id=next(people)))
+        await context.handle(UserDeleted(id=next(user_ids)))
 
-    people = iter("abcdefgh")
+    user_ids = iter("abcdefgh")
     for user_id in "abcdefgh":
         await context.store.put(f"users/{user_id}/avatar.png", PICTURE, "image/png")
         await context.store.put(f"variants/users/{user_id}/x", PICTURE, "image/png")
     async for point in each_crash(context.database, erase):
         await context.handle(UserDeleted(id="abcdefgh"[point - 1]))
-    assert all(one.removed == {"pictures": 1, "variants": 1} for one in context.reports.sent)
-    assert {one.user_id for one in context.reports.sent} == set("abcde")
+    assert all(report.removed == {"pictures": 1, "variants": 1} for report in context.reports.sent)
+    assert {report.user_id for report in context.reports.sent} == set("abcde")
     assert context.keys("users/") == [f"users/{user_id}/avatar.png" for user_id in "fgh"]
 
 
-async def test_erasure_without_the_store_or_the_broker_fails_and_comes_again(
+async def test_erasure_fails_during_outage_and_succeeds_on_retry(
     context: Context,
 ) -> None:
     await context.write()
@@ -255,20 +254,20 @@ async def test_erasure_without_the_store_or_the_broker_fails_and_comes_again(
     assert [report.removed["pictures"] for report in context.reports.sent] == [1]
 
 
-async def test_deleted_event_loses_its_poster_without_a_report(context: Context) -> None:
-    await context.write(belongs_to=NIGHT)
+async def test_event_deletion_removes_poster_without_erasure_report(context: Context) -> None:
+    await context.write(owner=EVENT)
     await context.handle(EventDeleted(event_id="night"))
     assert (context.keys("events/"), context.reports.sent) == ([], [])
 
 
-async def test_erasure_of_what_is_no_id_touches_nothing(context: Context) -> None:
+async def test_erasure_with_invalid_user_id_deletes_nothing(context: Context) -> None:
     await context.store.put("users/default.png", PICTURE, "image/png")
     for user_id in ("", "../events", "default.png"):
         await context.handle(UserDeleted(id=user_id))
     assert context.keys() == ["users/default.png"]
 
 
-async def test_purge_once_deletes_tombstones_that_no_upload_can_come_after(
+async def test_purge_deletes_only_expired_tombstones(
     context: Context,
 ) -> None:
     await context.handle(UserDeleted(id="anna"))
@@ -279,9 +278,9 @@ async def test_purge_once_deletes_tombstones_that_no_upload_can_come_after(
     assert context.keys() == []
 
 
-async def test_export_names_a_persons_own_pictures_only(context: Context) -> None:
+async def test_export_lists_only_users_own_pictures(context: Context) -> None:
     await context.write()
-    await context.write(belongs_to=NIGHT)
-    await context.write(belongs_to=Owner("users", "annabel"))
+    await context.write(owner=EVENT)
+    await context.write(owner=Owner("users", "annabel"))
     lines = [line async for line in context.erasure.export("anna")]
     assert [line.key for line in lines if isinstance(line, File)] == [AVATAR]

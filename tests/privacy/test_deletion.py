@@ -1,4 +1,4 @@
-"""Who leaves leaves nothing behind, and gets a receipt of what each service did."""
+"""Tests that account deletion erases personal data everywhere and produces a receipt."""
 
 import uuid
 from typing import Any
@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from client import PASSWORD, Client, Person, eventually, local_date, picture
-from privacy.people import Known, somebody
+from privacy.populated_account import PopulatedAccount, create_populated_account
 from privacy.traces import Traces, object_store
 from services import catalogue
 from services.contracts.errors import InvalidError, NotFoundError
@@ -26,84 +26,84 @@ from services.users.application.receipts import MAX_KINDS, Receipts
 from services.users.storage import MongoReceipts
 
 
-async def deleted(product: Client, person: Person) -> str:
-    """Delete somebody and return the receipt's path."""
-    answer = await product.users("DELETE", f"/{person.id}", headers=person.auth)
-    assert (answer.status_code, answer.content) == (204, b"")
-    return httpx.URL(answer.headers["location"]).path
+async def delete_user(product: Client, person: Person) -> str:
+    """Delete a user and return the URL path of the deletion receipt."""
+    response = await product.users("DELETE", f"/{person.id}", headers=person.auth)
+    assert (response.status_code, response.content) == (204, b"")
+    return httpx.URL(response.headers["location"]).path
 
 
-async def complete(product: Client, path: str) -> dict[str, Any]:
-    async def told() -> Any:
-        answer = await product.users("GET", path)
-        assert answer.status_code == 200, answer.text
-        return answer.json() if answer.json()["complete"] else None
+async def wait_for_receipt(product: Client, path: str) -> dict[str, Any]:
+    async def completed_receipt() -> Any:
+        response = await product.users("GET", path)
+        assert response.status_code == 200, response.text
+        return response.json() if response.json()["complete"] else None
 
-    found: dict[str, Any] = await eventually(told)
-    return found
+    receipt: dict[str, Any] = await eventually(completed_receipt)
+    return receipt
 
 
 @pytest.mark.journey
-async def test_nothing_of_a_person_is_left_in_any_store(product: Client) -> None:
-    known = await somebody(product)
-    before = Traces(product.servers, known.texts)
+async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client) -> None:
+    populated = await create_populated_account(product)
+    before = Traces(product.servers, populated.texts)
     places = {place.partition(":")[0] for place in await before.everywhere()}
     assert {"users_db.profiles", "eventonight_events.events", "interactions_db.follows"} <= places
     assert {"chat_db.conversations", "chat_db.messages", "chat_db.users"} <= places
-    assert {"eventonight_events.ties", "eventonight_events.feeds"} <= places
+    assert {"eventonight_events.userRelations", "eventonight_events.feeds"} <= places
     assert {"notifications_db.notifications", "notifications_db.interests"} <= places
     assert {"ticketing_db.orders", "ticketing_db.events", "ticketing_db.users"} <= places
     assert {"keycloak", "bucket"} <= places
-    receipt = await complete(product, await deleted(product, known.person))
+    receipt = await wait_for_receipt(product, await delete_user(product, populated.person))
     assert receipt["waitingFor"] == []
-    told = {one["service"]: one for one in receipt["services"]}
-    assert set(told) == set(catalogue.CONTEXTS)
-    assert told["users"]["removed"] == {"profiles": 1, "sign-in accounts": 1}
-    assert told["media"]["removed"] == {"pictures": 1, "variants": 1}
+    reports = {report["service"]: report for report in receipt["services"]}
+    assert set(reports) == set(catalogue.CONTEXTS)
+    assert reports["users"]["removed"] == {"profiles": 1, "sign-in accounts": 1}
+    assert reports["media"]["removed"] == {"pictures": 1, "variants": 1}
     removed = {"drafts": 1, "collaborations": 1, "feed preferences": 4, "profile copies": 1}
-    assert told["events"]["removed"] == removed | {"calendar addresses": 1}
-    assert told["interactions"]["removed"]["follows"] == 3
-    assert told["chat"]["removed"]["messages"] == told["chat"]["kept"][0]["count"] == 1
-    assert told["notifications"]["removed"]["notifications"] > 0
-    assert told["ticketing"]["kept"][0]["count"] == 1
-    assert told["events"]["kept"][0]["count"] == 2
-    assert "tickets" in told["events"]["kept"][0]["reason"]
-    assert not any(text in str(receipt) for text in known.texts)
+    assert reports["events"]["removed"] == removed | {"calendar addresses": 1}
+    assert reports["interactions"]["removed"]["follows"] == 3
+    assert reports["chat"]["removed"]["messages"] == reports["chat"]["kept"][0]["count"] == 1
+    assert reports["notifications"]["removed"]["notifications"] > 0
+    assert reports["ticketing"]["kept"][0]["count"] == 1
+    assert reports["events"]["kept"][0]["count"] == 2
+    assert "tickets" in reports["events"]["kept"][0]["reason"]
+    assert not any(text in str(receipt) for text in populated.texts)
 
-    async def quiet() -> bool:
-        return not await _left(product, known)
+    async def no_traces_left() -> bool:
+        return not await _remaining_traces(product, populated)
 
-    await eventually(quiet, seconds=30, every=1.0)
-    login = {"username": known.person.username, "password": PASSWORD}
+    await eventually(no_traces_left, seconds=30, every=1.0)
+    login = {"username": populated.person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=login)).status_code == 401
 
 
-async def test_an_operator_deletes_somebody_who_asks_for_it(product: Client) -> None:
+async def test_admin_command_deletes_user_by_email(product: Client) -> None:
     person = await product.register()
     settings = load(users_app.Settings, product.servers.environment("users"))
     path = await users_command.delete(settings, person.email)
     assert path is not None
 
-    async def others_told() -> bool:
-        # Keycloak's account goes once the sweeper finds the intent, a minute later.
+    async def other_services_reported() -> bool:
+        # The Keycloak account is deleted by the intent sweeper a minute later.
         waiting: list[str] = (await product.users("GET", path)).json()["waitingFor"]
         return waiting == ["users"]
 
-    await eventually(others_told)
+    await eventually(other_services_reported)
     assert (await product.users("GET", f"/{person.id}")).status_code == 404
     login = {"username": person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=login)).status_code == 401
     assert await users_command.delete(settings, person.email) is None
 
 
-async def _left(product: Client, known: Known) -> list[str]:
-    """Return traces but for what is kept on purpose.
+async def _remaining_traces(product: Client, populated: PopulatedAccount) -> list[str]:
+    """Return the remaining traces of a user, except those that are retained by design.
 
-    Which messages went out is kept for a week, by the account's random id alone; and an intent
-    names it for a minute, until the second look.
+    The outbox retains the user ID for a week. The erasure intent retains it for a minute, until the
+    follow-up pass.
     """
-    person = known.person
-    found = await Traces(product.servers, known.texts).everywhere()
+    person = populated.person
+    traces = await Traces(product.servers, populated.texts).everywhere()
     allowed = {f"users_db.outbox: {person.id}"} | {
         f"{database}.{collection}: {person.id}"
         for database in (
@@ -115,25 +115,25 @@ async def _left(product: Client, known: Known) -> list[str]:
         )
         for collection in ("outbox", "intents")
     }
-    return [trace for trace in found if trace not in allowed]
+    return [trace for trace in traces if trace not in allowed]
 
 
-async def test_events_that_stay_name_nobody(product: Client) -> None:
-    known = await somebody(product)
-    await complete(product, await deleted(product, known.person))
-    for event_id in (known.published, known.cancelled):
-        shown = (await product.events("GET", f"/{event_id}")).json()
-        assert shown["status"] == "CANCELLED"
-        assert shown["creatorId"] == "00000000-0000-0000-0000-000000000000"
-    helped = (await product.events("GET", f"/{known.helped}")).json()
+async def test_events_of_deleted_organizer_are_cancelled_and_anonymized(product: Client) -> None:
+    populated = await create_populated_account(product)
+    await wait_for_receipt(product, await delete_user(product, populated.person))
+    for event_id in (populated.published, populated.cancelled):
+        fetched = (await product.events("GET", f"/{event_id}")).json()
+        assert fetched["status"] == "CANCELLED"
+        assert fetched["creatorId"] == "00000000-0000-0000-0000-000000000000"
+    helped = (await product.events("GET", f"/{populated.collaboration}")).json()
     assert (helped["status"], helped["collaboratorIds"]) == ("PUBLISHED", [])
-    gone = await product.events("GET", f"/{known.draft}", headers=known.person.auth)
+    gone = await product.events("GET", f"/{populated.draft}", headers=populated.person.auth)
     assert gone.status_code == 404
 
 
-async def test_a_token_that_outlives_its_account_writes_nothing(product: Client) -> None:
+async def test_token_of_deleted_account_cannot_write(product: Client) -> None:
     person = await product.register("organization")
-    await complete(product, await deleted(product, person))
+    await wait_for_receipt(product, await delete_user(product, person))
     late = await product.post_event(person)
     assert late.status_code == 403, late.text
     files = {"file": ("avatar.jpg", picture())}
@@ -141,20 +141,20 @@ async def test_a_token_that_outlives_its_account_writes_nothing(product: Client)
     upload = await product.media("POST", path, files=files, headers=await product.service())
     assert upload.status_code == 404
     store = object_store(product.servers)
-    assert [one async for one in store.listed(f"users/{person.id}/")] == []
+    assert [entry async for entry in store.list_objects(f"users/{person.id}/")] == []
     avatar = {"avatar": ("late.jpg", picture())}
     path = f"/{person.id}/avatar"
-    answer = await product.users("POST", path, files=avatar, headers=person.auth)
-    assert answer.status_code == 404
+    response = await product.users("POST", path, files=avatar, headers=person.auth)
+    assert response.status_code == 404
     export = await product.users("GET", f"/{person.id}/export", headers=person.auth)
     assert export.status_code == 404
 
 
-async def test_news_that_come_too_late_bring_nobody_back(product: Client) -> None:
+async def test_late_user_updated_message_does_not_restore_deleted_profile(product: Client) -> None:
     person = await product.register("organization")
-    await complete(product, await deleted(product, person))
-    told = product.servers.environment("users")
-    database = Mongo(told["MONGO_URL"], service="test")
+    await wait_for_receipt(product, await delete_user(product, person))
+    environment = product.servers.environment("users")
+    database = Mongo(environment["MONGO_URL"], service="test")
     copies = Mongo(product.servers.environment("events")["MONGO_URL"], service="test")
     outgoing = UserUpdated(
         id=person.id,
@@ -172,22 +172,22 @@ async def test_news_that_come_too_late_bring_nobody_back(product: Client) -> Non
         return await copies["inbox"].find_one({"_id": sent["messageId"]}) is not None
 
     await eventually(received)
-    assert await copies["organizations"].find_one({"_id": person.id}) is None
+    assert await copies["profiles"].find_one({"_id": person.id}) is None
     await database.close()
     await copies.close()
 
 
-async def test_a_second_look_takes_what_was_under_way(product: Client) -> None:
+async def test_follow_up_erasure_pass_removes_concurrently_written_data(product: Client) -> None:
     service = events_app.build(load(events_app.Settings, product.servers.environment("events")))
     jobs = service.jobs["sweeper"].__self__  # type: ignore[attr-defined]
-    known = await somebody(product)
-    await complete(product, await deleted(product, known.person))
+    populated = await create_populated_account(product)
+    await wait_for_receipt(product, await delete_user(product, populated.person))
     database = Mongo(product.servers.environment("events")["MONGO_URL"], service="test")
-    kept = await database["events"].find_one({"_id": known.published})
-    assert kept is not None
-    late = {**kept, "_id": str(uuid.uuid4()), "creatorId": known.person.id, "status": "DRAFT"}
+    event = await database["events"].find_one({"_id": populated.published})
+    assert event is not None
+    late = {**event, "_id": str(uuid.uuid4()), "creatorId": populated.person.id, "status": "DRAFT"}
     await database["events"].insert_one(late)
-    row = await database["intents"].find_one({"_id": f"{ERASURE}:{known.person.id}"})
+    row = await database["intents"].find_one({"_id": f"{ERASURE}:{populated.person.id}"})
     assert row is not None
     await jobs._recovery_handlers[ERASURE](row["subject"], row)
     assert await database["events"].find_one({"_id": late["_id"]}) is None
@@ -197,24 +197,24 @@ async def test_a_second_look_takes_what_was_under_way(product: Client) -> None:
         await close()
 
 
-async def test_a_past_event_is_kept_as_completed(product: Client) -> None:
-    known = await somebody(product)
+async def test_past_event_stays_completed_after_organizer_deletion(product: Client) -> None:
+    populated = await create_populated_account(product)
     event_id = await product.create_event(
-        known.person, date=local_date(seconds=4), endDate=local_date(seconds=5)
+        populated.person, date=local_date(seconds=4), endDate=local_date(seconds=5)
     )
 
     async def past() -> bool:
-        shown = (await product.events("GET", f"/{event_id}")).json()
-        return bool(shown["status"] == "COMPLETED" and not shown.get("ongoing"))
+        fetched = (await product.events("GET", f"/{event_id}")).json()
+        return bool(fetched["status"] == "COMPLETED" and not fetched.get("ongoing"))
 
     await eventually(past)
-    await complete(product, await deleted(product, known.person))
+    await wait_for_receipt(product, await delete_user(product, populated.person))
     assert await past()
 
 
-async def test_without_the_mark_a_late_token_would_write(product: Client) -> None:
+async def test_deleted_user_can_write_if_tombstone_is_removed(product: Client) -> None:
     person = await product.register("organization")
-    await complete(product, await deleted(product, person))
+    await wait_for_receipt(product, await delete_user(product, person))
     database = Mongo(product.servers.environment("events")["MONGO_URL"], service="test")
     assert await Tombstones(database).contains(person.id)
     await database["tombstones"].delete_one({"_id": pseudonym(person.id)})
@@ -229,29 +229,29 @@ async def test_without_the_mark_a_late_token_would_write(product: Client) -> Non
 
 
 @pytest.mark.parametrize("path", ["/receipts/x", "/receipts/" + "a" * 32, "/receipts/%00"])
-async def test_a_receipt_cannot_be_guessed(product: Client, path: str) -> None:
-    answer = await product.users("GET", path)
-    assert answer.status_code == 404
-    assert answer.headers["content-type"] == "application/problem+json"
+async def test_unknown_receipt_id_returns_404(product: Client, path: str) -> None:
+    response = await product.users("GET", path)
+    assert response.status_code == 404
+    assert response.headers["content-type"] == "application/problem+json"
 
 
-async def test_a_receipt_is_read_through_the_gateway_by_anybody_who_has_it(
+async def test_receipt_is_readable_through_gateway_without_authentication(
     product: Client,
 ) -> None:
     person = await product.register("organization")
-    answer = await product.gateway("DELETE", f"/{person.id}", host="users", headers=person.auth)
-    assert answer.status_code == 204
-    assert "Location" in answer.headers["access-control-expose-headers"]
-    url = httpx.URL(answer.headers["location"])
-    assert url.host == f"users.{product.servers.setup.site.host.partition(':')[0]}"
-    shown = await product.gateway("GET", url.path, host="users")
-    assert shown.json()["id"] == url.path.rpartition("/")[2]
-    assert shown.headers["cache-control"] == "no-store"
+    response = await product.gateway("DELETE", f"/{person.id}", host="users", headers=person.auth)
+    assert response.status_code == 204
+    assert "Location" in response.headers["access-control-expose-headers"]
+    url = httpx.URL(response.headers["location"])
+    assert url.host == f"users.{product.servers.setup.paths.host.partition(':')[0]}"
+    fetched = await product.gateway("GET", url.path, host="users")
+    assert fetched.json()["id"] == url.path.rpartition("/")[2]
+    assert fetched.headers["cache-control"] == "no-store"
     other = await product.gateway("GET", f"/api/users{url.path}")
     assert other.status_code == 200
 
 
-async def test_a_receipt_waits_for_everybody_and_the_first_word_stands(database: Mongo) -> None:
+async def test_receipt_stores_first_report_of_each_expected_service(database: Mongo) -> None:
     receipts = Receipts(MongoReceipts(database), ("users", "media", "chat"))
     user_id = str(uuid.uuid4())
     receipt_id = await receipts.open(user_id)
@@ -261,9 +261,9 @@ async def test_a_receipt_waits_for_everybody_and_the_first_word_stands(database:
         await receipts.collect(
             UserErased(user_id=user_id, service=service, removed={"pictures": count})
         )
-    found = await receipts.get(receipt_id)
-    assert found.waiting_for == ["chat"]
-    assert [(one.service, one.removed["pictures"]) for one in found.reports] == [
+    receipt = await receipts.get(receipt_id)
+    assert receipt.waiting_for == ["chat"]
+    assert [(entry.service, entry.removed["pictures"]) for entry in receipt.reports] == [
         ("media", 3),
         ("users", 1),
     ]
@@ -275,12 +275,12 @@ async def test_a_receipt_waits_for_everybody_and_the_first_word_stands(database:
             UserErased(
                 user_id=user_id,
                 service="chat",
-                removed={str(at): at for at in range(MAX_KINDS + 1)},
+                removed={str(index): index for index in range(MAX_KINDS + 1)},
             )
         )
 
 
-async def test_a_receipt_ends(database: Mongo) -> None:
+async def test_receipt_expires_after_90_days(database: Mongo) -> None:
     from datetime import timedelta
 
     from services.kit.runtime.clock import utc_now
@@ -293,12 +293,12 @@ async def test_a_receipt_ends(database: Mongo) -> None:
     with pytest.raises(NotFoundError):
         await Receipts(MongoReceipts(database), ("users",)).get(receipt_id)
     await database.ensure_indexes(INDEXES)
-    expiry = (await database["receipts"].index_information())["expiry"]
+    expiry = (await database["receipts"].index_information())["expiresAt"]
     assert expiry["expireAfterSeconds"] == 0
 
 
-class Broken:
-    """Reports that fail so many times before they go out."""
+class FlakyReports:
+    """Fake erasure report publisher that fails a given number of times, then succeeds."""
 
     def __init__(self, times: int) -> None:
         self.times = times
@@ -311,50 +311,52 @@ class Broken:
         self.sent.append(report)
 
 
-async def test_a_report_counts_right_however_often_it_is_begun_again(product: Client) -> None:
+async def test_retried_media_erasure_reports_original_counts(product: Client) -> None:
     store = object_store(product.servers)
     user_id = str(uuid.uuid4())
     for name in ("a.jpg", "b.jpg"):
         await store.put(f"users/{user_id}/{name}", picture(), "image/jpeg")
         await store.put(f"variants/users/{user_id}/{name}/x/320.webp", b"x", "image/webp")
-    reports = Broken(2)
+    reports = FlakyReports(2)
     erasure = Erasure(store, reports)
     for _ in range(2):
         with pytest.raises(ConnectionError):
             await erasure.user_deleted(user_id)
     await erasure.user_deleted(user_id)
-    assert [one.removed for one in reports.sent] == [{"pictures": 2, "variants": 2}]
-    assert [one async for one in store.listed(f"users/{user_id}/")] == []
-    assert [one async for one in store.listed(f"variants/users/{user_id}/")] == []
+    assert [entry.removed for entry in reports.sent] == [{"pictures": 2, "variants": 2}]
+    assert [entry async for entry in store.list_objects(f"users/{user_id}/")] == []
+    assert [entry async for entry in store.list_objects(f"variants/users/{user_id}/")] == []
 
 
-async def test_old_farewells_are_forgotten(product: Client) -> None:
+async def test_expired_media_tombstones_are_purged(product: Client) -> None:
     from datetime import timedelta
 
     from services.kit.runtime.clock import utc_now
 
     store = object_store(product.servers)
     user_id = str(uuid.uuid4())
-    await Erasure(store, Broken(0)).user_deleted(user_id)
+    await Erasure(store, FlakyReports(0)).user_deleted(user_id)
 
     async def listed() -> bool:
         return any(
-            [one.key.endswith(pseudonym(user_id)) async for one in store.listed("tombstones/")]
+            [
+                entry.key.endswith(pseudonym(user_id))
+                async for entry in store.list_objects("tombstones/")
+            ]
         )
 
     assert await listed()
-    later = Erasure(store, Broken(0), clock=lambda: utc_now() + timedelta(days=31))
+    later = Erasure(store, FlakyReports(0), clock=lambda: utc_now() + timedelta(days=31))
     assert await later.purge_once() >= 1
     assert not await listed()
 
 
-async def test_a_deletion_is_told_once_to_the_receipt_by_a_repeated_message(
+async def test_redelivered_user_deleted_message_does_not_change_receipt(
     product: Client,
 ) -> None:
-    """The broker may deliver a message again; the receipt does not change."""
     person = await product.register("organization")
-    path = await deleted(product, person)
-    first = await complete(product, path)
+    path = await delete_user(product, person)
+    first = await wait_for_receipt(product, path)
     broker = Broker(product.servers.environment("users")["AMQP_URL"], service="test")
     body = encode(
         UserDeleted(id=person.id),
@@ -365,6 +367,6 @@ async def test_a_deletion_is_told_once_to_the_receipt_by_a_repeated_message(
     )
     await broker.publish("user.deleted", body, message_id=uuid.uuid4().hex, key=person.id)
     late = await product.register()
-    await complete(product, await deleted(product, late))
+    await wait_for_receipt(product, await delete_user(product, late))
     assert (await product.users("GET", path)).json() == first
     await broker.close()

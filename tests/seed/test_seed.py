@@ -1,4 +1,4 @@
-"""The demo: what is in it, that it goes in through the public API, and only once."""
+"""Tests of the demo data and of the command that loads it."""
 
 import asyncio
 import sys
@@ -10,56 +10,63 @@ import pytest
 from client import Client, eventually
 from local.configuration import ROOT
 from services.events.domain.event import TAGS
-from services.seed import people, posters
-from services.seed.events import BEGUN, demo_events
+from services.seed import demo_accounts, posters
+from services.seed.conversations import CONVERSATIONS
+from services.seed.events import STARTED_STATUSES, demo_events
 from services.seed.reviews import REVIEWS
 from services.seed.sales import buyers
-from services.seed.talks import TALKS
 
 TODAY = datetime(2026, 5, 1, 12, tzinfo=UTC).replace(tzinfo=None)
 
 
-def test_it_is_rich_and_around_today() -> None:
-    found = demo_events(TODAY)
-    assert len(people.MEMBERS) >= 10
-    assert len(people.ORGANIZATIONS) >= 14
-    assert len(found) >= 60
-    assert {"draft", "published", "cancelled", *BEGUN} == {one.final_status for one in found}
-    assert len({one.place.city for one in found}) >= 10
-    assert len({one.title for one in found}) == len(found)
-    used = {tag for one in found for tag in one.tags}
+def test_demo_events_are_varied_and_in_near_future() -> None:
+    events = demo_events(TODAY)
+    assert len(demo_accounts.MEMBERS) >= 10
+    assert len(demo_accounts.ORGANIZATIONS) >= 14
+    assert len(events) >= 60
+    assert {"draft", "published", "cancelled", *STARTED_STATUSES} == {
+        event.final_status for event in events
+    }
+    assert len({event.place.city for event in events}) >= 10
+    assert len({event.title for event in events}) == len(events)
+    used = {tag for event in events for tag in event.tags}
     for category, tags in TAGS.items():
         assert used & set(tags), category
-    for one in found:
-        assert abs(one.date - TODAY) < timedelta(days=200)
-        assert one.date > TODAY
-        assert (one.date - TODAY < timedelta(minutes=1)) == (one.final_status in BEGUN), one
+    for event in events:
+        assert abs(event.date - TODAY) < timedelta(days=200)
+        assert event.date > TODAY
+        assert (event.date - TODAY < timedelta(minutes=1)) == (
+            event.final_status in STARTED_STATUSES
+        ), event
 
 
-def test_alice_was_at_a_night_that_is_on_and_at_one_that_is_over() -> None:
-    """Each is another heading among the tickets, and only the latter asks for a review."""
+def test_demo_user_alice_has_tickets_for_ongoing_and_ended_event() -> None:
+    """The ticket list shows ongoing and ended events separately.
+
+    Only ended ones prompt a review.
+    """
     attended = {
-        one.final_status
-        for number, one in enumerate(demo_events(TODAY))
+        event.final_status
+        for number, event in enumerate(demo_events(TODAY))
         if "alice95" in buyers(number)
     }
-    assert attended >= BEGUN
+    assert attended >= STARTED_STATUSES
 
 
-def test_a_poster_is_the_same_every_time_and_another_for_each_title() -> None:
-    one = posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
-    assert one == posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
-    assert one != posters.poster("Notte Bianca", "Teatro", "01.05. 21:00")
-    assert len(one) < 1_000_000
+def test_demo_poster_is_deterministic_and_depends_on_title() -> None:
+    poster = posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
+    assert poster == posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
+    assert poster != posters.poster("Notte Bianca", "Teatro", "01.05. 21:00")
+    assert len(poster) < 1_000_000
 
 
-async def run(gateway: str, *words: str) -> tuple[int | None, str]:
+async def run(gateway: str, *args: str) -> tuple[int | None, str]:
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",
         "services",
         "seed",
-        *words,
+        *args,
         "--gateway",
         gateway,
         cwd=ROOT,
@@ -67,24 +74,24 @@ async def run(gateway: str, *words: str) -> tuple[int | None, str]:
         stderr=asyncio.subprocess.STDOUT,
     )
     async with asyncio.timeout(240):
-        said, _ = await process.communicate()
-    return process.returncode, said.decode()
+        output, _ = await process.communicate()
+    return process.returncode, output.decode()
 
 
 async def search(product: Client, **query: Any) -> Any:
     return (await product.gateway("GET", "/search", host="events", params=query)).json()
 
 
-async def leave_half_made(product: Client) -> None:
-    """Have a night without ticket types, as a run leaves it that is cut off."""
-    sign_in = {"username": "sunset", "password": people.PASSWORD}
+async def simulate_interrupted_run(product: Client) -> None:
+    """Delete one event's ticket types, to simulate an interrupted seeding run."""
+    sign_in = {"username": "sunset", "password": demo_accounts.PASSWORD}
     session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
     auth = {"Authorization": f"Bearer {session['accessToken']}"}
-    found = await search(product, organizationId=session["id"], status="PUBLISHED")
-    night = [one for one in found["items"] if one["creatorId"] == session["id"]][-1]
+    results = await search(product, organizationId=session["id"], status="PUBLISHED")
+    last_event = [event for event in results["items"] if event["creatorId"] == session["id"]][-1]
 
-    async def is_withdrawn() -> bool:  # refused while the last payments are on their way
-        path = f"/events/{night['eventId']}/ticket-types"
+    async def is_withdrawn() -> bool:  # Deletion fails while payments are still pending.
+        path = f"/events/{last_event['eventId']}/ticket-types"
         return (await product.ticketing("DELETE", path, headers=auth)).is_success
 
     await eventually(is_withdrawn)
@@ -93,24 +100,29 @@ async def leave_half_made(product: Client) -> None:
 async def check_reviews(product: Client) -> None:
     stored = []
     for name in {name for _, name in REVIEWS}:
-        found = await product.gateway("GET", "/search", host="users", params={"prefix": name})
-        path = f"/users/{found.json()['data'][0]['id']}/reviews"
+        results = await product.gateway("GET", "/search", host="users", params={"prefix": name})
+        path = f"/users/{results.json()['data'][0]['id']}/reviews"
         stored += (await product.gateway("GET", path, host="interactions")).json()["items"]
     assert sorted(
-        (one["rating"], one["title"], one["comment"], (one.get("answer") or {}).get("text", ""))
-        for one in stored
+        (
+            review["rating"],
+            review["title"],
+            review["comment"],
+            (review.get("answer") or {}).get("text", ""),
+        )
+        for review in stored
     ) == sorted(REVIEWS.values())
 
 
 @pytest.mark.long
-async def test_it_goes_in_once_whole(product: Client) -> None:
-    gateway = f"http://{product.servers.setup.site.host}"
-    code, said = await run(gateway)
-    assert code == 0, said
-    assert "25 of them new" in said
-    await leave_half_made(product)
-    # By another address than people's, as from inside a cluster.
-    host = product.servers.setup.site.host
+async def test_second_seed_run_creates_only_missing_data(product: Client) -> None:
+    gateway = f"http://{product.servers.setup.paths.host}"
+    code, output = await run(gateway)
+    assert code == 0, output
+    assert "25 of them new" in output
+    await simulate_interrupted_run(product)
+    # Connect through a URL other than the public one, as the seed Job does in a cluster.
+    host = product.servers.setup.paths.host
     again, second = await run(gateway.replace("localhost", "127.0.0.1"), "--host", host)
     assert again == 0, second
     assert "events, 0 of them new" in second
@@ -120,27 +132,29 @@ async def test_it_goes_in_once_whole(product: Client) -> None:
     (member,) = (
         await product.gateway("GET", "/search", host="users", params={"prefix": "alice"})
     ).json()["data"][:1]
-    answer = await product.gateway("GET", f"/users/{member['id']}", host="interactions")
-    assert answer.json()["totalFollowing"] == 3
-    sign_in = {"username": "sunset", "password": people.PASSWORD}
+    response = await product.gateway("GET", f"/users/{member['id']}", host="interactions")
+    assert response.json()["totalFollowing"] == 3
+    sign_in = {"username": "sunset", "password": demo_accounts.PASSWORD}
     session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
     auth = {"Authorization": f"Bearer {session['accessToken']}"}
     path = f"/users/{session['id']}/conversations"
-    talks = (await product.gateway("GET", path, host="chat", headers=auth)).json()["items"]
-    mine = [one for one in TALKS if one.organization == "sunset"]
-    unanswered = sorted(len(one.lines) % 2 for one in mine)
-    assert sorted(one["unreadCount"] for one in talks) == unanswered
+    conversations = (await product.gateway("GET", path, host="chat", headers=auth)).json()["items"]
+    expected = [
+        conversation for conversation in CONVERSATIONS if conversation.organization == "sunset"
+    ]
+    unanswered = sorted(len(conversation.lines) % 2 for conversation in expected)
+    assert sorted(conversation["unreadCount"] for conversation in conversations) == unanswered
     page = await search(product, city="Cesena", query="lucciole", limit=20)
     assert page["items"]
     poster = await product.gateway(
         "GET", "/" + page["items"][0]["poster"].split("/", 3)[3], host="media"
     )
     assert poster.headers["content-type"] == "image/jpeg"
-    sign_in = {"username": people.MEMBERS[0].email, "password": people.PASSWORD}
+    sign_in = {"username": demo_accounts.MEMBERS[0].email, "password": demo_accounts.PASSWORD}
     assert (await product.gateway("POST", "/login", host="users", json=sign_in)).status_code == 200
 
 
-async def test_an_address_where_nothing_listens_is_named() -> None:
-    code, said = await run("http://127.0.0.1:9", "--wait", "1")
+async def test_seed_with_unreachable_gateway_exits_2_and_prints_address() -> None:
+    code, output = await run("http://127.0.0.1:9", "--wait", "1")
     assert code == 2
-    assert "127.0.0.1:9" in said
+    assert "127.0.0.1:9" in output

@@ -1,4 +1,4 @@
-"""Fakes of what users needs: its rows, Keycloak's accounts, counters, and other services."""
+"""Fakes of the users service's ports: repositories, Keycloak, counters and other services."""
 
 import itertools
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
@@ -15,12 +15,12 @@ from services.contracts.errors import (
     UnauthenticatedError,
 )
 from services.contracts.personal_data import ExportLine, File, Section
-from services.kit.http.paging import Page, Window, cut
+from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
-from services.users.application.ports import (
+from services.users.application.models import (
+    AccountRecord,
     AlreadyRegisteredError,
     Claims,
-    Credential,
     Device,
     PasswordChange,
     ResetRequest,
@@ -32,7 +32,7 @@ from services.users.domain import Registration, User, sign_in_name
 
 
 class ResetRequests:
-    """The queue of reset mails; a claim ends at once."""
+    """In-memory queue of password reset emails. Claims expire immediately."""
 
     def __init__(self) -> None:
         self._rows: list[ResetRequest] = []
@@ -48,11 +48,11 @@ class ResetRequests:
         return next(iter(self._rows), None)
 
     async def remove(self, request_id: str) -> None:
-        self._rows = [one for one in self._rows if one.id != request_id]
+        self._rows = [request for request in self._rows if request.id != request_id]
 
 
 class Users:
-    """Stored users."""
+    """In-memory user repository."""
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[User] = Table(database)
@@ -78,29 +78,29 @@ class Users:
         if user.id in self._rows:
             self._rows[user.id] = user
 
-    async def keep_password_change(self, user_id: str, change: PasswordChange) -> None:
+    async def record_password_change(self, user_id: str, change: PasswordChange) -> None:
         if user_id in self._rows:
             self._password_changes[user_id] = change
 
     async def password_change(self, user_id: str) -> PasswordChange | None:
         return self._password_changes.get(user_id)
 
-    async def expect_reset(self, subject: str, since: int, seconds: int) -> None:
+    async def add_pending_reset(self, subject: str, since: int, seconds: int) -> None:
         del seconds
         self._resets.setdefault(subject, since)
 
-    async def expected_resets(self) -> Mapping[str, int]:
+    async def pending_resets(self) -> Mapping[str, int]:
         return dict(self._resets)
 
-    async def forget_reset(self, subject: str) -> None:
+    async def remove_pending_reset(self, subject: str) -> None:
         self._resets.pop(subject, None)
 
     async def remove(self, user_id: str) -> bool:
         self._password_changes.pop(user_id, None)
         return self._rows.pop(user_id, None) is not None
 
-    async def search(self, prefix: str, role: str | None, asked: Window) -> Page[User]:
-        found = [
+    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
+        matches = [
             user
             for user in sorted(self._rows.values(), key=lambda user: user.role)
             if role in {None, user.role}
@@ -109,14 +109,16 @@ class Users:
                 for name in (user.account.username, user.profile.name)
             )
         ]
-        return cut(found[asked.offset : asked.offset + asked.limit + 1], asked)
+        return page_from_lookahead(
+            matches[window.offset : window.offset + window.limit + 1], window
+        )
 
 
 @dataclass
 class KeycloakAccount:
-    """An account with its open sessions; ``codes`` are its one-time codes, if it has any."""
+    """A fake Keycloak account. ``codes`` lists its valid one-time codes, if it uses them."""
 
-    credential: Credential
+    record: AccountRecord
     password: str
     changed_at: int
     has_role: bool = False
@@ -126,14 +128,14 @@ class KeycloakAccount:
 
     @property
     def names(self) -> set[str]:
-        return {sign_in_name(self.credential.username), sign_in_name(self.credential.email)}
+        return {sign_in_name(self.record.username), sign_in_name(self.record.email)}
 
 
 class Accounts(Remote):
-    """Keycloak's accounts by subject, and the verifier of the tokens it issues.
+    """Fake Keycloak, which also verifies the tokens it issues.
 
-    A token keeps the roles and names that the account had when it was issued. While Keycloak is
-    ``locked``, it takes every password for wrong.
+    A token has the roles and names that the account had at issue time. While ``locked`` is set,
+    every sign-in fails.
     """
 
     def __init__(self, database: Database, clock: Callable[[], datetime]) -> None:
@@ -149,9 +151,11 @@ class Accounts(Remote):
     def _now(self) -> int:
         return int(self._clock().timestamp())
 
-    def _of(self, user_id: str) -> KeycloakAccount | None:
+    def _find(self, user_id: str) -> KeycloakAccount | None:
         accounts = self.accounts.values()
-        return next((one for one in accounts if one.credential.user_id == user_id), None)
+        return next(
+            (candidate for candidate in accounts if candidate.record.user_id == user_id), None
+        )
 
     async def create(self, registration: Registration, user_id: str) -> str:
         await self._called()
@@ -159,39 +163,39 @@ class Accounts(Remote):
         email = registration.email
         role = registration.role
         account = KeycloakAccount(
-            Credential(f"subject of {user_id}", user_id, username, email, role),
+            AccountRecord(f"subject of {user_id}", user_id, username, email, role),
             registration.password,
             self._now(),
         )
         if any(account.names & other.names for other in self.accounts.values()):
             raise AlreadyRegisteredError("the username or the e-mail address is taken")
         _check_policy(registration.password)
-        self.accounts[account.credential.subject] = account
+        self.accounts[account.record.subject] = account
         await self._wrote()
-        return account.credential.subject
+        return account.record.subject
 
     async def grant_role(self, subject: str, role: str) -> None:
         await self._called()
         account = self.accounts[subject]
-        account.has_role = role == account.credential.role
+        account.has_role = role == account.record.role
         await self._wrote()
 
-    async def by_user_id(self, user_id: str) -> Credential | None:
+    async def by_user_id(self, user_id: str) -> AccountRecord | None:
         await self._called()
-        account = self._of(user_id)
-        return None if account is None else account.credential
+        account = self._find(user_id)
+        return None if account is None else account.record
 
-    async def by_subject(self, subject: str) -> Credential | None:
+    async def by_subject(self, subject: str) -> AccountRecord | None:
         await self._called()
-        return self.accounts[subject].credential if subject in self.accounts else None
+        return self.accounts[subject].record if subject in self.accounts else None
 
     async def set_locale(self, user_id: str, language: str) -> None:
         await self._called()
-        account = self._of(user_id)
+        account = self._find(user_id)
         if account is not None:
             account.locale = language
 
-    async def kept(self, subject: str) -> Mapping[str, Sequence[Mapping[str, object]]]:
+    async def export(self, subject: str) -> Mapping[str, Sequence[Mapping[str, object]]]:
         await self._called()
         return {"sessions": [{"id": session} for session in self.accounts[subject].sessions]}
 
@@ -214,7 +218,7 @@ class Accounts(Remote):
         self.devices.append(device)
         name = sign_in_name(username)
         accounts = self.accounts.values()
-        account = next((one for one in accounts if name in one.names), None)
+        account = next((candidate for candidate in accounts if name in candidate.names), None)
         if account is not None and account.codes is not None and not otp:
             raise UnauthenticatedError("a code, too", code="otp-required", field="otp")
         if account is None or self.locked or password != account.password:
@@ -227,19 +231,21 @@ class Accounts(Remote):
         account.sessions.append(session)
         return self._tokens(account, session)
 
-    def _tokens(self, account: KeycloakAccount, session: str, renewed_since: int = 0) -> Tokens:
-        known = account.credential
+    def _tokens(
+        self, account: KeycloakAccount, session: str, previous_issued_at: int = 0
+    ) -> Tokens:
+        record = account.record
         token = f"token {next(self._numbers)}"
         claims = Claims(
-            subject=known.subject,
+            subject=record.subject,
             session=session,
-            username=sign_in_name(known.username),
-            email=known.email,
+            username=sign_in_name(record.username),
+            email=record.email,
         )
-        roles = frozenset({known.role} if account.has_role else ())
-        identity = Identity(known.subject, known.user_id or None, roles, "web", 0.0, session)
+        roles = frozenset({record.role} if account.has_role else ())
+        identity = Identity(record.subject, record.user_id or None, roles, "web", 0.0, session)
         self._issued[token] = identity, self._now()
-        return Tokens(token, token, 60, 600, claims, renewed_since)
+        return Tokens(token, token, 60, 600, claims, previous_issued_at)
 
     async def verify(self, token: str) -> Identity:
         if token not in self._issued:
@@ -254,7 +260,7 @@ class Accounts(Remote):
         return self._tokens(self.accounts[identity.subject], identity.session, issued_at)
 
     async def sign_out(self, token: str, *, account_page: bool = False) -> None:
-        del account_page  # there is none here
+        del account_page  # The fake has no account console.
         await self._called()
         if token in self._issued:
             identity = self._issued[token][0]
@@ -269,26 +275,28 @@ class Accounts(Remote):
         await self._called()
         return subject in self.accounts and session in self.accounts[subject].sessions
 
-    async def end_sessions(self, subject: str, *, but: str = "", until: int | None = None) -> None:
-        del until  # sessions have no start here
+    async def revoke_sessions(
+        self, subject: str, *, keep: str = "", until: int | None = None
+    ) -> None:
+        del until  # Fake sessions have no start time.
         await self._called()
         account = self.accounts[subject]
-        account.sessions = [session for session in account.sessions if session == but]
+        account.sessions = [session for session in account.sessions if session == keep]
 
     async def send_verification(self, subject: str) -> None:
         await self._called()
-        self.mails.append(("verification", self.accounts[subject].credential.email))
+        self.mails.append(("verification", self.accounts[subject].record.email))
 
     async def subject_of(self, email: str) -> str | None:
         await self._called()
-        for subject, one in self.accounts.items():
-            if email == sign_in_name(one.credential.email):
+        for subject, candidate in self.accounts.items():
+            if email == sign_in_name(candidate.record.email):
                 return subject
         return None
 
     async def send_password_reset(self, subject: str) -> None:
         await self._called()
-        self.mails.append(("reset", self.accounts[subject].credential.email))
+        self.mails.append(("reset", self.accounts[subject].record.email))
         await self._wrote()
 
 
@@ -298,7 +306,7 @@ def _check_policy(password: str) -> None:
 
 
 class Receipts:
-    """Stored receipts; of each expected service the first report is kept."""
+    """In-memory receipt repository. It stores only the first report of each expected service."""
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[Receipt] = Table(database)
@@ -326,7 +334,7 @@ class Counters:
         self._blocked_until: dict[str, datetime] = {}
         self.known: dict[str, str] = {}
 
-    async def count(self, key: str, window: timedelta) -> tuple[int, timedelta]:
+    async def increment(self, key: str, window: timedelta) -> tuple[int, timedelta]:
         count, expires_at = self._counts.get(key, (0, self._clock()))
         if expires_at <= self._clock():
             count = 0
@@ -334,33 +342,33 @@ class Counters:
         self._counts[key] = count + 1, expires_at
         return count + 1, expires_at - self._clock()
 
-    async def wait(self, keys: list[str]) -> timedelta:
+    async def blocked_for(self, keys: list[str]) -> timedelta:
         now = self._clock()
         return max(self._blocked_until.get(key, now) - now for key in keys)
 
-    async def add(self, limits: Mapping[str, Limit]) -> None:
+    async def add_failure(self, limits: Mapping[str, Limit]) -> None:
         for key, limit in limits.items():
-            failures, _ = await self.count(key, limit.window)
-            if failures >= limit.free:
-                wait = min(limit.longest, limit.first * 2 ** (failures - limit.free))
+            failures, _ = await self.increment(key, limit.window)
+            if failures >= limit.threshold:
+                wait = min(limit.max_delay, limit.first_delay * 2 ** (failures - limit.threshold))
                 self._blocked_until[key] = self._clock() + wait
 
-    async def forget(self, key: str) -> None:
+    async def reset(self, key: str) -> None:
         self._counts.pop(key, None)
         self._blocked_until.pop(key, None)
 
-    async def know(self, account: str, key: str) -> None:
+    async def add_known_address(self, account: str, key: str) -> None:
         self.known[key] = account
 
-    async def knows(self, key: str) -> bool:
+    async def is_known_address(self, key: str) -> bool:
         return key in self.known
 
     async def forget_account(self, account: str) -> None:
-        self.known = {key: known for key, known in self.known.items() if known != account}
+        self.known = {key: owner for key, owner in self.known.items() if owner != account}
 
 
 class Peers(Remote):
-    """The other services, each of which names the same picture of a person."""
+    """Fake peer services whose exports all reference the same avatar."""
 
     names = ("events", "media")
 
@@ -377,7 +385,7 @@ class Peers(Remote):
 
 
 class Archive:
-    """Names of what was added, in order."""
+    """Fake export archive that records the names of its entries in order."""
 
     size = 0
 

@@ -1,4 +1,4 @@
-"""How the routes of users are called."""
+"""Builds a valid sample request for each route of the users service."""
 
 import uuid
 
@@ -38,14 +38,14 @@ async def _refresh(scene: Scene, _: Asked) -> Call:
 
 @request("users POST /logout")
 async def _logout(scene: Scene, _: Asked) -> Call:
-    """End a session of its own: the owner's other one goes on."""
+    """Sign out of a new session, so that the owner's main session stays active."""
     login = {"username": scene.owner.username, "password": PASSWORD}
     session = (await scene.client.users("POST", "/login", json=login)).json()
     return Call("/logout", {"json": {"refreshToken": session["refreshToken"]}})
 
 
-def _of_page(scene: Scene, path: str, token: str = "", **body: str) -> Call:
-    """Return what a page of the service's own host asks, with its cookie if it has one."""
+def _browser_call(scene: Scene, path: str, token: str = "", **body: str) -> Call:
+    """Build a same-origin browser request, with a session cookie if `token` is given."""
     cookie = {"Cookie": f"eventonight_session={token}"} if token else {}
     options = {"json": body} if body else {}
     return Call(path, options, headers={"Origin": scene.client.servers.url("users"), **cookie})
@@ -53,32 +53,32 @@ def _of_page(scene: Scene, path: str, token: str = "", **body: str) -> Call:
 
 @request("users POST /session")
 async def _begin_session(scene: Scene, _: Asked) -> Call:
-    return _of_page(scene, "/session", username=scene.owner.username, password=PASSWORD)
+    return _browser_call(scene, "/session", username=scene.owner.username, password=PASSWORD)
 
 
 @request("users POST /session/registration")
 async def _register_page(scene: Scene, asked: Asked) -> Call:
     body = (await _register(scene, asked)).options["json"]
-    return _of_page(scene, "/session/registration", **body)
+    return _browser_call(scene, "/session/registration", **body)
 
 
 @request("users PUT /session")
 async def _renew_session(scene: Scene, _: Asked) -> Call:
-    return _of_page(scene, "/session", scene.owner.refresh)
+    return _browser_call(scene, "/session", scene.owner.refresh)
 
 
 @request("users DELETE /session")
 async def _end_session(scene: Scene, asked: Asked) -> Call:
-    """End a session of its own, as signing out does."""
+    """Delete a new session, so that the owner's main session stays active."""
     token = (await _logout(scene, asked)).options["json"]["refreshToken"]
-    return _of_page(scene, "/session", token)
+    return _browser_call(scene, "/session", token)
 
 
 @request("users DELETE /{user_id}")
 async def _delete(scene: Scene, asked: Asked) -> Call:
     if asked.allowed:
-        leaver = await scene.client.register("organization")
-        return Call(f"/{leaver.id}", caller=leaver)
+        disposable_user = await scene.client.register("organization")
+        return Call(f"/{disposable_user.id}", caller=disposable_user)
     return Call(f"/{scene.owner.id}")
 
 

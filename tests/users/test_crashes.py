@@ -1,4 +1,4 @@
-"""Registration and deletion cut off after each outside write end in one of two whole states."""
+"""Tests that registration and deletion recover from a crash after any external write."""
 
 import asyncio
 import uuid
@@ -16,7 +16,7 @@ from services.kit.storage.mongo import Mongo
 from services.users import domain
 from services.users.app import Settings, build
 from services.users.application.account_deletion import AccountDeletion
-from services.users.application.ports import REGISTRATION, REMOVAL, Device
+from services.users.application.models import REGISTRATION, REMOVAL, Device
 from services.users.application.sign_in import SignInUseCases
 from services.users.storage import MongoUsers
 
@@ -34,15 +34,15 @@ async def service(product: Client) -> AsyncIterator[Service]:
 @pytest.fixture
 def users(service: Service) -> SignInUseCases:
     dependency: Any = service.app.dependencies["sign_in"]
-    found: SignInUseCases = dependency.dependency()
-    return found
+    use_case: SignInUseCases = dependency.dependency()
+    return use_case
 
 
 @pytest.fixture
 def account_deletion(service: Service) -> AccountDeletion:
     dependency: Any = service.app.dependencies["account_deletion"]
-    found: AccountDeletion = dependency.dependency()
-    return found
+    use_case: AccountDeletion = dependency.dependency()
+    return use_case
 
 
 STEPS = [
@@ -53,14 +53,14 @@ STEPS = [
 ]
 
 
-def _wish() -> domain.Registration:
+def _registration() -> domain.Registration:
     name = uuid.uuid4().hex[:12]
     return domain.registration(name, f"{name}@example.com", PASSWORD, "organization")
 
 
 @pytest.mark.parametrize("first", [True, False])
 @pytest.mark.parametrize(("port", "step"), STEPS)
-async def test_signing_in_repairs_a_registration_cut_off_anywhere(
+async def test_sign_in_repairs_interrupted_registration(
     product: Client,
     users: SignInUseCases,
     port: str,
@@ -68,96 +68,110 @@ async def test_signing_in_repairs_a_registration_cut_off_anywhere(
     *,
     first: bool,
 ) -> None:
-    wish = _wish()
+    registration = _registration()
     with cut_off(getattr(users, port), step, before=first):
-        await users.register(wish, DEVICE)
-    body = {"username": wish.username, "password": PASSWORD}
-    answer = await product.users("POST", "/login", json=body)
+        await users.register(registration, DEVICE)
+    body = {"username": registration.username, "password": PASSWORD}
+    response = await product.users("POST", "/login", json=body)
     if step == "create" and first:
-        assert answer.status_code == 401
-        again = {"username": wish.username, "email": wish.email, "password": PASSWORD}
-        answer = await product.users("POST", "/register", json={**again, "role": wish.role})
-        assert answer.status_code == 201
+        assert response.status_code == 401
+        again = {
+            "username": registration.username,
+            "email": registration.email,
+            "password": PASSWORD,
+        }
+        response = await product.users(
+            "POST", "/register", json={**again, "role": registration.role}
+        )
+        assert response.status_code == 201
         return
-    assert answer.status_code == 200, answer.text
-    assert answer.json()["role"] == "organization"
-    assert answer.json()["account"]["username"] == wish.username
+    assert response.status_code == 200, response.text
+    assert response.json()["role"] == "organization"
+    assert response.json()["account"]["username"] == registration.username
 
 
-async def test_a_role_that_was_made_anew_is_given_all_the_same(
+async def test_registration_assigns_role_despite_stale_cached_role_id(
     product: Client, users: SignInUseCases
 ) -> None:
     old = {"id": str(uuid.uuid4()), "name": "organization"}
     vars(users.accounts)["_roles"]["organization"] = old
-    wish = _wish()
-    await users.register(wish, DEVICE)
-    owner = {"username": wish.username, "password": PASSWORD}
+    registration = _registration()
+    await users.register(registration, DEVICE)
+    owner = {"username": registration.username, "password": PASSWORD}
     signed_in = await product.users("POST", "/login", json=owner)
     assert signed_in.json()["role"] == "organization"
 
 
-async def test_registering_again_completes_what_was_cut_off(
+async def test_registering_again_completes_interrupted_registration(
     product: Client,
     users: SignInUseCases,
 ) -> None:
-    wish = _wish()
+    registration = _registration()
     with cut_off(users.accounts, "create", before=False):
-        await users.register(wish, DEVICE)
-    body = {"username": wish.username, "email": wish.email, "role": wish.role}
+        await users.register(registration, DEVICE)
+    body = {
+        "username": registration.username,
+        "email": registration.email,
+        "role": registration.role,
+    }
     stranger = await product.users("POST", "/register", json={**body, "password": "other-Pass-1!"})
     assert stranger.status_code == 400
     owner = await product.users("POST", "/register", json={**body, "password": PASSWORD})
     assert owner.status_code == 201, owner.text
 
 
-async def test_a_sign_in_waits_for_the_registration_that_is_under_way(
+async def test_sign_in_waits_for_registration_in_progress(
     product: Client, users: SignInUseCases, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    wish = _wish()
-    made = asyncio.Event()
-    go_on = asyncio.Event()
+    registration = _registration()
+    account_created = asyncio.Event()
+    proceed = asyncio.Event()
     grant = users.accounts.grant_role
 
     async def waiting(subject: str, role: str) -> None:
-        made.set()
-        await go_on.wait()
+        account_created.set()
+        await proceed.wait()
         await grant(subject, role)
 
     monkeypatch.setattr(users.accounts, "grant_role", waiting)
-    registering = asyncio.create_task(users.register(wish, DEVICE))
-    await made.wait()
-    body = {"username": wish.email, "password": PASSWORD}
+    registering = asyncio.create_task(users.register(registration, DEVICE))
+    await account_created.wait()
+    body = {"username": registration.email, "password": PASSWORD}
     signing_in = asyncio.create_task(product.users("POST", "/login", json=body))
     done, _ = await asyncio.wait([signing_in], timeout=1)
     assert not done
-    go_on.set()
+    proceed.set()
     user, _ = await registering
-    answer = await signing_in
-    assert (answer.status_code, answer.json()["id"]) == (200, user.id)
+    response = await signing_in
+    assert (response.status_code, response.json()["id"]) == (200, user.id)
 
 
-async def test_whoever_registers_over_an_account_that_is_being_deleted_is_told_that_it_is_taken(
+async def test_registering_name_of_account_being_deleted_returns_400(
     product: Client, users: SignInUseCases
 ) -> None:
-    wish = _wish()
-    user, _ = await users.register(wish, DEVICE)
+    registration = _registration()
+    user, _ = await users.register(registration, DEVICE)
     database = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
     await MongoUsers(database).remove(user.id)
     await Intents(database).open(REMOVAL, user.id)
-    body = {"username": wish.username, "email": wish.email, "role": wish.role}
-    answer = await product.users("POST", "/register", json={**body, "password": PASSWORD})
-    assert answer.status_code == 400
+    body = {
+        "username": registration.username,
+        "email": registration.email,
+        "role": registration.role,
+    }
+    response = await product.users("POST", "/register", json={**body, "password": PASSWORD})
+    assert response.status_code == 400
     await database.close()
 
 
-async def test_the_sweeper_completes_a_registration_nobody_returns_to(
+async def test_recovery_completes_abandoned_registration(
     users: SignInUseCases, product: Client
 ) -> None:
-    wish = _wish()
+    registration = _registration()
     with cut_off(users.accounts, "create", before=False):
-        await users.register(wish, DEVICE)
+        await users.register(registration, DEVICE)
     database = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
-    row = await database["intents"].find_one({"username": wish.username})
+    row = await database["intents"].find_one({"username": registration.username})
     assert row is not None
     await users.recover_registration(row["subject"], row)
     assert (await product.users("GET", f"/{row['subject']}")).status_code == 200
@@ -167,7 +181,7 @@ async def test_the_sweeper_completes_a_registration_nobody_returns_to(
     await database.close()
 
 
-async def test_a_deletion_cut_off_is_finished_and_nobody_comes_back(
+async def test_interrupted_deletion_blocks_sign_in_and_is_completed_by_recovery(
     product: Client,
     users: SignInUseCases,
     account_deletion: AccountDeletion,
@@ -185,7 +199,7 @@ async def test_a_deletion_cut_off_is_finished_and_nobody_comes_back(
     assert await users.accounts.by_subject(caller.subject) is None
 
 
-async def test_without_the_intent_a_removed_user_would_come_back(
+async def test_sign_in_restores_deleted_profile_if_removal_intent_is_missing(
     product: Client,
     users: SignInUseCases,
     account_deletion: AccountDeletion,
@@ -200,8 +214,8 @@ async def test_without_the_intent_a_removed_user_would_come_back(
     assert user.id == person.id
 
 
-async def test_the_service_is_not_ready_without_its_parts() -> None:
-    nowhere = {
+async def test_readiness_reports_each_unreachable_dependency() -> None:
+    unreachable = {
         "PORT": "1",
         "HOST": "localhost",
         "KEYCLOAK_URL": "http://127.0.0.1:1",
@@ -213,7 +227,7 @@ async def test_the_service_is_not_ready_without_its_parts() -> None:
         "MEDIA_URL": "http://127.0.0.1:1",
         "PEERS": "media=http://127.0.0.1:1",
     }
-    service = build(load(Settings, nowhere))
+    service = build(load(Settings, unreachable))
     assert set(await service.health.dependencies()) == {"mongodb", "rabbitmq", "keycloak"}
     assert all((await service.health.dependencies()).values())
     for close in service.close:

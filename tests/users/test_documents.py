@@ -1,4 +1,4 @@
-"""The stored shape of users, which other releases and exports read."""
+"""Tests of the MongoDB document format of users."""
 
 from datetime import UTC, datetime
 from typing import Any
@@ -49,15 +49,15 @@ STORED = {
 }
 
 
-def test_a_user_is_stored_under_the_names_that_others_read() -> None:
+def test_user_document_has_expected_fields() -> None:
     options: CodecOptions[dict[str, Any]] = CodecOptions(tz_aware=True)
     assert bson.decode(bson.encode(_document(ANNA)), options) == STORED
 
 
-def test_a_user_is_read_as_stored_whatever_else_is_in_the_document() -> None:
+def test_reading_user_document_ignores_unknown_fields() -> None:
     assert from_document({**STORED, "createdOrder": 1, "passwordChange": {}}, User) == ANNA
 
 
-def test_a_document_with_a_field_of_another_type_is_refused() -> None:
+def test_user_document_with_wrong_field_type_is_rejected() -> None:
     with pytest.raises(ValueError, match="version"):
         from_document({**STORED, "version": "three"}, User)

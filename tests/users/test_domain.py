@@ -11,8 +11,8 @@ from services.users import domain
 
 @pytest.mark.parametrize("name", ["Di and Gi Srl", "sing&fun", "Cocoricò", "  padded  "])
 def test_usernames_with_spaces_accents_and_ampersands_are_legal(name: str) -> None:
-    wish = domain.registration(name, "a@example.com", "x", "member")
-    assert wish.username == name.strip()
+    registration = domain.registration(name, "a@example.com", "x", "member")
+    assert registration.username == name.strip()
 
 
 @pytest.mark.parametrize(
@@ -26,7 +26,9 @@ def test_usernames_with_spaces_accents_and_ampersands_are_legal(name: str) -> No
         ("role", ("a", "a@example.com", "x", "admin")),
     ],
 )
-def test_a_wrong_value_is_named(field: str, values: tuple[str, str, str, str]) -> None:
+def test_invalid_registration_error_names_field(
+    field: str, values: tuple[str, str, str, str]
+) -> None:
     with pytest.raises(InvalidError) as caught:
         domain.registration(*values)
     assert caught.value.field == field
@@ -34,18 +36,18 @@ def test_a_wrong_value_is_named(field: str, values: tuple[str, str, str, str]) -
 
 
 @given(st.text())
-def test_folding_is_stable(value: str) -> None:
+def test_text_folding_is_idempotent(value: str) -> None:
     assert texts.folded(texts.folded(value)) == texts.folded(value)
 
 
-def test_folding_forgets_case_and_accents() -> None:
+def test_text_folding_removes_case_and_accents() -> None:
     assert texts.folded("  COCORICÒ ") == "cocorico"
 
 
 @pytest.mark.parametrize(
     "link", ["javascript:alert(1)", "ftp://x.org", "http://", "x", "http://[", ""]
 )
-def test_a_contact_must_be_a_web_address(link: str) -> None:
+def test_contact_must_be_http_url(link: str) -> None:
     with pytest.raises(InvalidError, match="contacts"):
         domain.contacts([link], "organization")
 
@@ -59,13 +61,13 @@ def test_members_have_no_contacts() -> None:
     "text",
     ["1985-06-15", "1985-06-15T00:00:00.000Z", "1985-06-15T00:00:00+02:00", "1985-06-15T00:00-05"],
 )
-def test_birth_date_is_the_day_that_was_written(text: str) -> None:
+def test_birth_date_ignores_utc_offset(text: str) -> None:
     assert domain.birth_date(text) == datetime(1985, 6, 15, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
-    ("sent", "kept"),
+    ("sent", "expected"),
     [("it", "it"), ("de-CH", "de-CH"), ("xx", "en"), ("<b>", "en"), ("it<b>", "en")],
 )
-def test_language_is_one_that_clients_can_switch_to(sent: str, kept: str) -> None:
-    assert domain.spoken_language(sent) == kept
+def test_unsupported_language_falls_back_to_english(sent: str, expected: str) -> None:
+    assert domain.supported_language(sent) == expected

@@ -1,4 +1,4 @@
-"""Mails are in the user's language."""
+"""Tests that Keycloak's emails and pages use the user's language."""
 
 import re
 import uuid
@@ -9,11 +9,11 @@ import pytest
 
 from client import PASSWORD, Client, Person, eventually, from_elsewhere
 from eventonight_operator.systems.keycloak.page_texts import PAGE_TEXTS
-from eventonight_operator.systems.keycloak.texts import HEADING_WORDS, LOCALES, texts
+from eventonight_operator.systems.keycloak.texts import HEADING_TEXTS, LOCALES, texts
 from hostile.keycloak_admin import Keycloak
 
-# Of the verification mail, by language.
-WORDS = {
+# A phrase from the verification email, by language.
+PHRASES = {
     "en": "an EvenToNight account",
     "it": "un account EvenToNight",
     "de": "ein EvenToNight-Konto",
@@ -28,42 +28,42 @@ FORMAL = {
 }
 
 
-async def speak(product: Client, person: Person, language: str) -> None:
+async def set_language(product: Client, person: Person, language: str) -> None:
     body = {"accountDTO": {"darkMode": False, "language": language}, "profileDTO": {"name": "A"}}
-    answer = await product.users("PUT", f"/{person.id}", json=body, headers=person.auth)
-    assert answer.status_code in {200, 204}, answer.text
+    response = await product.users("PUT", f"/{person.id}", json=body, headers=person.auth)
+    assert response.status_code in {200, 204}, response.text
 
 
-async def spoken(product: Client, person: Person, language: str) -> None:
-    """Wait until Keycloak knows a person's language."""
+async def wait_for_locale(product: Client, person: Person, language: str) -> None:
+    """Wait until the user's Keycloak locale is `language`."""
     keycloak = Keycloak(product, product.http)
     path = f"eventonight/users?exact=true&email={person.email}"
 
-    async def known() -> bool:
+    async def has_locale() -> bool:
         (row,) = await keycloak.call("GET", path)
         return bool(row["attributes"].get("locale") == [language])
 
-    await eventually(known)
+    await eventually(has_locale)
 
 
-async def mail_with(product: Client, person: Person, words: str) -> dict[str, str]:
-    async def found() -> dict[str, str] | None:
+async def mail_with(product: Client, person: Person, phrase: str) -> dict[str, str]:
+    async def find_mail() -> dict[str, str] | None:
         caught = await product.mails(person.email)
-        return next((one for one in caught if words in one["text"] + one["subject"]), None)
+        return next((entry for entry in caught if phrase in entry["text"] + entry["subject"]), None)
 
-    mail: dict[str, str] = await eventually(found)
+    mail: dict[str, str] = await eventually(find_mail)
     return mail
 
 
-@pytest.mark.parametrize("language", [*WORDS, "de-CH", "fr-CA"])
-async def test_mails_speak_the_users_language(product: Client, language: str) -> None:
+@pytest.mark.parametrize("language", [*PHRASES, "de-CH", "fr-CA"])
+async def test_verification_email_uses_profile_language(product: Client, language: str) -> None:
     person = await product.register()
-    created = WORDS[language[:2]]
-    await mail_with(product, person, WORDS["en"])
-    await speak(product, person, language)
-    await spoken(product, person, language)
-    answer = await product.users("POST", f"/{person.id}/verification", headers=person.auth)
-    assert answer.status_code == 202, answer.text
+    created = PHRASES[language[:2]]
+    await mail_with(product, person, PHRASES["en"])
+    await set_language(product, person, language)
+    await wait_for_locale(product, person, language)
+    response = await product.users("POST", f"/{person.id}/verification", headers=person.auth)
+    assert response.status_code == 202, response.text
     verification = await mail_with(product, person, created)
     assert created in verification["html"]
     link = re.findall(r"/realms/\S+action-token\S+", verification["text"])[0]
@@ -73,41 +73,41 @@ async def test_mails_speak_the_users_language(product: Client, language: str) ->
         options: dict[str, Any] = {"headers": browser, "follow_redirects": True}
         return await product.gateway("GET", path, host="auth", **options)
 
-    assert HEADING_WORDS[language[:2]] in (await page(link)).text
+    assert HEADING_TEXTS[language[:2]] in (await page(link)).text
     for broken in (link[:200], link.partition("key=")[0] + "key=abc"):
-        told = await page(broken)
-        assert (told.status_code, "EvenToNight</a>" in told.text) == (400, True)
+        error_page = await page(broken)
+        assert (error_page.status_code, "EvenToNight</a>" in error_page.text) == (400, True)
 
 
 @pytest.mark.parametrize("language", ["it", "de"])
-@pytest.mark.parametrize("told", ["in the body", "by the browser"])
+@pytest.mark.parametrize("source", ["in the body", "by the browser"])
 async def test_first_mail_is_in_the_language_of_the_registration(
-    product: Client, language: str, told: str
+    product: Client, language: str, source: str
 ) -> None:
     name = f"u-{uuid.uuid4().hex[:10]}"
     email = f"{name}@example.com"
     body = {"username": name, "email": email, "password": PASSWORD, "role": "member"}
     headers = {"Accept-Language": f"xx, {language}-CH;q=0.9, en;q=0.8"}
-    if told == "in the body":
+    if source == "in the body":
         body["language"] = language
         headers = {"Accept-Language": "fr"}
-    headers |= from_elsewhere()  # the demo and other tests use up the mails of this address
-    answer = await product.users("POST", "/register", json=body, headers=headers)
-    expected = language if told == "in the body" else "en"
-    assert answer.json()["account"]["language"] == expected
+    headers |= from_elsewhere()  # Other tests use up the default IP address's email quota.
+    response = await product.users("POST", "/register", json=body, headers=headers)
+    expected = language if source == "in the body" else "en"
+    assert response.json()["account"]["language"] == expected
     mails = await eventually(lambda: product.mails(email))
-    assert WORDS[language] in mails[-1]["text"]
+    assert PHRASES[language] in mails[-1]["text"]
 
 
 @pytest.mark.parametrize("language", FORMAL)
-async def test_keycloak_says_du_and_tu_as_the_app_does(product: Client, language: str) -> None:
-    ours = texts(language, None)
-    assert [text for text in ours.values() if re.search(FORMAL[language], text)] == []
+async def test_keycloak_pages_use_informal_pronouns(product: Client, language: str) -> None:
+    overrides = texts(language, None)
+    assert [text for text in overrides.values() if re.search(FORMAL[language], text)] == []
     path = f"/resources/eventonight/account/{language}"
     account = (await product.gateway("GET", path, host="auth")).json()
-    shown = {one["key"]: one["value"] for one in account}
-    assert shown.items() >= PAGE_TEXTS[language].items()
-    site = product.servers.setup.site.host
+    served = {entry["key"]: entry["value"] for entry in account}
+    assert served.items() >= PAGE_TEXTS[language].items()
+    site = product.servers.setup.paths.host
     sign_in = {
         "client_id": "account-console",
         "response_type": "code",
@@ -122,6 +122,6 @@ async def test_keycloak_says_du_and_tu_as_the_app_does(product: Client, language
     assert PAGE_TEXTS[language]["loginAccountTitle"] in page.text
 
 
-def test_every_language_has_words_for_the_same_pages() -> None:
+def test_keycloak_page_translations_have_same_keys() -> None:
     assert set(PAGE_TEXTS) == set(FORMAL) < set(LOCALES)
-    assert len({frozenset(own) for own in PAGE_TEXTS.values()}) == 1
+    assert len({frozenset(translations) for translations in PAGE_TEXTS.values()}) == 1

@@ -1,4 +1,4 @@
-"""Changing a picture, cut off at every step: profile and picture agree in the end."""
+"""Tests that the profile and the stored avatar are consistent after a crash at any step."""
 
 import asyncio
 import io
@@ -16,29 +16,29 @@ from services.contracts.errors import UnavailableError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.settings import load
 from services.users.app import Settings, build
-from services.users.application.ports import AVATAR
-from services.users.application.profiles import AccountUseCases
+from services.users.application.models import AVATAR
+from services.users.application.profiles import ProfileUseCases
 
 OLD = picture("PNG", (30, 30))
 NEW = picture("PNG", (50, 50))
-# Where it ends, whether before the step, and whether the new picture was stored by then.
-SETTING = [
+# Crash points: (port, method, crash before the call, whether the change has taken effect).
+UPLOAD_CRASHES = [
     ("avatar.intents", "open", False, False),
-    ("avatar.kept", "put", False, True),
+    ("avatar.pictures", "put", False, True),
     ("users", "replace", False, True),
     ("avatar.intents", "close", False, True),
 ]
-REMOVING = [
+REMOVAL_CRASHES = [
     ("users", "replace", False, False),
-    ("avatar.kept", "remove", True, True),
-    ("avatar.kept", "remove", False, True),
+    ("avatar.pictures", "remove", True, True),
+    ("avatar.pictures", "remove", False, True),
 ]
 
 
 @pytest.fixture
-async def users(backend: Backend) -> AsyncIterator[AccountUseCases]:
+async def users(backend: Backend) -> AsyncIterator[ProfileUseCases]:
     service = build(load(Settings, backend.servers.environment("users")))
-    dependency: Any = service.app.dependencies["accounts"]
+    dependency: Any = service.app.dependencies["profiles"]
     yield dependency.dependency()
     for close in service.close:
         await close()
@@ -48,17 +48,17 @@ def caller_of(person: Person) -> Identity:
     return Identity("", person.id, frozenset(), "", 0.0)
 
 
-async def shown(backend: Backend, person: Person) -> tuple[bool, int]:
-    """Return whether the profile has a picture of its own, and the width of the one shown."""
-    # As its owner: what a guest is told may be a second old.
-    found = (await backend.users("GET", f"/{person.id}", headers=person.auth)).json()
-    answer = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
-    with Image.open(io.BytesIO(answer.content)) as opened:
-        return found["profile"]["avatar"].endswith("avatar.jpg"), opened.width
+async def avatar_state(backend: Backend, person: Person) -> tuple[bool, int]:
+    """Return whether the profile has a custom avatar, and the width of the served picture."""
+    # Request as the owner, because anonymous responses may be cached for a second.
+    user = (await backend.users("GET", f"/{person.id}", headers=person.auth)).json()
+    response = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
+    with Image.open(io.BytesIO(response.content)) as opened:
+        return user["profile"]["avatar"].endswith("avatar.jpg"), opened.width
 
 
-async def settle(users: AccountUseCases, user_id: str) -> None:
-    """Do what the sweeper does with the intent of a dead process: look twice."""
+async def recover(users: ProfileUseCases, user_id: str) -> None:
+    """Run both recovery passes for an avatar intent, as the sweeper does after a crash."""
     intents: Any = users.avatar.intents
     for _ in range(2):
         row = await intents._rows.find_one({"_id": f"{AVATAR}:{user_id}"})
@@ -66,7 +66,7 @@ async def settle(users: AccountUseCases, user_id: str) -> None:
             await users.avatar.recover(user_id, row)
 
 
-async def begun(backend: Backend, users: AccountUseCases, *, owned: bool) -> Person:
+async def register_user(backend: Backend, users: ProfileUseCases, *, owned: bool) -> Person:
     person = await backend.register()
     if owned:
         caller = caller_of(person)
@@ -74,66 +74,66 @@ async def begun(backend: Backend, users: AccountUseCases, *, owned: bool) -> Per
     return person
 
 
-@pytest.mark.parametrize("owned", [False, True], ids=["the first", "another"])
-async def test_a_picture_cut_off_anywhere_is_whole_or_untouched(
-    backend: Backend, users: AccountUseCases, *, owned: bool
+@pytest.mark.parametrize("owned", [False, True], ids=["first avatar", "replacement"])
+async def test_interrupted_avatar_upload_is_atomic_after_recovery(
+    backend: Backend, users: ProfileUseCases, *, owned: bool
 ) -> None:
-    person = await begun(backend, users, owned=owned)
+    person = await register_user(backend, users, owned=owned)
     caller = caller_of(person)
-    untouched = await shown(backend, person)
-    for port, step, before, stored in SETTING:
+    untouched = await avatar_state(backend, person)
+    for port, step, before, stored in UPLOAD_CRASHES:
         with cut_off(attrgetter(port)(users), step, before=before):
             await users.set_avatar(caller, person.id, NEW)
-        await settle(users, person.id)
-        assert await shown(backend, person) == ((True, 50) if stored else untouched), step
+        await recover(users, person.id)
+        assert await avatar_state(backend, person) == ((True, 50) if stored else untouched), step
         if stored:
             await users.remove_avatar(caller, person.id)
             await users.set_avatar(caller, person.id, OLD if owned else None)
 
 
-async def test_a_removal_cut_off_anywhere_is_whole_or_untouched(
-    backend: Backend, users: AccountUseCases
+async def test_interrupted_avatar_removal_is_atomic_after_recovery(
+    backend: Backend, users: ProfileUseCases
 ) -> None:
-    person = await begun(backend, users, owned=True)
+    person = await register_user(backend, users, owned=True)
     caller = caller_of(person)
-    for port, step, before, gone in REMOVING:
+    for port, step, before, gone in REMOVAL_CRASHES:
         with cut_off(attrgetter(port)(users), step, before=before):
             await users.remove_avatar(caller, person.id)
-        await settle(users, person.id)
-        assert await shown(backend, person) == ((False, 512) if gone else (True, 30)), step
+        await recover(users, person.id)
+        assert await avatar_state(backend, person) == ((False, 512) if gone else (True, 30)), step
         if gone:
             await users.set_avatar(caller, person.id, OLD)
 
 
-async def test_unless_it_is_settled_a_picture_is_left_that_no_profile_points_to(
-    backend: Backend, users: AccountUseCases
+async def test_recovery_links_orphaned_avatar_to_profile(
+    backend: Backend, users: ProfileUseCases
 ) -> None:
-    person = await begun(backend, users, owned=False)
+    person = await register_user(backend, users, owned=False)
     caller = caller_of(person)
-    with cut_off(users.avatar.kept, "put", before=False):
+    with cut_off(users.avatar.pictures, "put", before=False):
         await users.set_avatar(caller, person.id, NEW)
-    assert await shown(backend, person) == (False, 50)
-    await settle(users, person.id)
-    assert await shown(backend, person) == (True, 50)
+    assert await avatar_state(backend, person) == (False, 50)
+    await recover(users, person.id)
+    assert await avatar_state(backend, person) == (True, 50)
 
 
-async def test_who_was_taken_for_dead_does_not_finish_what_was_settled(
-    backend: Backend, users: AccountUseCases, monkeypatch: pytest.MonkeyPatch
+async def test_slow_avatar_upload_fails_if_its_intent_was_closed(
+    backend: Backend, users: ProfileUseCases, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    person = await begun(backend, users, owned=False)
+    person = await register_user(backend, users, owned=False)
     caller = caller_of(person)
-    put = users.avatar.kept.put
+    put = users.avatar.pictures.put
 
     async def slow(user_id: str, content: bytes) -> None:
         await put(user_id, content)
         await users.avatar.intents.close(AVATAR, user_id)
 
-    monkeypatch.setattr(users.avatar.kept, "put", slow)
+    monkeypatch.setattr(users.avatar.pictures, "put", slow)
     with pytest.raises(UnavailableError, match="too long"):
         await users.set_avatar(caller, person.id, NEW)
 
 
-async def test_changes_of_one_picture_at_once_all_succeed_and_agree(backend: Backend) -> None:
+async def test_concurrent_avatar_changes_succeed_and_stay_consistent(backend: Backend) -> None:
     person = await backend.register()
     path = f"/{person.id}/avatar"
 
@@ -141,13 +141,13 @@ async def test_changes_of_one_picture_at_once_all_succeed_and_agree(backend: Bac
         if width == 0:
             return (await backend.users("DELETE", path, headers=person.auth)).status_code
         files = {"avatar": ("a.png", picture("PNG", (width, width)))}
-        answer = await backend.users("POST", path, files=files, headers=person.auth)
-        return answer.status_code
+        response = await backend.users("POST", path, files=files, headers=person.auth)
+        return response.status_code
 
     for widths in ((20, 21), (22, 0), (0, 23), (24, 0, 25, 0, 26, 27)):
-        answers = await asyncio.gather(*map(change, widths))
-        assert set(answers) <= {200, 204}, widths
-        own, width = await shown(backend, person)
-        assert width in ({*widths} - {0} if own else {512}), widths
+        responses = await asyncio.gather(*map(change, widths))
+        assert set(responses) <= {200, 204}, widths
+        has_avatar, width = await avatar_state(backend, person)
+        assert width in ({*widths} - {0} if has_avatar else {512}), widths
     await change(0)
-    assert await shown(backend, person) == (False, 512)
+    assert await avatar_state(backend, person) == (False, 512)

@@ -3,7 +3,7 @@ from typing import Any
 
 import pytest
 
-from client import PASSWORD, Client, eventually, picture
+from client import PASSWORD, Client, eventually, picture, same_picture
 from in_process.backend import Backend
 
 CHANGE: dict[str, Any] = {
@@ -19,22 +19,24 @@ CHANGE: dict[str, Any] = {
 }
 
 
-async def test_the_public_sees_the_name_and_the_owner_everything(backend: Backend) -> None:
+async def test_private_account_fields_are_visible_only_to_owner(backend: Backend) -> None:
     person = await backend.register()
     public = (await backend.users("GET", f"/{person.id}")).json()
     assert public["account"] == {"username": person.username}
     own = (await backend.users("GET", f"/{person.id}/", headers=person.auth)).json()
     assert own["account"]["email"] == person.email
     other = await backend.register()
-    seen = await backend.users("GET", f"/{person.id}", headers=other.auth)
-    assert "email" not in seen.json()["account"]
+    fetched = await backend.users("GET", f"/{person.id}", headers=other.auth)
+    assert "email" not in fetched.json()["account"]
 
 
-async def test_an_invalid_token_on_a_public_page_is_ignored(backend: Backend) -> None:
+async def test_invalid_token_on_public_profile_is_ignored(backend: Backend) -> None:
     person = await backend.register()
-    answer = await backend.users("GET", f"/{person.id}", headers={"Authorization": "Bearer a.b.c"})
-    assert answer.status_code == 200
-    assert "email" not in answer.json()["account"]
+    response = await backend.users(
+        "GET", f"/{person.id}", headers={"Authorization": "Bearer a.b.c"}
+    )
+    assert response.status_code == 200
+    assert "email" not in response.json()["account"]
 
 
 @pytest.mark.parametrize("path", ["/nobody", "/%00", "/" + "x" * 300])
@@ -42,11 +44,11 @@ async def test_unknown_and_malformed_ids_are_404(backend: Backend, path: str) ->
     assert (await backend.users("GET", path)).status_code == 404
 
 
-async def test_put_replaces_everything_right_after_registration(backend: Backend) -> None:
+async def test_update_replaces_all_editable_fields(backend: Backend) -> None:
     person = await backend.register()
     path = f"/{person.id}"
-    done = await backend.users("PUT", path, json=CHANGE, headers=person.auth)
-    assert (done.status_code, done.content) == (204, b"")
+    response = await backend.users("PUT", path, json=CHANGE, headers=person.auth)
+    assert (response.status_code, response.content) == (204, b"")
     own = (await backend.users("GET", path, headers=person.auth)).json()
     assert own["account"]["birthDate"] == "1990-01-01T00:00:00Z"
     assert own["account"]["gender"] == "other"
@@ -84,14 +86,14 @@ async def test_put_replaces_everything_right_after_registration(backend: Backend
         ),
     ],
 )
-async def test_a_wrong_change_names_the_field(
+async def test_invalid_update_returns_400_naming_field(
     backend: Backend, change: dict[str, Any], word: str
 ) -> None:
     person = await backend.register()
     body = {**CHANGE, **change}
-    answer = await backend.users("PUT", f"/{person.id}", json=body, headers=person.auth)
-    assert answer.status_code == 400
-    assert word in answer.text
+    response = await backend.users("PUT", f"/{person.id}", json=body, headers=person.auth)
+    assert response.status_code == 400
+    assert word in response.text
 
 
 async def test_only_the_owner_changes_a_profile(backend: Backend) -> None:
@@ -104,16 +106,16 @@ async def test_only_the_owner_changes_a_profile(backend: Backend) -> None:
     assert (await backend.users("DELETE", path, headers=other.auth)).status_code == 403
 
 
-async def test_search_forgives_accents_and_its_has_more_is_true(backend: Backend) -> None:
+async def test_user_search_ignores_accents_and_paginates(backend: Backend) -> None:
     stem = "Ùltimo" + uuid.uuid4().hex[:8]
-    people = [await backend.register("member", f"{stem} {n}") for n in range(3)]
+    members = [await backend.register("member", f"{stem} {n}") for n in range(3)]
     await backend.register("organization", f"{stem} org")
     query = {"prefix": f" {stem.upper().replace('Ù', 'u')} ", "limit": "2"}
     first = (await backend.users("GET", "/search", params=query)).json()
-    assert [one["id"] for one in first["data"]] == [people[0].id, people[1].id]
+    assert [user["id"] for user in first["data"]] == [members[0].id, members[1].id]
     assert (first["limit"], first["offset"], first["hasMore"]) == (2, 0, True)
     last = (await backend.users("GET", "/search", params={**query, "offset": "2"})).json()
-    assert [one["role"] for one in last["data"]] == ["member", "organization"]
+    assert [user["role"] for user in last["data"]] == ["member", "organization"]
     assert last["hasMore"] is False
     only = (await backend.users("GET", "/search", params={**query, "role": "organization"})).json()
     assert len(only["data"]) == 1
@@ -123,59 +125,61 @@ async def test_search_forgives_accents_and_its_has_more_is_true(backend: Backend
 @pytest.mark.parametrize(
     "query", [{"limit": "0"}, {"limit": "x"}, {"offset": "-1"}, {"role": "admin"}]
 )
-async def test_a_wrong_search_is_400(backend: Backend, query: dict[str, str]) -> None:
-    answer = await backend.users("GET", "/search", params=query)
-    assert answer.status_code == 400
-    assert next(iter(query)) in answer.text
+async def test_invalid_search_parameter_returns_400(
+    backend: Backend, query: dict[str, str]
+) -> None:
+    response = await backend.users("GET", "/search", params=query)
+    assert response.status_code == 400
+    assert next(iter(query)) in response.text
 
 
-async def test_a_search_is_no_regular_expression_and_is_clamped(backend: Backend) -> None:
-    found = await backend.users("GET", "/search", params={"prefix": ".*", "limit": "500"})
-    assert found.json() == {"data": [], "limit": 20, "offset": 0, "hasMore": False}
+async def test_user_search_escapes_regex_and_clamps_limit(backend: Backend) -> None:
+    response = await backend.users("GET", "/search", params={"prefix": ".*", "limit": "500"})
+    assert response.json() == {"data": [], "limit": 20, "offset": 0, "hasMore": False}
 
 
 async def test_an_avatar_is_stored_shown_and_removed(backend: Backend) -> None:
     person = await backend.register()
     path = f"/{person.id}/avatar"
     files = {"avatar": ("image.jpg", picture(), "image/jpeg")}
-    done = await backend.users("POST", path, files=files, headers=person.auth)
-    assert done.status_code == 200, done.text
-    assert done.json()["avatarUrl"].endswith(f"/users/{person.id}/avatar.jpg")
-    seen = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
-    assert seen.content == picture()
-    assert seen.headers["content-type"] == "image/jpeg"
+    response = await backend.users("POST", path, files=files, headers=person.auth)
+    assert response.status_code == 200, response.text
+    assert response.json()["avatarUrl"].endswith(f"/users/{person.id}/avatar.jpg")
+    fetched = await backend.media("GET", f"/users/{person.id}/avatar.jpg")
+    assert same_picture(fetched.content, picture())
+    assert fetched.headers["content-type"] == "image/jpeg"
     for _ in range(2):
         assert (await backend.users("DELETE", path, headers=person.auth)).status_code == 204
-    shown = (await backend.users("GET", f"/{person.id}")).json()["profile"]["avatar"]
-    assert shown.endswith("/users/default.png")
+    avatar_url = (await backend.users("GET", f"/{person.id}")).json()["profile"]["avatar"]
+    assert avatar_url.endswith("/users/default.png")
 
 
 @pytest.mark.parametrize("content", [b"<svg onload=alert(1)>", b""])
-async def test_what_is_no_picture_is_no_avatar(backend: Backend, content: bytes) -> None:
+async def test_non_image_avatar_returns_400(backend: Backend, content: bytes) -> None:
     person = await backend.register()
     files = {"avatar": ("image.jpg", content, "image/jpeg")}
-    answer = await backend.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
-    assert answer.status_code == 400
-    assert "avatar: expected an AVIF, GIF" in answer.text
+    response = await backend.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
+    assert response.status_code == 400
+    assert "avatar: expected an AVIF, GIF" in response.text
 
 
 @pytest.mark.journey
-async def test_a_password_is_changed_by_who_knows_it(product: Client) -> None:
+async def test_password_change_requires_current_password_and_confirmation(product: Client) -> None:
     person = await product.register()
     path = f"/{person.id}/password"
     new = "brand-new-pass-3!"
-    words = {"currentPassword": "wrong", "newPassword": new, "confirmPassword": new}
-    assert (await product.users("PUT", path, json=words, headers=person.auth)).status_code == 400
-    words |= {"currentPassword": PASSWORD, "confirmPassword": "other"}
-    assert (await product.users("PUT", path, json=words, headers=person.auth)).status_code == 400
-    words |= {"confirmPassword": new}
-    assert (await product.users("PUT", path, json=words, headers=person.auth)).status_code == 204
+    body = {"currentPassword": "wrong", "newPassword": new, "confirmPassword": new}
+    assert (await product.users("PUT", path, json=body, headers=person.auth)).status_code == 400
+    body |= {"currentPassword": PASSWORD, "confirmPassword": "other"}
+    assert (await product.users("PUT", path, json=body, headers=person.auth)).status_code == 400
+    body |= {"confirmPassword": new}
+    assert (await product.users("PUT", path, json=body, headers=person.auth)).status_code == 204
     login = {"username": person.username, "password": new}
     assert (await product.users("POST", "/login", json=login)).status_code == 200
 
 
 @pytest.mark.journey
-async def test_a_deleted_user_is_gone_everywhere(product: Client) -> None:
+async def test_deleting_user_removes_profile_sign_in_and_avatar(product: Client) -> None:
     person = await product.register()
     files = {"avatar": ("image.jpg", picture(), "image/jpeg")}
     await product.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
@@ -188,23 +192,23 @@ async def test_a_deleted_user_is_gone_everywhere(product: Client) -> None:
     assert again.status_code == 404
 
     async def picture_gone() -> bool:
-        found = await product.media("GET", f"/users/{person.id}/avatar.jpg")
-        return found.content != picture()
+        response = await product.media("GET", f"/users/{person.id}/avatar.jpg")
+        return not same_picture(response.content, picture())
 
     await eventually(picture_gone)
 
 
 @pytest.mark.parametrize("prefix", ["\u0301", "🦑🦑", "(", "\u3164", "???"])
-async def test_a_prefix_that_no_name_has_finds_nobody(backend: Backend, prefix: str) -> None:
+async def test_unmatched_search_prefix_returns_no_users(backend: Backend, prefix: str) -> None:
     await backend.register()
-    found = await backend.users("GET", "/search", params={"prefix": prefix})
-    assert (found.status_code, found.json()["data"]) == (200, [])
+    response = await backend.users("GET", "/search", params={"prefix": prefix})
+    assert (response.status_code, response.json()["data"]) == (200, [])
     blank = await backend.users("GET", "/search", params={"prefix": " "})
     assert blank.json()["data"] != []
 
 
-async def test_a_name_is_found_without_its_own_keyboard(backend: Backend) -> None:
-    mark = uuid.uuid4().hex[:8]
-    person = await backend.register("member", f"Łukasz Søren {mark}")
-    found = await backend.users("GET", "/search", params={"prefix": f"lukasz soren {mark}"})
-    assert [one["id"] for one in found.json()["data"]] == [person.id]
+async def test_name_with_special_letters_is_found_by_ascii_prefix(backend: Backend) -> None:
+    suffix = uuid.uuid4().hex[:8]
+    person = await backend.register("member", f"Łukasz Søren {suffix}")
+    response = await backend.users("GET", "/search", params={"prefix": f"lukasz soren {suffix}"})
+    assert [user["id"] for user in response.json()["data"]] == [person.id]

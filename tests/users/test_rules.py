@@ -1,4 +1,4 @@
-"""Bounds of what an account holds, and what is said where they are broken."""
+"""Tests of account validation limits and their error messages."""
 
 import pytest
 
@@ -9,19 +9,19 @@ from services.users.domain import Profile
 ANNA = domain.new_user("u1", "organization", "anna", "anna@example.com")
 
 
-def test_a_new_user_is_named_as_they_sign_in() -> None:
-    wish = domain.registration("anna", "anna@example.com", "notte", "organization")
-    assert wish.user("u1") == ANNA
-    assert (wish.password, wish.role) == ("notte", "organization")
+def test_new_user_display_name_defaults_to_username() -> None:
+    registration = domain.registration("anna", "anna@example.com", "notte", "organization")
+    assert registration.user("u1") == ANNA
+    assert (registration.password, registration.role) == ("notte", "organization")
     assert (ANNA.id, ANNA.role, ANNA.version) == ("u1", "organization", 1)
     assert (ANNA.account.username, ANNA.account.email) == ("anna", "anna@example.com")
     assert ANNA.profile == Profile(name="anna")
 
 
-def test_a_change_is_one_version_on_and_keeps_the_rest() -> None:
-    shown = ANNA.changed(profile=Profile(name="Anna", bio="hi"))
-    assert (shown.version, shown.account, shown.profile.bio) == (2, ANNA.account, "hi")
-    pictured = shown.with_avatar("users/u1/a.jpg")
+def test_user_change_increments_version_and_preserves_other_fields() -> None:
+    renamed = ANNA.changed(profile=Profile(name="Anna", bio="hi"))
+    assert (renamed.version, renamed.account, renamed.profile.bio) == (2, ANNA.account, "hi")
+    pictured = renamed.with_avatar("users/u1/a.jpg")
     assert (pictured.version, pictured.profile) == (
         3,
         Profile(name="Anna", bio="hi", avatar="users/u1/a.jpg"),
@@ -64,38 +64,38 @@ def test_a_change_is_one_version_on_and_keeps_the_rest() -> None:
         ),
     ],
 )
-def test_a_refused_registration_says_why(
+def test_invalid_registration_has_specific_error_message(
     values: tuple[str, str, str, str], field: str, message: str
 ) -> None:
     assert refusal(lambda: domain.registration(*values)) == (field, message)
 
 
 @pytest.mark.parametrize("name", ["a@b.org", "A@B.ORG", "dj@night", "@anna"])
-def test_username_may_be_ones_own_address_or_no_address(name: str) -> None:
+def test_username_with_at_sign_is_allowed_unless_foreign_email(name: str) -> None:
     assert domain.registration(name, "a@b.org", "x", "member").username == name
 
 
 @pytest.mark.parametrize("name", ["Анна", "Anna Анна", "a" * 255, "東京 night", "東京night"])
-def test_alphabets_may_meet_in_a_name_but_look_alikes_not_in_a_word(name: str) -> None:
+def test_username_without_mixed_lookalike_alphabets_is_accepted(name: str) -> None:
     assert domain.new_username(name) == name
 
 
-def test_letters_that_unicode_has_no_names_for_are_legal() -> None:
+def test_username_with_unnamed_unicode_letters_is_accepted() -> None:
     tangut = "\U00017000\U00017001"
     assert domain.new_username(tangut) == tangut
 
 
 @pytest.mark.parametrize("other", ["ANNA  rossi", " anna rossi ", "anna rossi"])
-def test_case_width_and_spacing_do_not_tell_people_apart(other: str) -> None:
+def test_sign_in_name_ignores_case_width_and_spacing(other: str) -> None:
     assert domain.sign_in_name(other) == "anna rossi"
 
 
-def test_accents_do() -> None:
+def test_sign_in_name_distinguishes_accents() -> None:
     assert domain.sign_in_name("Cocoricò") != domain.sign_in_name("Cocorico")
     assert domain.sign_in_name("Cocorico\u0300") == domain.sign_in_name("Cocoricò")
 
 
-def test_only_a_text_of_paragraphs_has_lines() -> None:
+def test_line_breaks_are_allowed_in_bio_but_not_in_name() -> None:
     assert domain.bio("a\n\r\tb") == "a\n\r\tb"
     assert domain.bio(None) is domain.bio(" \n") is None
     assert refusal(lambda: domain.bio("a\x00")) == (
@@ -103,14 +103,14 @@ def test_only_a_text_of_paragraphs_has_lines() -> None:
         "bio: must not contain control characters",
     )
     assert refusal(lambda: domain.bio("1" * 2_001)) == ("bio", "bio: at most 2000 characters")
-    for sign in ("\n", "\t", "\u2028", "\u2029", "\ud800"):
-        assert refusal(lambda sign=sign: domain.line("name", f"a{sign}", 5))[0] == "name"  # type: ignore[misc]
+    for char in ("\n", "\t", "\u2028", "\u2029", "\ud800"):
+        assert refusal(lambda char=char: domain.line("name", f"a{char}", 5))[0] == "name"  # type: ignore[misc]
     assert domain.line("name", "12345", 5) == "12345"
     assert domain.line("name", "X", 5) == "X"
 
 
-def test_genders_are_three_or_none() -> None:
-    assert [domain.gender(one) for one in ("male", "female", "other", None)] == [
+def test_gender_must_be_known_value_or_none() -> None:
+    assert [domain.gender(gender) for gender in ("male", "female", "other", None)] == [
         "male",
         "female",
         "other",
@@ -122,7 +122,7 @@ def test_genders_are_three_or_none() -> None:
     )
 
 
-def test_interests_are_kept_once_in_their_order() -> None:
+def test_interests_are_deduplicated_and_limited() -> None:
     assert domain.interests(None) is None
     assert domain.interests(["b", "a", "b"]) == ("b", "a")
     assert domain.interests(["a"] * 40) == ("a",)
@@ -134,7 +134,7 @@ def test_interests_are_kept_once_in_their_order() -> None:
     )
 
 
-def test_contacts_are_at_most_twenty_web_addresses() -> None:
+def test_contacts_are_limited_to_twenty_http_urls() -> None:
     link = "http://x.org"
     assert domain.contacts([link] * 20, "organization") == (link,) * 20
     assert domain.contacts(None, "organization") is None
@@ -152,9 +152,9 @@ def test_contacts_are_at_most_twenty_web_addresses() -> None:
     )
 
 
-def test_a_sign_in_may_be_as_long_as_255() -> None:
-    assert domain.secret("token", "x" * 255) == "x" * 255
-    assert refusal(lambda: domain.secret("token", "x" * 256)) == (
+def test_password_is_limited_to_255_characters() -> None:
+    assert domain.new_password("token", "x" * 255) == "x" * 255
+    assert refusal(lambda: domain.new_password("token", "x" * 256)) == (
         "token",
         "token: at most 255 characters",
     )

@@ -1,4 +1,4 @@
-"""The use cases of users on fakes: every refusal, every message, and every crash."""
+"""Tests of the users service's use cases with fakes: errors, messages and crash recovery."""
 
 import asyncio
 import time
@@ -39,14 +39,22 @@ from services.kit.messaging.consumer import Delivery
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.users import domain, messaging
 from services.users.application import exports
+from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
 from services.users.application.exports import MAX_CONCURRENT, Exports
-from services.users.application.fair_turns import AT_ONCE_FROM_ADDRESS
-from services.users.application.passwords import MAX_WAITING
-from services.users.application.ports import AVATAR, Credential, Device, Tokens
-from services.users.application.profiles import Addresses, Change
-from services.users.application.receipts import MAX_KINDS, VALID
+from services.users.application.mail_recipients import Contacts
+from services.users.application.models import AVATAR, AccountRecord, Device, Tokens
+from services.users.application.password_check_queue import MAX_CHECKS_PER_IP
+from services.users.application.passwords import MAX_WAITING, PasswordUseCases
+from services.users.application.profiles import Change, ProfileUseCases, PublicUrls
+from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
-from services.users.application.throttle import MAILS_FROM_ADDRESS, MAILS_TO_TARGET, PAIR, Throttle
+from services.users.application.sign_in import SignInUseCases
+from services.users.application.throttle import (
+    ACCOUNT_AND_IP_LIMIT,
+    MAILS_PER_IP,
+    MAILS_PER_RECIPIENT,
+    Throttle,
+)
 from services.users.application.use_cases import UseCases
 from users.fakes import (
     Accounts,
@@ -66,9 +74,9 @@ CHANGE = Change(dark_mode=True, language="it", name="Anna Rossi")
 
 
 class Context:
-    """The use cases of users, and the fakes they stand on."""
+    """The use cases of the users service, wired to fakes."""
 
-    def __init__(self, *, verifies_new: bool = True) -> None:
+    def __init__(self, *, verify_new_accounts: bool = True) -> None:
         self.clock = Clock()
         self.database = Database()
         self.users = Users(self.database)
@@ -79,45 +87,75 @@ class Context:
         self.peers = Peers(self.database)
         self.archives: list[Archive] = []
         throttle = Throttle(Counters(self.clock))
-        storage: Any = {
-            "users": self.users,
-            "outbox": self.outbox,
-            "intents": self.intents,
-            "transaction": self.database.transaction,
-        }
-        addresses = Addresses("http://media.test", "http://users.test")
+        transaction = self.database.transaction
+        urls = PublicUrls("http://media.test", "http://users.test")
         self.receipts = ReceiptUseCases(
             Receipts(self.database), ("users", "media"), clock=self.clock
         )
         self.exports = Exports(
             users=self.users, accounts=self.keycloak, peers=self.peers, archive=self._archive
         )
-        self.use_cases = UseCases(
-            storage,
+        self.profiles = ProfileUseCases(
+            users=self.users,
+            pictures=self.pictures,
+            outbox=self.outbox,
+            intents=self.intents,
+            transaction=transaction,
+            urls=urls,
+        )
+        self.sign_in = SignInUseCases(
+            users=self.users,
             accounts=self.keycloak,
             verifier=self.keycloak,
-            pictures=self.pictures,
-            addresses=addresses,
+            outbox=self.outbox,
+            intents=self.intents,
+            transaction=transaction,
+            urls=urls,
+            throttle=throttle,
+        )
+        self.passwords = PasswordUseCases(
+            users=self.users,
+            intents=self.intents,
+            accounts=self.keycloak,
             throttle=throttle,
             reset_requests=ResetRequests(),
+            verify_new_accounts=verify_new_accounts,
+        )
+        self.profile_deletion = ProfileDeletion(
+            users=self.users,
+            outbox=self.outbox,
+            intents=self.intents,
+            transaction=transaction,
+            receipts=self.receipts,
+            throttle=throttle,
+        )
+        self.deletion = AccountDeletion(
+            users=self.users,
+            accounts=self.keycloak,
+            intents=self.intents,
+            transaction=transaction,
+            receipts=self.receipts,
+            profile_deletion=self.profile_deletion,
+        )
+        self.use_cases = UseCases(
+            profiles=self.profiles,
+            sign_in=self.sign_in,
+            passwords=self.passwords,
+            account_deletion=self.deletion,
+            contacts=Contacts(self.users, self.keycloak),
             exports=self.exports,
             receipts=self.receipts,
-            verifies_new=verifies_new,
         )
-        self.accounts = self.use_cases.accounts
-        self.sign_in = self.use_cases.sign_in
-        self.passwords = self.use_cases.passwords
-        self.deletion = self.use_cases.account_deletion
 
     def _archive(self) -> Archive:
         self.archives.append(Archive())
         return self.archives[-1]
 
     async def register(self, name: str = "anna", role: str = MEMBER, **values: str) -> Identity:
-        """Register somebody and return who they are to the use cases."""
-        wanted = {"email": f"{name}@example.com", "password": PASSWORD, **values}
+        """Register a user and return the user's identity."""
+        fields = {"email": f"{name}@example.com", "password": PASSWORD, **values}
         _, tokens = await self.sign_in.register(
-            domain.registration(name, wanted["email"], wanted["password"], role), DEVICE
+            domain.registration(name, fields["email"], fields["password"], role), DEVICE
         )
         return await self.keycloak.verify(tokens.access)
 
@@ -126,12 +164,12 @@ class Context:
         return await self.keycloak.verify(tokens.access)
 
     async def sweep(self) -> None:
-        """Finish what a dead process left."""
+        """Run crash recovery for all open intents."""
         await self.intents.sweep(self.use_cases.recovery_handlers())
 
     async def avatar(self, user_id: str) -> tuple[str | None, bytes | None]:
-        """Return the picture that the profile names, and the one that is stored."""
-        return (await self.accounts.get(user_id)).profile.avatar, self.pictures.stored.get(user_id)
+        """Return the avatar URL in the profile, and the picture stored in the media fake."""
+        return (await self.profiles.get(user_id)).profile.avatar, self.pictures.stored.get(user_id)
 
 
 @pytest.fixture
@@ -147,7 +185,7 @@ def id_of(caller: Identity) -> str:
 # Registration
 
 
-async def test_register_appends_created_with_the_first_version(context: Context) -> None:
+async def test_register_publishes_user_created_with_version_1(context: Context) -> None:
     caller = await context.register("Anna", ORGANIZATION)
     (sent,) = context.outbox.sent
     assert (sent.key, sent.version) == (caller.user_id, 1)
@@ -162,31 +200,31 @@ async def test_register_appends_created_with_the_first_version(context: Context)
     [("ANNA", "new@example.com"), ("new", "Anna@example.com")],
     ids=["username", "email"],
 )
-async def test_register_refuses_what_is_taken_in_any_case(
+async def test_register_rejects_taken_username_or_email_ignoring_case(
     context: Context, name: str, email: str
 ) -> None:
     await context.register("anna")
-    with pytest.raises(InvalidError) as refusal:
+    with pytest.raises(InvalidError) as error:
         await context.register(name, email=email)
-    assert refusal.value.code == "already-registered"
+    assert error.value.code == "already-registered"
     assert len(context.outbox.sent) == len(context.keycloak.accounts) == 1
     assert context.intents.open_kinds == []
 
 
-async def test_register_with_a_refused_password_leaves_nothing(context: Context) -> None:
+async def test_register_with_weak_password_leaves_no_message_or_intent(context: Context) -> None:
     with pytest.raises(InvalidError, match="at least 8"):
         await context.register(password="short")
     assert (context.outbox.sent, context.intents.open_kinds) == ([], [])
 
 
-async def test_register_of_rivals_at_once_makes_one_account(context: Context) -> None:
-    rivals = [context.register("anna", email=f"{at}@example.com") for at in range(5)]
+async def test_concurrent_registrations_of_same_name_create_one_account(context: Context) -> None:
+    rivals = [context.register("anna", email=f"{index}@example.com") for index in range(5)]
     outcomes = await asyncio.gather(*rivals, return_exceptions=True)
-    assert sorted(type(one).__name__ for one in outcomes) == ["Identity", *["InvalidError"] * 4]
+    assert sorted(type(item).__name__ for item in outcomes) == ["Identity", *["InvalidError"] * 4]
     assert context.outbox.types == [("user.created", 1)]
 
 
-async def test_register_that_cannot_sign_in_says_that_the_account_is_made(
+async def test_register_with_failed_sign_in_reports_that_account_exists(
     context: Context,
 ) -> None:
     context.keycloak.locked = True
@@ -196,7 +234,7 @@ async def test_register_that_cannot_sign_in_says_that_the_account_is_made(
     assert (await context.login()).roles == {MEMBER}
 
 
-async def test_register_without_keycloak_makes_nothing_even_after_recovery(
+async def test_register_during_keycloak_outage_creates_nothing(
     context: Context,
 ) -> None:
     context.keycloak.away = True
@@ -208,7 +246,7 @@ async def test_register_without_keycloak_makes_nothing_even_after_recovery(
     await context.register()
 
 
-async def test_register_that_keycloak_answers_too_late_is_completed_by_recovery(
+async def test_register_with_keycloak_timeout_is_completed_by_recovery(
     context: Context,
 ) -> None:
     context.keycloak.answers_too_late = True
@@ -220,7 +258,7 @@ async def test_register_that_keycloak_answers_too_late_is_completed_by_recovery(
     assert (await context.login()).roles == {ORGANIZATION}
 
 
-async def test_register_cut_off_anywhere_is_whole_or_nothing_after_recovery(
+async def test_interrupted_registration_is_atomic_after_recovery(
     context: Context,
 ) -> None:
     names = iter("abcdefgh")
@@ -228,7 +266,7 @@ async def test_register_cut_off_anywhere_is_whole_or_nothing_after_recovery(
     points = [point async for point in crashes]
     await context.sweep()
     await context.sweep()
-    # The last of the names was not cut off; the first was before Keycloak had an account.
+    # The first registration crashed before reaching Keycloak, and the last did not crash.
     assert len(context.outbox.sent) == len(context.keycloak.accounts) == len(points)
     assert all(account.has_role for account in context.keycloak.accounts.values())
     with pytest.raises(UnauthenticatedError):
@@ -236,7 +274,7 @@ async def test_register_cut_off_anywhere_is_whole_or_nothing_after_recovery(
     assert (await context.login("b")).roles == {MEMBER}
 
 
-async def test_register_again_completes_a_cut_off_registration_for_its_owner_only(
+async def test_resuming_interrupted_registration_requires_same_password(
     context: Context,
 ) -> None:
     context.database.crash_after = 2
@@ -249,7 +287,7 @@ async def test_register_again_completes_a_cut_off_registration_for_its_owner_onl
     assert context.outbox.types == [("user.created", 1)]
 
 
-async def test_register_over_an_account_that_is_being_deleted_is_refused(context: Context) -> None:
+async def test_register_rejects_name_of_account_being_deleted(context: Context) -> None:
     caller = await context.register()
     context.database.crash_after = 1
     with pytest.raises(CrashError):
@@ -263,13 +301,13 @@ async def test_register_over_an_account_that_is_being_deleted_is_refused(context
 # Sign-in
 
 
-async def test_login_takes_the_name_or_the_address(context: Context) -> None:
+async def test_login_accepts_username_or_email(context: Context) -> None:
     caller = await context.register()
     assert (await context.login("ANNA")).user_id == caller.user_id
     assert (await context.login("anna@example.com")).user_id == caller.user_id
 
 
-async def test_login_completes_a_cut_off_registration(context: Context) -> None:
+async def test_login_completes_interrupted_registration(context: Context) -> None:
     context.database.crash_after = 2
     with pytest.raises(CrashError):
         await context.register()
@@ -278,18 +316,18 @@ async def test_login_completes_a_cut_off_registration(context: Context) -> None:
     assert context.outbox.types == [("user.created", 1)]
 
 
-async def test_login_with_a_second_factor_takes_each_code_once(context: Context) -> None:
+async def test_login_accepts_each_one_time_code_once(context: Context) -> None:
     caller = await context.register()
     context.keycloak.accounts[caller.subject].codes = ["123456"]
-    with pytest.raises(UnauthenticatedError) as refusal:
+    with pytest.raises(UnauthenticatedError) as error:
         await context.login()
-    assert refusal.value.code == "otp-required"
+    assert error.value.code == "otp-required"
     await context.login(otp=" 123 456 ")
     with pytest.raises(UnauthenticatedError):
         await context.login(otp="123456")
 
 
-async def test_login_with_a_second_factor_gives_back_a_missing_role(context: Context) -> None:
+async def test_login_with_second_factor_restores_missing_role(context: Context) -> None:
     caller = await context.register()
     account = context.keycloak.accounts[caller.subject]
     account.codes = ["123456"]
@@ -297,7 +335,7 @@ async def test_login_with_a_second_factor_gives_back_a_missing_role(context: Con
     assert (await context.login(otp="123456")).roles == {MEMBER}
 
 
-async def test_login_during_the_registration_waits_for_its_end(context: Context) -> None:
+async def test_login_waits_for_registration_in_progress(context: Context) -> None:
     logins: list[asyncio.Task[Identity]] = []
 
     async def sign_in() -> None:
@@ -310,37 +348,37 @@ async def test_login_during_the_registration_waits_for_its_end(context: Context)
     assert context.outbox.types == [("user.created", 1)]
 
 
-async def test_register_and_login_tell_keycloak_where_somebody_is(context: Context) -> None:
+async def test_register_and_login_pass_client_device_to_keycloak(context: Context) -> None:
     await context.register()
     await context.login()
     assert context.keycloak.devices == [DEVICE, DEVICE]
 
 
-async def test_login_that_fails_too_often_has_to_wait(context: Context) -> None:
+async def test_login_is_blocked_temporarily_after_repeated_failures(context: Context) -> None:
     await context.register()
-    for _ in range(PAIR.free):
+    for _ in range(ACCOUNT_AND_IP_LIMIT.threshold):
         with pytest.raises(UnauthenticatedError):
             await context.login(password="a wrong password")
-    with pytest.raises(TooManyRequestsError) as refusal:
+    with pytest.raises(TooManyRequestsError) as error:
         await context.login()
-    assert refusal.value.retry_after == PAIR.first.total_seconds()
-    context.clock.advance(seconds=refusal.value.retry_after)
+    assert error.value.retry_after == ACCOUNT_AND_IP_LIMIT.first_delay.total_seconds()
+    context.clock.advance(seconds=error.value.retry_after)
     await context.login()
 
 
-async def test_login_and_register_get_in_while_another_address_sends_many_at_once(
+async def test_login_and_register_succeed_during_flood_from_other_ip(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await context.register()
     sign_in = context.keycloak.sign_in
-    asked = []
+    attempted = []
     guesser = Device("203.0.113.1")
 
-    async def slow_for_strangers(username: str, *given: Any, **options: Any) -> Tokens:
+    async def slow_for_strangers(username: str, *args: Any, **options: Any) -> Tokens:
         if username.startswith("made up"):
-            asked.append(username)
+            attempted.append(username)
             await asyncio.Event().wait()
-        return await sign_in(username, *given, **options)
+        return await sign_in(username, *args, **options)
 
     monkeypatch.setattr(context.keycloak, "sign_in", slow_for_strangers)
     guesses = [
@@ -348,7 +386,7 @@ async def test_login_and_register_get_in_while_another_address_sends_many_at_onc
         for number in range(30)
     ]
     await idle()
-    assert len(asked) == AT_ONCE_FROM_ADDRESS
+    assert len(attempted) == MAX_CHECKS_PER_IP
     async with asyncio.timeout(5):
         await context.login()
         await context.register("bruno")
@@ -356,33 +394,33 @@ async def test_login_and_register_get_in_while_another_address_sends_many_at_onc
 
 
 @pytest.mark.parametrize(("user_id", "role"), [("", MEMBER), ("u", "admin")])
-async def test_login_refuses_accounts_of_other_applications(
+async def test_login_rejects_accounts_of_other_applications(
     context: Context, user_id: str, role: str
 ) -> None:
-    known = Credential("s", user_id, "root", "root@example.com", role)
-    context.keycloak.accounts["s"] = KeycloakAccount(known, PASSWORD, 0)
+    record = AccountRecord("s", user_id, "root", "root@example.com", role)
+    context.keycloak.accounts["s"] = KeycloakAccount(record, PASSWORD, 0)
     with pytest.raises(NotFoundError):
         await context.login("root")
     assert context.outbox.sent == []
 
 
-async def test_login_follows_the_address_that_keycloak_has(context: Context) -> None:
+async def test_login_syncs_changed_email_from_keycloak(context: Context) -> None:
     caller = await context.register()
     account = context.keycloak.accounts[caller.subject]
-    account.credential = msgspec.structs.replace(account.credential, email="new@example.com")
+    account.record = msgspec.structs.replace(account.record, email="new@example.com")
     await context.login()
     await context.login()
     assert context.outbox.types == [("user.created", 1), ("user.updated", 2)]
-    assert (await context.accounts.get(id_of(caller))).account.email == "new@example.com"
+    assert (await context.profiles.get(id_of(caller))).account.email == "new@example.com"
 
 
-async def test_refresh_refuses_an_unknown_token(context: Context) -> None:
-    with pytest.raises(InvalidError) as refusal:
+async def test_refresh_rejects_unknown_token(context: Context) -> None:
+    with pytest.raises(InvalidError) as error:
         await context.sign_in.refresh("made up")
-    assert refusal.value.field == "refreshToken"
+    assert error.value.field == "refreshToken"
 
 
-async def test_refresh_ends_a_session_that_is_older_than_the_password(context: Context) -> None:
+async def test_refresh_revokes_session_older_than_password(context: Context) -> None:
     caller = await context.register()
     _, tokens = await context.sign_in.login("anna", PASSWORD, DEVICE)
     context.clock.advance(minutes=1)
@@ -392,7 +430,7 @@ async def test_refresh_ends_a_session_that_is_older_than_the_password(context: C
     assert not await context.keycloak.has_session(caller.subject, tokens.claims.session)
 
 
-async def test_resume_returns_whose_session_it_is_with_new_tokens(context: Context) -> None:
+async def test_resume_session_returns_user_and_new_tokens(context: Context) -> None:
     caller = await context.register()
     _, tokens = await context.sign_in.login("anna", PASSWORD, DEVICE)
     user, renewed = await context.sign_in.resume(tokens.refresh)
@@ -401,7 +439,7 @@ async def test_resume_returns_whose_session_it_is_with_new_tokens(context: Conte
     assert renewed.claims.session == tokens.claims.session
 
 
-async def test_resume_refuses_an_ended_session_and_one_whose_account_is_gone(
+async def test_resume_rejects_revoked_session_and_deleted_account(
     context: Context,
 ) -> None:
     caller = await context.register()
@@ -414,7 +452,7 @@ async def test_resume_refuses_an_ended_session_and_one_whose_account_is_gone(
         await context.sign_in.resume(tokens.refresh)
 
 
-async def test_logout_ends_the_session_and_is_fine_twice(context: Context) -> None:
+async def test_logout_revokes_session_and_is_idempotent(context: Context) -> None:
     await context.register()
     _, tokens = await context.sign_in.login("anna", PASSWORD, DEVICE)
     for _ in range(2):
@@ -423,64 +461,66 @@ async def test_logout_ends_the_session_and_is_fine_twice(context: Context) -> No
         await context.sign_in.refresh(tokens.refresh)
 
 
-# Rights
+# Authorization
 
 Action = Callable[[Context, Identity, str], Awaitable[object]]
-OWN: dict[str, Action] = {
-    "update": lambda context, caller, user_id: context.accounts.update(caller, user_id, CHANGE),
-    "set_avatar": lambda context, caller, user_id: context.accounts.set_avatar(
+OWNER_ACTIONS: dict[str, Action] = {
+    "update": lambda context, caller, user_id: context.profiles.update(caller, user_id, CHANGE),
+    "set_avatar": lambda context, caller, user_id: context.profiles.set_avatar(
         caller, user_id, PICTURE
     ),
-    "remove_avatar": lambda context, caller, user_id: context.accounts.remove_avatar(
+    "remove_avatar": lambda context, caller, user_id: context.profiles.remove_avatar(
         caller, user_id
     ),
     "delete": lambda context, caller, user_id: context.deletion.delete(caller, user_id),
-    "export": lambda context, caller, user_id: context.exports.make(caller, user_id),
+    "export": lambda context, caller, user_id: context.exports.create_archive(caller, user_id),
     "change password": lambda context, caller, user_id: context.passwords.change(
         caller, user_id, [PASSWORD, "a new password", "a new password"], ADDRESS
     ),
-    "ask_verification": lambda context, caller, user_id: context.passwords.ask_verification(
+    "resend_verification": lambda context, caller, user_id: context.passwords.resend_verification(
         caller, user_id, ADDRESS
     ),
 }
 
 
-@pytest.mark.parametrize("action", OWN)
-async def test_account_is_its_owners_whoever_else_asks(context: Context, action: str) -> None:
+@pytest.mark.parametrize("action", OWNER_ACTIONS)
+async def test_account_actions_are_forbidden_for_other_callers(
+    context: Context, action: str
+) -> None:
     owner = await context.register()
     others = [await context.register("member"), await context.register("club", ORGANIZATION)]
     for caller in (*others, Identity("s", None, frozenset({SERVICE}), "media", 0.0)):
         with pytest.raises(ForbiddenError):
-            await OWN[action](context, caller, id_of(owner))
-    await OWN[action](context, owner, id_of(owner))
+            await OWNER_ACTIONS[action](context, caller, id_of(owner))
+    await OWNER_ACTIONS[action](context, owner, id_of(owner))
 
 
-@pytest.mark.parametrize("action", OWN)
-async def test_token_that_outlives_its_account_does_nothing(context: Context, action: str) -> None:
+@pytest.mark.parametrize("action", OWNER_ACTIONS)
+async def test_account_actions_fail_after_account_deletion(context: Context, action: str) -> None:
     caller = await context.register()
     await context.deletion.delete(caller, id_of(caller))
     before = context.outbox.sent
     with pytest.raises(NotFoundError):
-        await OWN[action](context, caller, id_of(caller))
+        await OWNER_ACTIONS[action](context, caller, id_of(caller))
     assert (context.outbox.sent, context.pictures.stored) == (before, {})
 
 
 @pytest.mark.parametrize("action", ["delete", "export"])
-async def test_ended_session_neither_deletes_nor_exports(context: Context, action: str) -> None:
+async def test_revoked_session_cannot_delete_or_export(context: Context, action: str) -> None:
     caller = await context.register()
-    await context.keycloak.end_sessions(caller.subject, but="")
+    await context.keycloak.revoke_sessions(caller.subject, keep="")
     with pytest.raises(UnauthenticatedError):
-        await OWN[action](context, caller, id_of(caller))
-    assert (await context.accounts.get(id_of(caller))).version == 1
+        await OWNER_ACTIONS[action](context, caller, id_of(caller))
+    assert (await context.profiles.get(id_of(caller))).version == 1
 
 
 # Profiles
 
 
-async def test_update_appends_updated_with_the_next_version(context: Context) -> None:
+async def test_update_publishes_user_updated_with_next_version(context: Context) -> None:
     caller = await context.register()
     for _ in range(2):
-        await context.accounts.update(caller, id_of(caller), CHANGE)
+        await context.profiles.update(caller, id_of(caller), CHANGE)
     assert context.outbox.types == [("user.created", 1), ("user.updated", 2), ("user.updated", 3)]
     message = context.outbox.sent[-1].message
     assert isinstance(message, UserUpdated)
@@ -503,137 +543,137 @@ async def test_update_with_a_wrong_value_changes_nothing(
 ) -> None:
     caller = await context.register()
     with pytest.raises(InvalidError):
-        await context.accounts.update(
+        await context.profiles.update(
             caller, id_of(caller), msgspec.structs.replace(CHANGE, **{field: value})
         )
     assert context.outbox.types == [("user.created", 1)]
 
 
-async def test_update_drops_what_the_role_does_not_have(context: Context) -> None:
+async def test_update_drops_fields_that_do_not_apply_to_role(context: Context) -> None:
     change = msgspec.structs.replace(CHANGE, gender="other", contacts=["https://example.com"])
-    found = []
+    stored = []
     for role in (MEMBER, ORGANIZATION):
         caller = await context.register(role, role)
-        await context.accounts.update(caller, id_of(caller), change)
-        user = await context.accounts.get(id_of(caller))
-        found.append((user.account.gender, user.profile.contacts))
-    assert found == [("other", None), (None, ("https://example.com",))]
+        await context.profiles.update(caller, id_of(caller), change)
+        user = await context.profiles.get(id_of(caller))
+        stored.append((user.account.gender, user.profile.contacts))
+    assert stored == [("other", None), (None, ("https://example.com",))]
 
 
-async def test_search_refuses_an_unknown_role_and_finds_nobody_by_accents_alone(
+async def test_search_rejects_unknown_role_and_ignores_accents(
     context: Context,
 ) -> None:
     await context.register()
     with pytest.raises(InvalidError, match="role"):
-        await context.accounts.search("", "admin", Window(10, 0))
-    assert (await context.accounts.search("\u0301", None, Window(10, 0))).items == []
-    assert len((await context.accounts.search("Ánn", None, Window(10, 0))).items) == 1
+        await context.profiles.search("", "admin", Window(10, 0))
+    assert (await context.profiles.search("\u0301", None, Window(10, 0))).items == []
+    assert len((await context.profiles.search("Ánn", None, Window(10, 0))).items) == 1
 
 
 # Avatars
 
 
-async def test_set_avatar_appends_updated_with_its_address(context: Context) -> None:
+async def test_set_avatar_publishes_user_updated_with_avatar_url(context: Context) -> None:
     caller = await context.register()
-    address = await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+    avatar_url = await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     message = context.outbox.sent[-1].message
     assert isinstance(message, UserUpdated)
-    assert message.avatar == address == context.pictures.address(id_of(caller))
-    default = await context.accounts.set_avatar(caller, id_of(caller), None)
+    assert message.avatar == avatar_url == context.pictures.address(id_of(caller))
+    default = await context.profiles.set_avatar(caller, id_of(caller), None)
     assert default == "http://media.test/users/default.png"
     assert await context.avatar(id_of(caller)) == (None, None)
     assert context.intents.open_kinds == []
 
 
-async def test_remove_avatar_again_after_media_was_away_tells_of_nothing_new(
+async def test_repeated_avatar_removal_after_media_outage_publishes_nothing(
     context: Context,
 ) -> None:
     caller = await context.register()
-    await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+    await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     context.pictures.away = True
-    await context.accounts.remove_avatar(caller, id_of(caller))
-    told = len(context.outbox.sent)
+    await context.profiles.remove_avatar(caller, id_of(caller))
+    sent_before = len(context.outbox.sent)
     context.pictures.away = False
-    await context.accounts.remove_avatar(caller, id_of(caller))
+    await context.profiles.remove_avatar(caller, id_of(caller))
     assert await context.avatar(id_of(caller)) == (None, None)
-    assert len(context.outbox.sent) == told
+    assert len(context.outbox.sent) == sent_before
 
 
-async def test_set_avatar_with_no_picture_keeps_the_one_before(context: Context) -> None:
+async def test_invalid_avatar_leaves_previous_avatar_unchanged(context: Context) -> None:
     caller = await context.register()
-    await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+    await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     before = await context.avatar(id_of(caller))
     with pytest.raises(InvalidError):
-        await context.accounts.set_avatar(caller, id_of(caller), NO_PICTURE)
+        await context.profiles.set_avatar(caller, id_of(caller), NO_PICTURE)
     await context.sweep()
     assert await context.avatar(id_of(caller)) == before
     assert len(context.outbox.sent) == 2
 
 
-@pytest.mark.parametrize("first", [None, PICTURE], ids=["the first", "another"])
-async def test_set_avatar_cut_off_anywhere_agrees_with_the_profile_after_recovery(
+@pytest.mark.parametrize("first", [None, PICTURE], ids=["first avatar", "replacement"])
+async def test_interrupted_avatar_upload_matches_profile_after_recovery(
     context: Context, first: bytes | None
 ) -> None:
     caller = await context.register()
     user_id = id_of(caller)
 
     async def change() -> None:
-        await context.accounts.set_avatar(caller, user_id, first)
-        await context.accounts.set_avatar(caller, user_id, ANOTHER_PICTURE)
+        await context.profiles.set_avatar(caller, user_id, first)
+        await context.profiles.set_avatar(caller, user_id, ANOTHER_PICTURE)
 
     async for _ in each_crash(context.database, change):
         await context.sweep()
-        named, stored = await context.avatar(user_id)
-        assert (named is None) == (stored is None)
+        avatar_url, stored = await context.avatar(user_id)
+        assert (avatar_url is None) == (stored is None)
         assert context.intents.open_kinds == []
     assert (await context.avatar(user_id))[1] == ANOTHER_PICTURE
 
 
-async def test_set_avatar_that_was_recovered_meanwhile_is_not_finished_twice(
+async def test_avatar_upload_recovered_concurrently_is_not_applied_twice(
     context: Context,
 ) -> None:
     caller = await context.register()
     context.pictures.meanwhile = context.sweep
     with pytest.raises(UnavailableError, match="took too long"):
-        await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+        await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     assert context.outbox.types == [("user.created", 1), ("user.updated", 2)]
     assert (await context.avatar(id_of(caller)))[1] == PICTURE
 
 
-async def test_set_avatar_of_who_leaves_meanwhile_leaves_no_picture(context: Context) -> None:
+async def test_avatar_upload_during_account_deletion_leaves_no_picture(context: Context) -> None:
     caller = await context.register()
     context.pictures.meanwhile = lambda: context.deletion.delete(caller, id_of(caller))
     with pytest.raises(NotFoundError):
-        await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+        await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     await context.sweep()
     assert context.pictures.stored == {}
 
 
-async def test_remove_avatar_that_media_answers_too_late_is_finished_by_recovery(
+async def test_avatar_removal_with_media_timeout_is_completed_by_recovery(
     context: Context,
 ) -> None:
     caller = await context.register()
-    await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+    await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     context.pictures.answers_too_late = True
-    await context.accounts.remove_avatar(caller, id_of(caller))
+    await context.profiles.remove_avatar(caller, id_of(caller))
     assert context.intents.open_kinds == [AVATAR]
     context.pictures.answers_too_late = False
     await context.sweep()
     assert await context.avatar(id_of(caller)) == (None, None)
 
 
-async def test_remove_avatar_works_while_media_is_away(context: Context) -> None:
+async def test_avatar_removal_succeeds_during_media_outage(context: Context) -> None:
     caller = await context.register()
-    await context.accounts.set_avatar(caller, id_of(caller), PICTURE)
+    await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     context.pictures.away = True
-    await context.accounts.remove_avatar(caller, id_of(caller))
+    await context.profiles.remove_avatar(caller, id_of(caller))
     assert (await context.avatar(id_of(caller)))[0] is None
 
 
 # Deletion
 
 
-async def test_delete_appends_deleted_with_the_next_version_and_opens_a_receipt(
+async def test_delete_publishes_user_deleted_and_creates_receipt(
     context: Context,
 ) -> None:
     caller = await context.register()
@@ -643,20 +683,22 @@ async def test_delete_appends_deleted_with_the_next_version_and_opens_a_receipt(
     assert (context.keycloak.accounts, context.intents.open_kinds) == ({}, [])
 
 
-async def test_delete_without_keycloak_deletes_nothing(context: Context) -> None:
+async def test_delete_during_keycloak_outage_deletes_nothing(context: Context) -> None:
     caller = await context.register()
     context.keycloak.away = True
     with pytest.raises(UnavailableError):
         await context.deletion.delete(caller, id_of(caller))
-    assert (await context.accounts.get(id_of(caller))).id == caller.user_id
+    assert (await context.profiles.get(id_of(caller))).id == caller.user_id
 
 
-async def test_delete_cut_off_anywhere_is_finished_and_nobody_comes_back(context: Context) -> None:
+async def test_interrupted_deletion_blocks_login_and_is_completed_by_recovery(
+    context: Context,
+) -> None:
     callers = [await context.register(name) for name in "abcdef"]
-    left = iter(callers)
+    remaining = iter(callers)
 
     async def delete() -> None:
-        caller = next(left)
+        caller = next(remaining)
         await context.deletion.delete(caller, id_of(caller))
 
     async for point in each_crash(context.database, delete):
@@ -669,13 +711,13 @@ async def test_delete_cut_off_anywhere_is_finished_and_nobody_comes_back(context
 
 
 @pytest.mark.parametrize("gone", [False, True])
-async def test_who_is_deleted_by_an_operator_loses_the_account_at_keycloak_too(
+async def test_admin_deletion_also_removes_keycloak_account(
     context: Context, *, gone: bool
 ) -> None:
     caller = await context.register()
     if gone:
         await context.keycloak.remove(caller.subject)
-    receipt_id = await context.deletion.delete_profile(id_of(caller))
+    receipt_id = await context.profile_deletion.delete_profile(id_of(caller))
     await context.sweep()
     assert (context.keycloak.accounts, context.intents.open_kinds) == ({}, [])
     assert (await context.receipts.get(receipt_id)).waiting_for == ["media"]
@@ -694,25 +736,27 @@ async def test_recover_deletion_twice_reports_once(context: Context) -> None:
 # Receipts
 
 
-async def test_receipt_keeps_the_first_report_of_each_expected_service(context: Context) -> None:
+async def test_receipt_stores_first_report_of_each_expected_service(context: Context) -> None:
     receipt_id = await context.receipts.open("u")
     for service, count in (("media", 3), ("media", 0), ("stranger", 9)):
         report = UserErased(user_id="u", service=service, removed={"pictures": count})
         await context.receipts.collect(report)
     receipt = await context.receipts.get(receipt_id)
-    assert [(one.service, one.removed) for one in receipt.reports] == [("media", {"pictures": 3})]
+    assert [(item.service, item.removed) for item in receipt.reports] == [
+        ("media", {"pictures": 3})
+    ]
     assert receipt.waiting_for == ["users"]
 
 
-async def test_receipt_refuses_a_report_of_too_many_kinds(context: Context) -> None:
+async def test_receipt_rejects_report_with_too_many_data_kinds(context: Context) -> None:
     removed = {str(kind): 1 for kind in range(MAX_KINDS + 1)}
     with pytest.raises(InvalidError):
         await context.receipts.collect(UserErased(user_id="u", service="media", removed=removed))
 
 
-async def test_receipt_ends_by_itself(context: Context) -> None:
+async def test_receipt_expires_after_retention_period(context: Context) -> None:
     receipt_id = await context.receipts.open("u")
-    context.clock.advance(days=VALID.days, seconds=-1)
+    context.clock.advance(days=RECEIPT_RETENTION.days, seconds=-1)
     await context.receipts.get(receipt_id)
     context.clock.advance(seconds=1)
     with pytest.raises(NotFoundError):
@@ -731,27 +775,27 @@ async def test_receipt_ends_by_itself(context: Context) -> None:
         ([PASSWORD, "short", "short"], "newPassword"),
     ],
 )
-async def test_change_password_names_what_is_wrong_and_keeps_the_old_one(
+async def test_invalid_password_change_names_field_and_changes_nothing(
     context: Context, passwords: list[str], field: str
 ) -> None:
     caller = await context.register()
-    with pytest.raises(InvalidError) as refusal:
+    with pytest.raises(InvalidError) as error:
         await context.passwords.change(caller, id_of(caller), passwords, ADDRESS)
-    assert refusal.value.field == field
+    assert error.value.field == field
     await context.login()
 
 
-async def test_change_password_asks_for_the_code_of_a_second_factor(context: Context) -> None:
+async def test_password_change_with_second_factor_requires_code(context: Context) -> None:
     caller = await context.register()
     context.keycloak.accounts[caller.subject].codes = ["123456"]
     passwords = [PASSWORD, "a new password", "a new password"]
-    with pytest.raises(InvalidError) as refusal:
+    with pytest.raises(InvalidError) as error:
         await context.passwords.change(caller, id_of(caller), passwords, ADDRESS)
-    assert (refusal.value.code, refusal.value.field) == ("otp-required", "otp")
+    assert (error.value.code, error.value.field) == ("otp-required", "otp")
     await context.passwords.change(caller, id_of(caller), passwords, ADDRESS, "123456")
 
 
-async def test_change_password_ends_every_session_but_the_callers(context: Context) -> None:
+async def test_password_change_revokes_all_other_sessions(context: Context) -> None:
     await context.register()
     _, other = await context.sign_in.login("anna", PASSWORD, DEVICE)
     _, own = await context.sign_in.login("anna", PASSWORD, DEVICE)
@@ -765,7 +809,7 @@ async def test_change_password_ends_every_session_but_the_callers(context: Conte
 
 
 @pytest.mark.parametrize(("new", "stays"), [("a new password", False), ("short", True)])
-async def test_a_change_that_failed_ends_other_sessions_if_the_password_is_new(
+async def test_recovery_revokes_sessions_only_if_password_changed(
     context: Context, new: str, *, stays: bool
 ) -> None:
     caller = await context.register()
@@ -778,63 +822,65 @@ async def test_a_change_that_failed_ends_other_sessions_if_the_password_is_new(
     assert await context.keycloak.has_session(thief.subject, thief.session) is stays
 
 
-async def test_ask_verification_sends_a_few_mails_and_then_refuses(context: Context) -> None:
+async def test_resend_verification_is_rate_limited(context: Context) -> None:
     caller = await context.register()
-    for _ in range(MAILS_TO_TARGET):
-        await context.passwords.ask_verification(caller, id_of(caller), ADDRESS)
+    for _ in range(MAILS_PER_RECIPIENT):
+        await context.passwords.resend_verification(caller, id_of(caller), ADDRESS)
     with pytest.raises(TooManyRequestsError):
-        await context.passwords.ask_verification(caller, id_of(caller), ADDRESS)
-    assert context.keycloak.mails == [("verification", "anna@example.com")] * MAILS_TO_TARGET
+        await context.passwords.resend_verification(caller, id_of(caller), ADDRESS)
+    assert context.keycloak.mails == [("verification", "anna@example.com")] * MAILS_PER_RECIPIENT
 
 
 async def sent_resets(context: Context) -> list[tuple[str, str]]:
-    """Send reset mails until there is nothing to do, and return what was sent."""
+    """Process all queued reset requests and return the emails sent."""
     while await context.passwords.send_next_reset():
         pass
     return context.keycloak.mails
 
 
-async def test_forgot_mails_who_is_known_a_few_times_and_refuses_nobody(context: Context) -> None:
+async def test_password_reset_silently_skips_unknown_and_rate_limited_recipients(
+    context: Context,
+) -> None:
     await context.register()
-    for email in ["nobody@example.com", *["Anna@example.com"] * (MAILS_TO_TARGET + 1)]:
-        await context.passwords.forgot(email, ADDRESS)
-    assert await sent_resets(context) == [("reset", "anna@example.com")] * MAILS_TO_TARGET
+    for email in ["nobody@example.com", *["Anna@example.com"] * (MAILS_PER_RECIPIENT + 1)]:
+        await context.passwords.request_reset(email, ADDRESS)
+    assert await sent_resets(context) == [("reset", "anna@example.com")] * MAILS_PER_RECIPIENT
 
 
 @pytest.mark.parametrize("answers_too_late", [False, True])
-async def test_a_reset_ends_the_sessions_of_before(
+async def test_completed_password_reset_revokes_older_sessions(
     context: Context, *, answers_too_late: bool
 ) -> None:
     await context.register()
     context.keycloak.answers_too_late = answers_too_late
     (subject,) = context.keycloak.accounts
     account = context.keycloak.accounts[subject]
-    await context.passwords.forgot("anna@example.com", ADDRESS)
+    await context.passwords.request_reset("anna@example.com", ADDRESS)
     await sent_resets(context)
-    await context.passwords.follow_resets_once()
+    await context.passwords.poll_resets_once()
     assert account.sessions
     account.changed_at = int(time.time()) + 1
-    await context.passwords.follow_resets_once()
+    await context.passwords.poll_resets_once()
     assert account.sessions == []
 
 
-async def test_forgot_refuses_an_address_that_asks_for_many(context: Context) -> None:
-    for at in range(MAILS_FROM_ADDRESS):
-        await context.passwords.forgot(f"{at}@example.com", ADDRESS)
+async def test_password_reset_requests_are_limited_per_ip(context: Context) -> None:
+    for index in range(MAILS_PER_IP):
+        await context.passwords.request_reset(f"{index}@example.com", ADDRESS)
     with pytest.raises(TooManyRequestsError):
-        await context.passwords.forgot("one.more@example.com", ADDRESS)
+        await context.passwords.request_reset("one.more@example.com", ADDRESS)
 
 
-async def test_forgot_refuses_while_too_many_mails_wait(context: Context) -> None:
-    for at in range(MAX_WAITING):
-        await context.passwords.forgot(f"{at}@example.com", str(at))
+async def test_password_reset_request_fails_when_queue_is_full(context: Context) -> None:
+    for index in range(MAX_WAITING):
+        await context.passwords.request_reset(f"{index}@example.com", str(index))
     with pytest.raises(UnavailableError, match="too many mails"):
-        await context.passwords.forgot("one.more@example.com", ADDRESS)
+        await context.passwords.request_reset("one.more@example.com", ADDRESS)
 
 
-async def test_a_reset_mail_waits_while_keycloak_is_away(context: Context) -> None:
+async def test_reset_email_is_sent_after_keycloak_outage(context: Context) -> None:
     await context.register()
-    await context.passwords.forgot("anna@example.com", ADDRESS)
+    await context.passwords.request_reset("anna@example.com", ADDRESS)
     context.keycloak.away = True
     assert await sent_resets(context) == []
     context.keycloak.away = False
@@ -844,9 +890,9 @@ async def test_a_reset_mail_waits_while_keycloak_is_away(context: Context) -> No
 # Exports
 
 
-async def test_export_asks_every_service_and_fetches_each_picture_once(context: Context) -> None:
+async def test_export_queries_every_service_and_fetches_each_picture_once(context: Context) -> None:
     caller = await context.register()
-    await context.exports.make(caller, id_of(caller))
+    await context.exports.create_archive(caller, id_of(caller))
     pictures = [f"users/{caller.user_id}/avatar.jpg"]
     assert context.archives[0].added == [
         *("users", "events", "media"),
@@ -855,49 +901,50 @@ async def test_export_asks_every_service_and_fetches_each_picture_once(context: 
     ]
 
 
-async def test_export_without_one_service_is_not_made_and_can_be_tried_again(
+async def test_export_fails_during_service_outage_and_succeeds_on_retry(
     context: Context,
 ) -> None:
     caller = await context.register()
     context.peers.away = True
     with pytest.raises(UnavailableError):
-        await context.exports.make(caller, id_of(caller))
+        await context.exports.create_archive(caller, id_of(caller))
     assert context.archives[0].closed
     context.peers.away = False
-    await context.exports.make(caller, id_of(caller))
+    await context.exports.create_archive(caller, id_of(caller))
     assert not context.archives[1].closed
 
 
-async def test_export_is_made_once_at_a_time(context: Context) -> None:
+async def test_concurrent_export_for_same_user_is_rejected(context: Context) -> None:
     caller = await context.register()
-    twice = [context.exports.make(caller, id_of(caller)) for _ in range(2)]
+    twice = [context.exports.create_archive(caller, id_of(caller)) for _ in range(2)]
     outcomes = await asyncio.gather(*twice, return_exceptions=True)
-    assert [type(one).__name__ for one in outcomes] == ["Archive", "TooManyRequestsError"]
+    assert [type(item).__name__ for item in outcomes] == ["Archive", "TooManyRequestsError"]
     assert "your export" in str(outcomes[1])
 
 
-async def test_export_waits_for_those_of_others(context: Context) -> None:
+async def test_exports_over_concurrency_limit_queue_and_succeed(context: Context) -> None:
     callers = [await context.register(f"u{number}") for number in range(3 * MAX_CONCURRENT)]
-    made = [context.exports.make(caller, id_of(caller)) for caller in callers]
-    assert len(await asyncio.gather(*made)) == len(callers)
+    calls = [context.exports.create_archive(caller, id_of(caller)) for caller in callers]
+    assert len(await asyncio.gather(*calls)) == len(callers)
 
 
-async def test_export_that_waits_too_long_says_for_whom(
+async def test_export_queue_timeout_error_mentions_other_exports(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(exports, "WAIT_SECONDS", 0.05)
     callers = [await context.register(f"u{number}") for number in range(MAX_CONCURRENT + 1)]
 
-    async def silent(_: Archive, *__: object) -> list[File]:
+    async def hang(_: Archive, *__: object) -> list[File]:
         return await asyncio.Event().wait()  # type: ignore[return-value]
 
-    monkeypatch.setattr(Archive, "document", silent)
+    monkeypatch.setattr(Archive, "document", hang)
     slow = [
-        asyncio.create_task(context.exports.make(caller, id_of(caller))) for caller in callers[1:]
+        asyncio.create_task(context.exports.create_archive(caller, id_of(caller)))
+        for caller in callers[1:]
     ]
     await idle()
     with pytest.raises(UnavailableError, match="others' exports"):
-        await context.exports.make(callers[0], id_of(callers[0]))
+        await context.exports.create_archive(callers[0], id_of(callers[0]))
     await cancel_and_wait(*slow)
 
 
@@ -910,73 +957,73 @@ async def handle(context: Context, message: Any) -> None:
 
 
 @pytest.mark.parametrize("verify", [True, False])
-async def test_created_handler_mails_a_new_account_if_asked_to(*, verify: bool) -> None:
-    context = Context(verifies_new=verify)
+async def test_user_created_sends_verification_email_if_enabled(*, verify: bool) -> None:
+    context = Context(verify_new_accounts=verify)
     await context.register()
     await handle(context, context.outbox.sent[0].message)
     assert context.keycloak.mails == [("verification", "anna@example.com")] * verify
 
 
-async def test_created_handler_mails_only_the_first_of_very_many_from_one_address(
+async def test_verification_emails_for_new_accounts_are_limited_per_ip(
     context: Context,
 ) -> None:
-    for number in range(MAILS_FROM_ADDRESS + 1):
+    for number in range(MAILS_PER_IP + 1):
         last = await context.register(f"u{number}")
     for sent in list(context.outbox.sent):
         await handle(context, sent.message)
-    assert len(context.keycloak.mails) == MAILS_FROM_ADDRESS
+    assert len(context.keycloak.mails) == MAILS_PER_IP
     with pytest.raises(TooManyRequestsError):
-        await context.passwords.ask_verification(last, id_of(last), ADDRESS)
+        await context.passwords.resend_verification(last, id_of(last), ADDRESS)
     context.clock.advance(hours=1)
-    await context.passwords.ask_verification(last, id_of(last), ADDRESS)
-    assert context.keycloak.mails[-1] == ("verification", f"u{MAILS_FROM_ADDRESS}@example.com")
+    await context.passwords.resend_verification(last, id_of(last), ADDRESS)
+    assert context.keycloak.mails[-1] == ("verification", f"u{MAILS_PER_IP}@example.com")
 
 
-async def test_created_handler_mails_nobody_who_left_meanwhile(context: Context) -> None:
+async def test_user_created_sends_no_email_if_account_was_deleted(context: Context) -> None:
     caller = await context.register()
     await context.deletion.delete(caller, id_of(caller))
     await handle(context, context.outbox.sent[0].message)
     assert context.keycloak.mails == []
 
 
-async def test_updated_handler_sets_the_language_of_now_whatever_comes_late(
+async def test_out_of_order_user_updated_sets_current_locale(
     context: Context,
 ) -> None:
     caller = await context.register()
     for language in ("it", "de"):
         change = msgspec.structs.replace(CHANGE, language=language)
-        await context.accounts.update(caller, id_of(caller), change)
+        await context.profiles.update(caller, id_of(caller), change)
     for sent in reversed(context.outbox.sent[1:]):
         await handle(context, sent.message)
     assert context.keycloak.accounts[caller.subject].locale == "de"
 
 
-async def test_erased_handler_adds_to_the_receipt_once(context: Context) -> None:
+async def test_duplicate_user_erased_adds_one_report_to_receipt(context: Context) -> None:
     receipt_id = await context.receipts.open("u")
     for _ in range(2):
         await handle(context, UserErased(user_id="u", service="media", removed={}))
     assert len((await context.receipts.get(receipt_id)).reports) == 1
 
 
-async def test_who_got_no_first_mail_can_ask_for_one_at_once(
+async def test_failed_verification_email_does_not_use_up_quota(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def away(_: str) -> None:
+    async def fail(_: str) -> None:
         raise UnavailableError("the mail server is away")
 
     caller = await context.register()
     with monkeypatch.context() as patched:
-        patched.setattr(context.keycloak, "send_verification", away)
+        patched.setattr(context.keycloak, "send_verification", fail)
         for _ in range(2):
             with pytest.raises(UnavailableError):
-                await context.passwords.verify_new(id_of(caller))
-        await context.passwords.verify_new(id_of(caller))
-    await context.passwords.ask_verification(caller, id_of(caller), ADDRESS)
+                await context.passwords.send_initial_verification(id_of(caller))
+        await context.passwords.send_initial_verification(id_of(caller))
+    await context.passwords.resend_verification(caller, id_of(caller), ADDRESS)
     assert context.keycloak.mails == [("verification", "anna@example.com")]
 
 
-async def test_export_ends_the_one_before_that_was_not_read(context: Context) -> None:
+async def test_new_export_deletes_previous_unread_archive(context: Context) -> None:
     caller = await context.register()
     for _ in range(2):
-        await context.exports.make(caller, id_of(caller))
-    assert [one.closed for one in context.archives] == [True, False]
+        await context.exports.create_archive(caller, id_of(caller))
+    assert [item.closed for item in context.archives] == [True, False]

@@ -1,1 +1,1 @@
-"""Use cases of pictures, and the ports they stand on."""
+"""Use cases and ports of the media service."""

@@ -1,7 +1,7 @@
-"""Erasure: deletes the pictures of deleted users and events, and exports a user's pictures.
+"""Deletes the pictures of deleted users, events and messages, and exports a user's pictures.
 
-A tombstone is an object that counts what there was before anything was deleted. It keeps the report
-right however often an erasure starts again, and late uploads out.
+Before deleting, an erasure stores a tombstone object with the number of pictures. A retried erasure
+reports the same number, and later uploads for the same owner are rejected.
 """
 
 import asyncio
@@ -24,7 +24,7 @@ PURGE_INTERVAL_SECONDS = 6 * 3600.0
 
 
 class Removed(msgspec.Struct, frozen=True):
-    """How many objects there were to remove."""
+    """The number of objects that an owner had when the erasure began."""
 
     pictures: int
     variants: int
@@ -32,71 +32,71 @@ class Removed(msgspec.Struct, frozen=True):
 
 @dataclass(frozen=True)
 class Erasure:
-    """The use cases, on ports; each is safe to be done again."""
+    """Erases and exports pictures. All operations are idempotent."""
 
     store: Store
     reports: ErasureReports
     clock: Clock = utc_now
 
     async def user_deleted(self, user_id: str) -> None:
-        """Delete everything of a user and report it."""
+        """Delete a user's pictures and publish ``user.erased``."""
         removed = await self.erase("users", user_id)
         await self.reports.erased(
             UserErased(user_id=user_id, service="media", removed=msgspec.structs.asdict(removed))
         )
 
     async def erase(self, kind: str, entity_id: str) -> Removed:
-        """Delete everything of a user or event, and return how much there was at first."""
+        """Delete the pictures of a user, event or message. Return the original object counts."""
         try:
-            belongs_to = domain.owner(kind, entity_id)
+            owner = domain.parse_owner(kind, entity_id)
         except InvalidError:
             return Removed(0, 0)
-        removed = await self._counted(belongs_to)
-        await self.store.delete_all(belongs_to.prefix)
-        await self.store.delete_all(belongs_to.variants)
+        removed = await self._get_or_create_tombstone(owner)
+        await self.store.delete_all(owner.prefix)
+        await self.store.delete_all(owner.variants)
         if kind == "events":
-            await self.store.delete_all(belongs_to.access_prefix)
+            await self.store.delete_all(owner.access_prefix)
         return removed
 
-    async def _counted(self, belongs_to: Owner) -> Removed:
-        said = await self.store.get(belongs_to.tombstone_key)
-        if said is not None:
-            body = b"".join([chunk async for chunk in said.content])
+    async def _get_or_create_tombstone(self, owner: Owner) -> Removed:
+        tombstone = await self.store.get(owner.tombstone_key)
+        if tombstone is not None:
+            body = b"".join([chunk async for chunk in tombstone.content])
             return msgspec.json.decode(body, type=Removed)
         removed = Removed(
-            pictures=len([one async for one in self.store.listed(belongs_to.prefix)]),
-            variants=len([one async for one in self.store.listed(belongs_to.variants)]),
+            pictures=len([entry async for entry in self.store.list_objects(owner.prefix)]),
+            variants=len([entry async for entry in self.store.list_objects(owner.variants)]),
         )
-        await self.store.put(
-            belongs_to.tombstone_key, msgspec.json.encode(removed), "application/json"
-        )
+        await self.store.put(owner.tombstone_key, msgspec.json.encode(removed), "application/json")
         return removed
 
     async def purge_old_tombstones(self) -> None:
-        """Delete expired tombstones, again and again."""
+        """Delete expired tombstones periodically, until cancelled."""
         while True:
             await self.purge_once()
             await asyncio.sleep(PURGE_INTERVAL_SECONDS)
 
     async def purge_once(self) -> int:
-        """Delete tombstones that no upload can come after any more, and return how many."""
-        limit = self.clock() - RETENTION
-        old = [
-            one.key
-            async for one in self.store.listed(f"{domain.TOMBSTONES}/")
-            if one.modified < limit
+        """Delete tombstones older than the retention period, and return how many were deleted."""
+        cutoff = self.clock() - RETENTION
+        expired_keys = [
+            entry.key
+            async for entry in self.store.list_objects(f"{domain.TOMBSTONES}/")
+            if entry.modified < cutoff
         ]
-        for key in old:
+        for key in expired_keys:
             await self.store.delete(key)
-        return len(old)
+        return len(expired_keys)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is held of a person, and which files belong to it."""
+        """Yield the metadata and object key of each of a user's pictures, for the data export."""
         yield Section(name="pictures", about="Pictures of yours; the files lie beside this one.")
         try:
-            prefix = domain.owner("users", user_id).prefix
+            prefix = domain.parse_owner("users", user_id).prefix
         except InvalidError:
             return
-        async for one in self.store.listed(prefix):
-            yield Item({"key": one.key, "bytes": one.size, "storedAt": instant_text(one.modified)})
-            yield File(key=one.key, about="a picture of yours")
+        async for entry in self.store.list_objects(prefix):
+            yield Item(
+                {"key": entry.key, "bytes": entry.size, "storedAt": instant_text(entry.modified)}
+            )
+            yield File(key=entry.key, about="a picture of yours")

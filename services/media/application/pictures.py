@@ -6,110 +6,107 @@ from typing import BinaryIO, TypeVar
 
 from services.contracts.errors import NotFoundError
 from services.media import domain
-from services.media.application.ports import (
-    ByteRange,
-    ImageProcessor,
-    ObjectMetadata,
-    Store,
-    StoredObject,
-)
-from services.media.domain import Owner
+from services.media.application.ports import ImageProcessor, Store
+from services.media.domain import ByteRange, ObjectMetadata, Owner, StoredObject
 
 T = TypeVar("T")
 
 
 @dataclass(frozen=True)
 class PictureUseCases:
-    """The use cases, on ports."""
+    """Reads and writes original (not resized) pictures."""
 
     store: Store
     processor: ImageProcessor
 
     async def find(self, path: str) -> tuple[ObjectMetadata, bool]:
-        """Return what is known of the picture of a path, or of the default one with ``True``.
+        """Return the metadata of the picture at a path, falling back to the default picture.
+
+        The second value is True if the default picture was used.
 
         Raises:
-            NotFoundError: even the default is missing.
+            NotFoundError: the default picture is missing too.
         """
-        return await self._first(path, self.store.head)
+        return await self._read_or_default(path, self.store.head)
 
-    async def whole(self, path: str) -> tuple[StoredObject, bool]:
-        """Return the picture of a path, or the default one with ``True``; raises as `find`."""
-        return await self._first(path, self.store.get)
+    async def get_or_default(self, path: str) -> tuple[StoredObject, bool]:
+        """Return the picture at a path, or the default picture, and whether it is the default."""
+        return await self._read_or_default(path, self.store.get)
 
-    async def _first(self, path: str, read: Callable[[str], Awaitable[T | None]]) -> tuple[T, bool]:
+    async def _read_or_default(
+        self, path: str, read: Callable[[str], Awaitable[T | None]]
+    ) -> tuple[T, bool]:
         try:
-            wanted = domain.readable(path)
-            found = await read(wanted)
+            key = domain.readable_key(path)
+            picture = await read(key)
         except NotFoundError:
-            wanted = ""
-            found = None
-        if found is not None:
-            return found, False
-        default = await read(domain.fallback(wanted))
+            key = ""
+            picture = None
+        if picture is not None:
+            return picture, False
+        default = await read(domain.default_key(key))
         if default is None:
             raise NotFoundError("no such picture")
         return default, True
 
     async def open(
-        self, found: ObjectMetadata, span: ByteRange | None = None
+        self, metadata: ObjectMetadata, span: ByteRange | None = None
     ) -> StoredObject | None:
-        """Return a picture's bytes; ``None`` if it is no longer the one that was found."""
-        return await self.store.get(found.key, span=span, etag=found.etag)
+        """Open a picture for reading. Return ``None`` if it was deleted or its ETag has changed."""
+        return await self.store.get(metadata.key, span=span, etag=metadata.etag)
 
-    async def own(self, belongs_to: Owner, file_name: str) -> StoredObject:
-        """Return a picture itself, never a default one.
+    async def get(self, owner: Owner, file_name: str) -> StoredObject:
+        """Return a stored picture, without falling back to the default picture.
 
         Raises:
-            NotFoundError: there is none.
+            NotFoundError: the picture does not exist.
         """
-        found = await self.store.get(domain.key(belongs_to, file_name))
-        if found is None:
+        picture = await self.store.get(domain.object_key(owner, file_name))
+        if picture is None:
             raise NotFoundError("no such picture")
-        return found
+        return picture
 
-    async def write(
-        self, belongs_to: Owner, file_name: str, content: BinaryIO, *, replace: bool
-    ) -> str:
-        """Store a picture, stripped of all but its pixels, and return its key.
+    async def write(self, owner: Owner, file_name: str, content: BinaryIO, *, replace: bool) -> str:
+        """Remove an upload's metadata, store the picture and return its object key.
 
         Args:
-            belongs_to: whose it is; rights are checked before.
-            file_name: as the client calls it.
-            content: seekable; its size is limited where it is read.
-            replace: only where there is one already.
+            owner: the user, event or message. The calling service has checked permissions.
+            file_name: the file name sent by the client.
+            content: a seekable file. The HTTP layer limits its size.
+            replace: require that the picture already exists.
 
         Raises:
-            InvalidError: not a picture, too large a one, or by a name that pictures do not have.
-            NotFoundError: nothing to replace, or its owner is gone.
+            InvalidError: the file is not an image, exceeds a limit, or has a disallowed name.
+            NotFoundError: there is no picture to replace, or the owner was deleted.
         """
-        key = domain.writable_key(belongs_to, file_name)
-        before = await self.store.head(key)
-        if replace and before is None:
+        key = domain.writable_key(owner, file_name)
+        existing = await self.store.head(key)
+        if replace and existing is None:
             raise NotFoundError("no such picture")
         content.seek(0)
-        made = await self.processor.sanitize(content)
-        await self.store.put(key, made.content, made.media_type)
-        await self._forget_variants(key)
-        # Looked at afterwards: an erasure that ran in between found nothing to delete yet.
-        if await self.store.head(belongs_to.tombstone_key) is not None:
-            await self.store.delete_all(belongs_to.prefix)
+        image = await self.processor.sanitize(content)
+        await self.store.put(key, image.content, image.media_type)
+        await self._delete_variants(key)
+        # Check for a tombstone after writing, since a concurrent erasure may have missed the file.
+        if await self.store.head(owner.tombstone_key) is not None:
+            await self.store.delete_all(owner.prefix)
             raise NotFoundError("whom the picture belongs to is gone")
         return key
 
-    async def delete(self, belongs_to: Owner, file_name: str) -> None:
+    async def delete(self, owner: Owner, file_name: str) -> None:
         """Delete one picture.
 
         Raises:
-            NotFoundError: there is none.
+            NotFoundError: the picture does not exist.
         """
-        key = domain.key(belongs_to, file_name)
+        key = domain.object_key(owner, file_name)
         if await self.store.head(key) is None:
             raise NotFoundError("no such picture")
-        # Before, as no retry comes this far without the picture; after, for one made meanwhile.
-        await self._forget_variants(key)
+        # Delete variants first, because a retry stops at the 404 once the original is gone. Delete
+        # them again afterwards, in case a variant was created concurrently.
+        await self._delete_variants(key)
         await self.store.delete(key)
-        await self._forget_variants(key)
+        await self._delete_variants(key)
 
-    async def _forget_variants(self, key: str) -> None:
+    async def _delete_variants(self, key: str) -> None:
         await self.store.delete_all(f"{domain.VARIANTS}/{key}/")

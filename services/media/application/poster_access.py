@@ -17,20 +17,20 @@ class PosterAccess:
 
     async def restrict(self, event_id: str, preview_token: str) -> None:
         """Require a token to read an event's poster, unless it was already made public."""
-        prefix = domain.owner("events", event_id).access_prefix
+        prefix = domain.parse_owner("events", event_id).access_prefix
         await self.store.put(f"{prefix}token", _digest(preview_token), "application/octet-stream")
 
     async def make_public(self, event_id: str) -> None:
         """Let everyone read an event's poster. A later call of `restrict` has no effect."""
-        prefix = domain.owner("events", event_id).access_prefix
+        prefix = domain.parse_owner("events", event_id).access_prefix
         await self.store.put(f"{prefix}public", b"public", "text/plain")
         await self.store.delete(f"{prefix}token")
 
     async def allows(self, path: str, preview_token: str) -> bool:
         """Return whether a request may read the picture at a path."""
         try:
-            kind, _, rest = domain.readable(path).partition("/")
-            prefix = domain.owner(kind, rest.partition("/")[0]).access_prefix
+            kind, _, rest = domain.readable_key(path).partition("/")
+            prefix = domain.parse_owner(kind, rest.partition("/")[0]).access_prefix
         except (InvalidError, NotFoundError):
             return True  # No poster can be stored under such a path.
         rule = await self.store.get(f"{prefix}token") if kind == "events" else None

@@ -1,1 +1,1 @@
-"""The object store, what looks into pictures, the broker, and the events service."""
+"""Adapters for the object store, image processing and the message broker."""

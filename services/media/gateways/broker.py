@@ -1,4 +1,4 @@
-"""Reports of erasure, published on the broker without an outbox: media has no database."""
+"""Publishes erasure reports directly to the broker, since media has no database for an outbox."""
 
 import hashlib
 
@@ -8,13 +8,13 @@ from services.kit.runtime.clock import instant_text, utc_now
 
 
 class BrokerErasureReports:
-    """Reports on the broker; media has no database, so the message's id is made of its subject."""
+    """Publishes ``user.erased``. The message ID is derived from the user ID, for deduplication."""
 
     def __init__(self, broker: Broker) -> None:
         self._broker = broker
 
     async def erased(self, report: UserErased) -> None:
-        """Publish a report and return once it is confirmed."""
+        """Publish an erasure report and wait for the publisher confirm."""
         name = f"{report.service}:{report.user_id}"
         message_id = hashlib.sha256(name.encode()).hexdigest()[:32]
         body = encode(

@@ -1,4 +1,4 @@
-"""A pool of processes that decode pictures: few at once, each ended when it is idle."""
+"""A small pool of image worker processes, started on demand and stopped when idle."""
 
 import asyncio
 import os
@@ -11,8 +11,7 @@ import msgspec
 
 from services.contracts.errors import InvalidError, UnavailableError
 from services.kit.runtime import logs
-from services.media.application.ports import DecodingAbortedError, EncodedImage
-from services.media.domain import ImageEncoding
+from services.media.domain import DecodingAbortedError, EncodedImage, ImageEncoding
 from services.media.gateways.worker_protocol import (
     LENGTH_BYTES,
     Animated,
@@ -28,17 +27,17 @@ MAX_WORKERS = 2
 MAX_WAITING = 60
 TASK_SECONDS = 20.0
 IDLE_SECONDS = 15.0
-LEAVE_SECONDS = 5.0
+STOP_GRACE_SECONDS = 5.0
 MAX_OUTCOME_BYTES = 200_000_000
-# A worker has only these variables, so no secret is in the memory that a decoder may leak.
-ENVIRONMENT = ("PATH", "LANG", "LC_", "LD_", "PYTHON")
+# Workers inherit only variables with these prefixes, so a decoder bug cannot leak secrets.
+ENVIRONMENT_PREFIXES = ("PATH", "LANG", "LC_", "LD_", "PYTHON")
 
 log = logs.get(__name__)
 _outcomes: msgspec.msgpack.Decoder[Outcome] = msgspec.msgpack.Decoder(Outcome)
 
 
 class ImageWorker:
-    """One process and the pipes to it."""
+    """A handle to one image worker process and its stdin and stdout pipes."""
 
     def __init__(self, process: asyncio.subprocess.Process) -> None:
         self._process = process
@@ -48,32 +47,36 @@ class ImageWorker:
 
     @classmethod
     async def start(cls) -> "ImageWorker":
-        """Start a process."""
+        """Start a worker process."""
         process = await asyncio.create_subprocess_exec(
             sys.executable,
             "-m",
             "services.media.gateways.image_worker",
             stdin=asyncio.subprocess.PIPE,
             stdout=asyncio.subprocess.PIPE,
-            env={key: value for key, value in os.environ.items() if key.startswith(ENVIRONMENT)},
+            env={
+                key: value
+                for key, value in os.environ.items()
+                if key.startswith(ENVIRONMENT_PREFIXES)
+            },
         )
         return cls(process)
 
     @property
     def pid(self) -> int:
-        """The process's id."""
+        """The worker's process ID."""
         return self._process.pid
 
     @property
     def alive(self) -> bool:
-        """Tell whether the process still runs."""
+        """Whether the worker process is still running."""
         return self._process.returncode is None
 
-    async def do(self, task: Task) -> Outcome:
-        """Return what comes of a task.
+    async def run(self, task: Task) -> Outcome:
+        """Send a task to the worker and return its outcome.
 
         Raises:
-            OSError, EOFError: the process died of it.
+            OSError, EOFError: the worker crashed or sent an oversized response.
         """
         body = msgspec.msgpack.encode(task)
         self._inbound.write(len(body).to_bytes(LENGTH_BYTES, "big"))
@@ -81,14 +84,14 @@ class ImageWorker:
         await self._inbound.drain()
         length = int.from_bytes(await self._outbound.readexactly(LENGTH_BYTES), "big")
         if length > MAX_OUTCOME_BYTES:
-            raise EOFError(f"an answer of {length} bytes")
+            raise EOFError(f"worker response too large: {length} bytes")
         return _outcomes.decode(await self._outbound.readexactly(length))
 
-    async def end(self, *, kill: bool) -> None:
-        """End the process; it is given a moment unless it is to be killed."""
+    async def stop(self, *, kill: bool) -> None:
+        """Stop the worker process, allowing a grace period unless `kill` is set."""
         self._inbound.close()
         try:
-            async with asyncio.timeout(0 if kill else LEAVE_SECONDS):
+            async with asyncio.timeout(0 if kill else STOP_GRACE_SECONDS):
                 await self._process.wait()
         except TimeoutError:
             if self._process.returncode is None:
@@ -97,61 +100,67 @@ class ImageWorker:
 
 
 class ImageWorkerPool:
-    """Sanitizes and resizes pictures in processes of their own.
+    """Sanitizes and resizes images in worker processes.
 
     Args:
-        most: workers at once.
-        seconds: what a task may take before its worker is killed.
-        idle: seconds after which an unused worker is ended, and its memory with it.
+        max_workers: maximum number of concurrent workers.
+        task_seconds: task timeout, after which the worker is killed.
+        idle_seconds: idle time after which a worker is stopped to free its memory.
     """
 
     def __init__(
-        self, *, most: int = MAX_WORKERS, seconds: float = TASK_SECONDS, idle: float = IDLE_SECONDS
+        self,
+        *,
+        max_workers: int = MAX_WORKERS,
+        task_seconds: float = TASK_SECONDS,
+        idle_seconds: float = IDLE_SECONDS,
     ) -> None:
-        self._slots = asyncio.Semaphore(most)
-        # Further resizes wait here, where an upload overtakes them: it has no original to show.
-        self._resizes = asyncio.Semaphore(most)
-        self._seconds = seconds
-        self._idle = idle
+        self._slots = asyncio.Semaphore(max_workers)
+        # Resizes queue on a second semaphore so that uploads go first. A delayed resize can fall
+        # back to the original picture, but an upload has no fallback.
+        self._resizes = asyncio.Semaphore(max_workers)
+        self._task_seconds = task_seconds
+        self._idle_seconds = idle_seconds
         self._free: list[ImageWorker] = []
-        self._endings: set[asyncio.Task[None]] = set()
+        self._stop_tasks: set[asyncio.Task[None]] = set()
         self._waiting = 0
 
     async def sanitize(self, content: BinaryIO) -> EncodedImage:
-        """Return an upload stripped of all but its pixels.
+        """Re-encode an upload without its metadata.
 
         Raises:
-            InvalidError: not a picture that is taken.
-            UnavailableError: too much at once; `DecodingAbortedError` where it took too long.
+            InvalidError: the file is not an acceptable image.
+            UnavailableError: the queue is full.
+            DecodingAbortedError: the worker timed out or crashed.
         """
 
         async def read() -> Task:
             return SanitizeTask(content.read())
 
-        outcome = await self._do(read, nullcontext())
+        outcome = await self._submit(read, nullcontext())
         if not isinstance(outcome, Encoded):
             raise InvalidError("file: cannot be stored", field="file")
         return EncodedImage(outcome.content, outcome.media_type)
 
     async def resize(
-        self, read: Callable[[], Awaitable[bytes]], width: int, form: ImageEncoding
+        self, read: Callable[[], Awaitable[bytes]], width: int, encoding: ImageEncoding
     ) -> EncodedImage | None:
-        """Return a sized form of a picture, ``None`` if it moves; raises as `sanitize` does."""
+        """Resize an image, or return ``None`` if it is animated. Errors are as in `sanitize`."""
 
         async def task() -> Task:
-            return ResizeTask(await read(), width, form)
+            return ResizeTask(await read(), width, encoding)
 
-        outcome = await self._do(task, self._resizes)
+        outcome = await self._submit(task, self._resizes)
         return (
             EncodedImage(outcome.content, outcome.media_type)
             if isinstance(outcome, Encoded)
             else None
         )
 
-    async def _do(
+    async def _submit(
         self, read: Callable[[], Awaitable[Task]], admission: AbstractAsyncContextManager[None]
     ) -> Encoded | Animated:
-        """Do a task when its turn comes; its bytes are read no earlier."""
+        """Wait for a free worker, then load the task's image and run the task."""
         if self._waiting >= MAX_WAITING:
             raise UnavailableError("too many pictures at once")
         self._waiting += 1
@@ -165,22 +174,24 @@ class ImageWorkerPool:
         return outcome
 
     async def _run(self, task: Task) -> Outcome:
-        worker = await self._taken()
+        worker = await self._acquire_worker()
         try:
-            async with asyncio.timeout(self._seconds):
-                outcome = await worker.do(task)
+            async with asyncio.timeout(self._task_seconds):
+                outcome = await worker.run(task)
         except (TimeoutError, OSError, EOFError, msgspec.DecodeError) as error:
-            self._end(worker, kill=True)
+            self._stop(worker, kill=True)
             log.warning("image processing aborted", task=type(task).__name__, error=repr(error))
             raise DecodingAbortedError("the picture could not be read in time") from error
         except BaseException:
-            self._end(worker, kill=True)
+            self._stop(worker, kill=True)
             raise
-        worker.idle_timer = asyncio.get_running_loop().call_later(self._idle, self._dismiss, worker)
+        worker.idle_timer = asyncio.get_running_loop().call_later(
+            self._idle_seconds, self._stop_idle, worker
+        )
         self._free.append(worker)
         return outcome
 
-    async def _taken(self) -> ImageWorker:
+    async def _acquire_worker(self) -> ImageWorker:
         while self._free:
             worker = self._free.pop()
             if worker.idle_timer is not None:
@@ -189,18 +200,18 @@ class ImageWorkerPool:
                 return worker
         return await ImageWorker.start()
 
-    def _dismiss(self, worker: ImageWorker) -> None:
+    def _stop_idle(self, worker: ImageWorker) -> None:
         if worker in self._free:
             self._free.remove(worker)
-            self._end(worker, kill=False)
+            self._stop(worker, kill=False)
 
-    def _end(self, worker: ImageWorker, *, kill: bool) -> None:
-        ending = asyncio.create_task(worker.end(kill=kill))
-        self._endings.add(ending)
-        ending.add_done_callback(self._endings.discard)
+    def _stop(self, worker: ImageWorker, *, kill: bool) -> None:
+        stop_task = asyncio.create_task(worker.stop(kill=kill))
+        self._stop_tasks.add(stop_task)
+        stop_task.add_done_callback(self._stop_tasks.discard)
 
     async def close(self) -> None:
-        """End every worker."""
+        """Stop the idle workers and wait for them to exit."""
         for worker in [*self._free]:
-            self._dismiss(worker)
-        await asyncio.gather(*self._endings, return_exceptions=True)
+            self._stop_idle(worker)
+        await asyncio.gather(*self._stop_tasks, return_exceptions=True)

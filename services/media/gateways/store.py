@@ -1,4 +1,4 @@
-"""The object store."""
+"""S3 implementation of the object store, using obstore."""
 
 import re
 from collections.abc import AsyncIterator
@@ -13,7 +13,7 @@ from obstore.store import S3Store
 from services.contracts.errors import UnavailableError
 from services.kit.runtime import logs
 from services.media import domain
-from services.media.application.ports import ByteRange, ObjectEntry, ObjectMetadata, StoredObject
+from services.media.domain import ByteRange, ObjectEntry, ObjectMetadata, StoredObject
 
 if TYPE_CHECKING:
     from obstore.store import ClientConfig
@@ -21,22 +21,22 @@ if TYPE_CHECKING:
 CALL_SECONDS = 10
 LIST_PAGE = 200
 CHUNK_BYTES = 256 * 1024
-# How the library shows why it does not trust a certificate.
+# Extracts the reason for a TLS certificate failure from obstore's error message.
 _UNTRUSTED = re.compile(r"InvalidCertificate\(\s*(\w+)")
 
 log = logs.get(__name__)
 
 
 class ObjectStore:
-    """Pictures in an S3 bucket.
+    """Stores pictures in an S3 bucket.
 
     Args:
-        endpoint: the S3 address.
-        bucket: made by provisioning.
-        access_key: access key.
-        secret_key: secret key.
-        region: any name for most servers.
-        ca_file: authorities that may vouch for it besides those that are publicly known.
+        endpoint: URL of the S3 API.
+        bucket: name of an existing bucket.
+        access_key: S3 access key ID.
+        secret_key: S3 secret access key.
+        region: S3 region. Most self-hosted servers accept any value.
+        ca_file: path of a CA bundle to trust in addition to the public CAs.
     """
 
     def __init__(
@@ -75,21 +75,21 @@ class ObjectStore:
         )
 
     async def head(self, key: str) -> ObjectMetadata | None:
-        """Return what is known of an object, ``None`` where there is none."""
-        found = await self._get(key, {"head": True})
-        return None if found is None else _metadata(key, found)
+        """Return an object's metadata, or ``None`` if the object does not exist."""
+        result = await self._get(key, {"head": True})
+        return None if result is None else _metadata(key, result)
 
     async def get(
         self, key: str, *, span: ByteRange | None = None, etag: str = ""
     ) -> StoredObject | None:
-        """Return an object, or a span of its bytes; ``None`` where there is none of that ETag."""
+        """Return an object or a byte range. Return ``None`` if it is missing or `etag` differs."""
         options: dict[str, Any] = {}
         if span is not None:
             options["range"] = span
         if etag:
             options["if_match"] = f'"{etag}"'
-        found = await self._get(key, options)
-        return None if found is None else StoredObject(_metadata(key, found), _chunks(found))
+        result = await self._get(key, options)
+        return None if result is None else StoredObject(_metadata(key, result), _chunks(result))
 
     async def _get(self, key: str, options: Any) -> Any:
         try:
@@ -100,7 +100,7 @@ class ObjectStore:
             raise _unavailable(error) from error
 
     async def put(self, key: str, content: bytes, media_type: str) -> None:
-        """Store an object whole; a write that is cut off leaves what was there before."""
+        """Store an object atomically. An interrupted write leaves the previous version intact."""
         try:
             await obstore.put_async(
                 self._store,
@@ -109,11 +109,11 @@ class ObjectStore:
                 attributes={"Content-Type": media_type},
                 use_multipart=False,
             )
-        except (BaseError, FileNotFoundError) as error:  # the latter: no such bucket
+        except (BaseError, FileNotFoundError) as error:  # FileNotFoundError: no such bucket.
             raise _unavailable(error) from error
 
     async def delete(self, key: str) -> None:
-        """Delete an object; one that is gone is fine."""
+        """Delete an object if it exists."""
         try:
             await obstore.delete_async(self._store, key)
         except (NotFoundError, FileNotFoundError):
@@ -123,49 +123,49 @@ class ObjectStore:
 
     async def delete_all(self, prefix: str) -> int:
         """Delete every object under a prefix and return how many there were."""
-        gone = 0
+        deleted = 0
         try:
             async for page in obstore.list(self._store, prefix, chunk_size=LIST_PAGE):
-                keys = [one["path"] for one in page]
+                keys = [entry["path"] for entry in page]
                 await obstore.delete_async(self._store, keys)
-                gone += len(keys)
+                deleted += len(keys)
         except BaseError as error:
             raise _unavailable(error) from error
-        return gone
+        return deleted
 
-    async def listed(self, prefix: str) -> AsyncIterator[ObjectEntry]:
+    async def list_objects(self, prefix: str) -> AsyncIterator[ObjectEntry]:
         """Return every object under a prefix."""
         try:
             async for page in obstore.list(self._store, prefix, chunk_size=LIST_PAGE):
-                for one in page:
-                    yield ObjectEntry(one["path"], one["size"], one["last_modified"])
+                for entry in page:
+                    yield ObjectEntry(entry["path"], entry["size"], entry["last_modified"])
         except BaseError as error:
             raise _unavailable(error) from error
 
     async def ping(self) -> None:
-        """Raise unless the bucket answers and has what is shown for missing pictures."""
+        """Raise `UnavailableError` unless the bucket is reachable and has the default pictures."""
         if await self.head(domain.DEFAULTS[-1]) is None:
             raise UnavailableError("the default pictures are not stored yet")
 
 
-def _metadata(key: str, found: Any) -> ObjectMetadata:
-    meta = found.meta
+def _metadata(key: str, result: Any) -> ObjectMetadata:
+    meta = result.meta
     return ObjectMetadata(
         key=key,
-        media_type=str(found.attributes.get("Content-Type") or "application/octet-stream"),
+        media_type=str(result.attributes.get("Content-Type") or "application/octet-stream"),
         size=meta["size"],
         etag=(meta["e_tag"] or "").strip('"'),
         modified=meta["last_modified"],
     )
 
 
-async def _chunks(found: Any) -> AsyncIterator[bytes]:
-    async for chunk in found.stream(min_chunk_size=CHUNK_BYTES):
+async def _chunks(result: Any) -> AsyncIterator[bytes]:
+    async for chunk in result.stream(min_chunk_size=CHUNK_BYTES):
         yield bytes(chunk)
 
 
 def _unavailable(error: Exception) -> UnavailableError:
     untrusted = _UNTRUSTED.search(str(error))
     reason = f"its certificate is not trusted ({untrusted[1]}): " if untrusted else ""
-    log.warning("the object store does not answer", error=f"{reason}{error!r}"[:500])
+    log.warning("object store unavailable", error=f"{reason}{error!r}"[:500])
     return UnavailableError("pictures are not available right now")

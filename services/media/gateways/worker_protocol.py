@@ -1,4 +1,4 @@
-"""What the service and its image workers send each other, as MessagePack after its length."""
+"""Messages between the media service and its image workers, as length-prefixed MessagePack."""
 
 from typing import Final
 
@@ -6,38 +6,38 @@ import msgspec
 
 from services.media.domain import ImageEncoding
 
-LENGTH_BYTES: Final = 8  # bytes of the number before every message
+LENGTH_BYTES: Final = 8  # Size of the big-endian length prefix of each message.
 
 
-class SanitizeTask(msgspec.Struct, frozen=True, tag="clean"):
-    """Judge an uploaded file and strip it of all but pixels and colour."""
+class SanitizeTask(msgspec.Struct, frozen=True, tag="sanitize"):
+    """A request to validate an upload and remove its metadata."""
 
     content: bytes
 
 
-class ResizeTask(msgspec.Struct, frozen=True, tag="size"):
-    """Make a sized form of a stored picture; never wider than it is."""
+class ResizeTask(msgspec.Struct, frozen=True, tag="resize"):
+    """A request to scale a stored picture down. Pictures are never enlarged."""
 
     content: bytes
     width: int
-    form: ImageEncoding
+    encoding: ImageEncoding
 
 
-class Encoded(msgspec.Struct, frozen=True, tag="done"):
-    """A picture's bytes and their type."""
+class Encoded(msgspec.Struct, frozen=True, tag="encoded"):
+    """A successful outcome: the encoded image and its media type."""
 
     content: bytes
     media_type: str
 
 
-class Rejected(msgspec.Struct, frozen=True, tag="refused"):
-    """The picture is not taken; the words are for its sender."""
+class Rejected(msgspec.Struct, frozen=True, tag="rejected"):
+    """The worker rejected the image. ``reason`` is the error message for the API client."""
 
     reason: str
 
 
-class Animated(msgspec.Struct, frozen=True, tag="as-it-is"):
-    """The picture moves, so there are no sized forms of it."""
+class Animated(msgspec.Struct, frozen=True, tag="animated"):
+    """The worker did not resize the image because it is animated."""
 
 
 Task = SanitizeTask | ResizeTask

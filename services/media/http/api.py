@@ -1,33 +1,41 @@
-"""The media API as a whole: its controller, the form of its errors, and its parameters."""
+"""Definition of the media API: routes, error format and parameter descriptions."""
+
+from typing import TypedDict
 
 from services.contracts.pictures import EXTENSIONS
 from services.kit.http.api_docs.openapi import Parameters, described
 from services.kit.http.app import Api
 from services.kit.http.error_responses import plain_text
+from services.media.application.pictures import PictureUseCases
+from services.media.application.poster_access import PosterAccess
+from services.media.application.variants import Variants
 from services.media.domain import KINDS, WIDTHS
 from services.media.http.controllers import MediaController
 from services.media.http.poster_access import PosterAccessController
 
 PARAMETERS: Parameters = {
     "path": described(
-        "A picture's key, with slashes; another text gets a default picture.",
+        "The picture's object key, including slashes. An unknown key returns a default picture.",
         "users/default.png",
         format="path",
     ),
-    "kind": described(
-        "Whose pictures: a user's, an event's or a message's.", "users", enum=list(KINDS)
-    ),
+    "kind": described("Type of the picture's owner.", "users", enum=list(KINDS)),
     "entity_id": described(
-        "The id of the user or event.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="uuid"
+        "ID of the user, event or chat message.",
+        "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10",
+        format="uuid",
     ),
     "file_name": described(
-        f"The picture's name: avatar or poster, a dot, and one of {', '.join(EXTENSIONS)}.",
+        f"File name, such as avatar.jpg or poster.png. Extensions: {', '.join(EXTENSIONS)}.",
         "avatar.jpg",
         format="file name",
     ),
-    "preview": described("The token in the URL of a draft's poster.", "x", format="opaque"),
+    "preview": described(
+        "Preview token, required to read a draft event's poster.", "x", format="opaque"
+    ),
     "width": described(
-        "Pixels; the picture as it is without one. AVIF, WebP, JPEG or PNG, as Accept says.",
+        "Maximum width in pixels. Omit it to get the original. The Accept header selects the "
+        "format of a resized picture: AVIF, WebP, JPEG or PNG.",
         WIDTHS[0],
         type=["integer", "null"],
         enum=[*WIDTHS, None],
@@ -35,9 +43,17 @@ PARAMETERS: Parameters = {
 }
 
 API = Api(
-    summary="Posters and avatars.",
+    summary="Stores and serves event posters and user avatars.",
     routes=[MediaController, PosterAccessController],
     error_format=plain_text,
     parameters=PARAMETERS,
     status="ok",
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    pictures: PictureUseCases
+    variants: Variants
+    poster_access: PosterAccess

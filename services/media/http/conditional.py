@@ -1,4 +1,4 @@
-"""Conditional and range requests (RFC 9110), and the encoding that a client accepts."""
+"""Conditional requests, range requests and image format negotiation (RFC 9110)."""
 
 import re
 from collections.abc import Iterable
@@ -7,17 +7,16 @@ from datetime import datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
-from services.kit.caching import entity_tags
+from services.kit.caching import etags
 from services.kit.runtime.clock import parse_instant
-from services.media.application.ports import ByteRange, ObjectMetadata
-from services.media.domain import ImageEncoding
+from services.media.domain import ByteRange, ImageEncoding, ObjectMetadata
 
 _RANGE = re.compile(r"bytes ?= ?(\d{0,18}) ?- ?(\d{0,18})", re.IGNORECASE)
 
 
 @dataclass(frozen=True, kw_only=True)
 class RequestConditions:
-    """The headers that matter, empty where absent."""
+    """A request's conditional and Range headers. Absent headers are empty strings."""
 
     if_none_match: str = ""
     if_modified_since: str = ""
@@ -27,52 +26,54 @@ class RequestConditions:
 
 @dataclass(frozen=True)
 class ConditionalResult:
-    """How to answer: 200, 206 with a span of bytes, 304 or 416."""
+    """The response status (200, 206, 304 or 416) and, for 206, the byte range."""
 
     status: HTTPStatus
     span: ByteRange | None = None
 
 
 def evaluate(
-    conditions: RequestConditions, found: ObjectMetadata, *, is_default: bool
+    conditions: RequestConditions, metadata: ObjectMetadata, *, is_default: bool
 ) -> ConditionalResult:
-    """Return how to answer a request for a picture.
+    """Choose the response status and byte range for a picture request.
 
     Args:
-        conditions: its headers.
-        found: the picture.
-        is_default: it stands in for one that may have been there before, and later than this one
-            was stored, so a date says nothing unless it is this one's own.
+        conditions: the request headers.
+        metadata: the picture to be served.
+        is_default: whether it is a default picture. The client may have cached a newer picture that
+            was since deleted, so If-Modified-Since must then match exactly.
     """
-    if _is_known(conditions, found, is_default=is_default):
+    if _is_not_modified(conditions, metadata, is_default=is_default):
         return ConditionalResult(HTTPStatus.NOT_MODIFIED)
-    if conditions.range and _is_same(conditions.if_range, found):
-        return _part(conditions.range, found.size)
+    if conditions.range and _if_range_matches(conditions.if_range, metadata):
+        return _evaluate_range(conditions.range, metadata.size)
     return ConditionalResult(HTTPStatus.OK)
 
 
-def _is_known(conditions: RequestConditions, found: ObjectMetadata, *, is_default: bool) -> bool:
+def _is_not_modified(
+    conditions: RequestConditions, metadata: ObjectMetadata, *, is_default: bool
+) -> bool:
     if conditions.if_none_match:
-        return entity_tags.matches(f'"{found.etag}"', [conditions.if_none_match])
+        return etags.matches(f'"{metadata.etag}"', [conditions.if_none_match])
     since = _date(conditions.if_modified_since)
     if since is None:
         return False
-    modified = found.modified.replace(microsecond=0)
+    modified = metadata.modified.replace(microsecond=0)
     return modified == since if is_default else modified <= since
 
 
-def _is_same(if_range: str, found: ObjectMetadata) -> bool:
+def _if_range_matches(if_range: str, metadata: ObjectMetadata) -> bool:
     if not if_range:
         return True
     if '"' in if_range:
-        return if_range.strip() == f'"{found.etag}"'
-    return _date(if_range) == found.modified.replace(microsecond=0)
+        return if_range.strip() == f'"{metadata.etag}"'
+    return _date(if_range) == metadata.modified.replace(microsecond=0)
 
 
-def _part(wanted: str, size: int) -> ConditionalResult:
-    """Return the verdict on a range; one that cannot be read, or several, are no range."""
-    # Left to the pattern, runs of spaces around optional digits would take cubic time.
-    match = _RANGE.fullmatch(" ".join(wanted.split()))
+def _evaluate_range(header: str, size: int) -> ConditionalResult:
+    """Evaluate a Range header. Malformed headers and multiple ranges are ignored."""
+    # Collapse whitespace first: matching runs of spaces in the regex would take cubic time.
+    match = _RANGE.fullmatch(" ".join(header.split()))
     if match is None or match.groups() == ("", ""):
         return ConditionalResult(HTTPStatus.OK)
     first, last = match.groups()
@@ -97,16 +98,16 @@ def _date(text: str) -> datetime | None:
 
 
 def negotiate_encoding(accept: str) -> ImageEncoding:
-    """Return the form of a sized picture that suits a client best.
+    """Choose the format of a resized picture from the Accept header.
 
-    AVIF has to be named: clients that accept anything at all often cannot show it.
+    AVIF must be listed explicitly, because many clients that send ``*/*`` cannot display it.
     """
     qualities = dict(_qualities(accept.split(","))) or {"*/*": 1.0}
-    anything = qualities.get("image/*", qualities.get("*/*", 0.0))
-    plain = max(qualities.get("image/jpeg", anything), qualities.get("image/png", anything))
+    wildcard = qualities.get("image/*", qualities.get("*/*", 0.0))
+    plain = max(qualities.get("image/jpeg", wildcard), qualities.get("image/png", wildcard))
     offers = (
         (qualities.get("image/avif", 0.0), ImageEncoding.AVIF),
-        (qualities.get("image/webp", anything), ImageEncoding.WEBP),
+        (qualities.get("image/webp", wildcard), ImageEncoding.WEBP),
         (plain, ImageEncoding.PLAIN),
     )
     best, chosen = max(offers, key=lambda offer: offer[0])
@@ -115,7 +116,7 @@ def negotiate_encoding(accept: str) -> ImageEncoding:
 
 def _qualities(parts: Iterable[str]) -> Iterable[tuple[str, float]]:
     for part in parts:
-        name, *parameters = (one.strip().lower() for one in part.split(";"))
-        weight = next((one[2:] for one in parameters if one.startswith("q=")), "1")
+        name, *parameters = (token.strip().lower() for token in part.split(";"))
+        weight = next((token[2:] for token in parameters if token.startswith("q=")), "1")
         if name:
             yield name, float(weight) if re.fullmatch(r"[01](\.\d{0,3})?", weight) else 0.0

@@ -1,4 +1,4 @@
-"""Decode, guard, call a use case, encode."""
+"""HTTP handlers for reading and writing pictures."""
 
 from datetime import timedelta
 from email.utils import format_datetime
@@ -23,51 +23,58 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
 from services.media import domain
 from services.media.application.pictures import PictureUseCases
-from services.media.application.ports import ObjectMetadata
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
+from services.media.domain import ObjectMetadata
 from services.media.http import conditional
 from services.media.http.conditional import ConditionalResult, RequestConditions
 from services.media.http.schemas import Form, Written
 
-# More than a picture, so that one that is too large is refused by its field.
+# The form limit exceeds the file limit, so that the error for a large file can name the field.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 PICTURE_LIMIT = file_limit(MAX_PICTURE_BYTES)
-# The address stays the same when a picture is replaced, so caches ask again, cheaply, by ETag.
+# A replaced picture has the same URL, so caches must revalidate with the ETag.
 REVALIDATE = "public, no-cache"
-DEFAULT_SECONDS = 60
-# Dates are exact to a second, in which a picture may be replaced: until then it has an ETag only.
-SETTLED = timedelta(seconds=2)
-TRIES = 3
+DEFAULT_PICTURE_MAX_AGE_SECONDS = 60
+# Last-Modified has one-second resolution, and a picture can be replaced within that second. The
+# header is therefore omitted for pictures younger than this.
+LAST_MODIFIED_MIN_AGE = timedelta(seconds=2)
+MAX_READ_ATTEMPTS = 3
 
-# One template per depth: a catch-all would shadow the routes that write.
+# Register one path template per depth, because a catch-all would shadow the write routes.
 _SEGMENTS = ("kind", "entity_id", "file_name", "fourth", "fifth", "sixth")
-NESTED = ["".join(f"/{{{name}:str}}" for name in _SEGMENTS[:depth]) for depth in range(2, 7)]
-READS = (HttpMethod.GET, HttpMethod.HEAD)
+NESTED_PATHS = ["".join(f"/{{{name}:str}}" for name in _SEGMENTS[:depth]) for depth in range(2, 7)]
+READ_METHODS = (HttpMethod.GET, HttpMethod.HEAD)
 
 AnyRequest = Request[Any, Any, Any]
 Width = FromQuery[str | None]
 
 
-PICTURE = {
+PICTURE_RESPONSES = {
     status: ResponseSpec(data_container=bytes, media_type="image/*", generate_examples=False)
     for status in (200, 206)
 }
-WRITES = documented(400, 401, 403, 404, 413, 503)
+WRITE_RESPONSES = documented(400, 401, 403, 404, 413, 503)
+
+
+def _read_operation_id(_handler: object, method: str, _path: object) -> str:
+    return "getPictureHeaders" if method == HttpMethod.HEAD else "getPicture"
 
 
 class MediaController(Controller):
-    """Pictures."""
+    """Routes for reading and writing pictures."""
 
     path = "/"
     tags = ("pictures",)
 
     @route(
         "/{path:str}",
-        http_method=READS,
-        responses=documented(304, 400, 404, 416, 503) | PICTURE,
-        summary="A picture, or the default one of its kind",
-        description="`path` may have slashes: `users/{id}/{file}`, `events/{id}/{file}`.",
+        http_method=READ_METHODS,
+        responses=documented(304, 400, 404, 416, 503) | PICTURE_RESPONSES,
+        operation_id=_read_operation_id,
+        summary="Get a picture",
+        description="Returns a default picture if the requested picture does not exist. "
+        "`path` may contain slashes: `users/{id}/{file}`, `events/{id}/{file}`.",
     )
     async def read(
         self,
@@ -78,11 +85,11 @@ class MediaController(Controller):
         width: Width = None,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
-        """Return the bytes with their type; a missing picture is a default one."""
+        """Return a picture, or the default picture if it does not exist."""
         path = await _readable_path(request, poster_access, preview)
-        return await _read(request, path, pictures, variants, domain.width(width))
+        return await _read(request, path, pictures, variants, domain.parse_width(width))
 
-    @route(NESTED, http_method=READS, include_in_schema=False)
+    @route(NESTED_PATHS, http_method=READ_METHODS, include_in_schema=False)
     async def get_nested(
         self,
         request: AnyRequest,
@@ -92,9 +99,9 @@ class MediaController(Controller):
         width: Width = None,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
-        """Return what `read` returns for a path with slashes."""
+        """Return a picture whose path has several segments."""
         path = await _readable_path(request, poster_access, preview)
-        return await _read(request, path, pictures, variants, domain.width(width))
+        return await _read(request, path, pictures, variants, domain.parse_width(width))
 
     @get(
         "/internal/pictures/{kind:str}/{entity_id:str}/{file_name:str}",
@@ -111,21 +118,22 @@ class MediaController(Controller):
         caller: Caller,
         pictures: NamedDependency[PictureUseCases],
     ) -> Stream:
-        """Return a picture itself to another service, never a default one."""
+        """Return a picture to another service. A missing picture returns 404, not the default."""
         check_service(request, caller)
-        found = await pictures.own(domain.owner(kind, entity_id), file_name)
-        stored = found.metadata
-        headers = {"Content-Length": str(stored.size), "ETag": f'"{stored.etag}"'}
-        return Stream(found.content, headers=headers, media_type=stored.media_type)
+        picture = await pictures.get(domain.parse_owner(kind, entity_id), file_name)
+        metadata = picture.metadata
+        headers = {"Content-Length": str(metadata.size), "ETag": f'"{metadata.etag}"'}
+        return Stream(picture.content, headers=headers, media_type=metadata.media_type)
 
     @post(
         "/{kind:str}/{entity_id:str}",
         status_code=200,
         security=BEARER,
-        responses=WRITES,
+        responses=WRITE_RESPONSES,
         request_max_body_size=FORM_BYTES,
         opt=PICTURE_LIMIT,
-        summary="Store a picture, as a service",
+        operation_id="uploadPicture",
+        summary="Upload a picture",
     )
     async def create(
         self,
@@ -135,17 +143,18 @@ class MediaController(Controller):
         pictures: NamedDependency[PictureUseCases],
         data: MultipartBody[Form],
     ) -> Written:
-        """Store the form's ``file`` for a user or an event, for the service that has these."""
+        """Store the uploaded file as a picture. Requires a service token."""
         return await _write((kind, entity_id), caller, pictures, data, replace=False)
 
     @put(
         "/{kind:str}/{entity_id:str}",
         status_code=200,
         security=BEARER,
-        responses=WRITES,
+        responses=WRITE_RESPONSES,
         request_max_body_size=FORM_BYTES,
         opt=PICTURE_LIMIT,
-        summary="Replace a picture, as a service",
+        operation_id="replacePicture",
+        summary="Replace a picture",
     )
     async def replace(
         self,
@@ -155,7 +164,7 @@ class MediaController(Controller):
         pictures: NamedDependency[PictureUseCases],
         data: MultipartBody[Form],
     ) -> Written:
-        """Replace a picture that is there."""
+        """Replace an existing picture. Requires a service token."""
         return await _write((kind, entity_id), caller, pictures, data, replace=True)
 
     @delete(
@@ -163,7 +172,8 @@ class MediaController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Delete a picture, as a service",
+        operation_id="deletePicture",
+        summary="Delete a picture",
     )
     async def remove(
         self,
@@ -173,9 +183,9 @@ class MediaController(Controller):
         caller: Caller,
         pictures: NamedDependency[PictureUseCases],
     ) -> Confirmation:
-        """Delete one picture."""
+        """Delete a picture and its resized copies. Requires a service token."""
         caller.check_service()
-        await pictures.delete(domain.owner(kind, entity_id), file_name)
+        await pictures.delete(domain.parse_owner(kind, entity_id), file_name)
         return Confirmation("deleted")
 
 
@@ -190,45 +200,47 @@ async def _read(
 ) -> Response[Any]:
     conditions = _conditions(request)
     if request.method == HttpMethod.GET and width is None and conditions == RequestConditions():
-        stored, is_default = await pictures.whole(path)
+        stored, is_default = await pictures.get_or_default(path)
         headers = _headers(stored.metadata, ConditionalResult(HTTPStatus.OK), is_default=is_default)
         return Stream(stored.content, headers=headers, media_type=stored.metadata.media_type)
-    for _ in range(TRIES):
-        found, is_default = await pictures.find(path)
+    for _ in range(MAX_READ_ATTEMPTS):
+        metadata, is_default = await pictures.find(path)
         if width is not None:
             accepted = conditional.negotiate_encoding(request.headers.get("accept", ""))
-            found = await variants.get_or_create(found, width, accepted) or found
-        verdict = conditional.evaluate(conditions, found, is_default=is_default)
-        headers = _headers(found, verdict, is_default=is_default)
+            metadata = await variants.get_or_create(metadata, width, accepted) or metadata
+        result = conditional.evaluate(conditions, metadata, is_default=is_default)
+        headers = _headers(metadata, result, is_default=is_default)
         if width is not None:
             headers["Vary"] = "Accept"
-        if verdict.span is None and (verdict.status != HTTPStatus.OK or request.method != "GET"):
-            return _without_content(found, verdict, headers)
-        opened = await pictures.open(found, verdict.span)
+        if result.span is None and (result.status != HTTPStatus.OK or request.method != "GET"):
+            return _without_content(metadata, result, headers)
+        opened = await pictures.open(metadata, result.span)
         if opened is not None:
             return Stream(
                 opened.content,
-                status_code=verdict.status,
+                status_code=result.status,
                 headers=headers,
-                media_type=found.media_type,
+                media_type=metadata.media_type,
             )
     raise UnavailableError("the picture is being replaced")
 
 
 def _without_content(
-    found: ObjectMetadata, verdict: ConditionalResult, headers: dict[str, str]
+    metadata: ObjectMetadata, result: ConditionalResult, headers: dict[str, str]
 ) -> Response[Any]:
-    """Return the answer to HEAD, of a known picture, or of a part that there is not."""
-    if verdict.status == HTTPStatus.NOT_MODIFIED:
-        return Response(None, status_code=verdict.status, headers=headers)
-    if verdict.status == HTTPStatus.OK:
-        return Response(b"", headers=headers, media_type=found.media_type)
-    words = f"Range: the picture has {found.size} bytes"
-    return Response(words, status_code=verdict.status, headers=headers, media_type="text/plain")
+    """Build a response without image data: 200 for HEAD, 304 or 416."""
+    if result.status == HTTPStatus.NOT_MODIFIED:
+        return Response(None, status_code=result.status, headers=headers)
+    if result.status == HTTPStatus.OK:
+        return Response(b"", headers=headers, media_type=metadata.media_type)
+    error_message = f"Range: the picture has {metadata.size} bytes"
+    return Response(
+        error_message, status_code=result.status, headers=headers, media_type="text/plain"
+    )
 
 
 def _conditions(request: AnyRequest) -> RequestConditions:
-    """Return the headers that matter; a part is something to get, not to ask about."""
+    """Extract the conditional headers from a request. Range applies only to GET."""
     headers = request.headers
     return RequestConditions(
         if_none_match=",".join(headers.getall("if-none-match", [])),
@@ -239,7 +251,7 @@ def _conditions(request: AnyRequest) -> RequestConditions:
 
 
 async def _write(
-    place: tuple[str, str],
+    kind_and_id: tuple[str, str],
     caller: Identity,
     pictures: PictureUseCases,
     data: Form,
@@ -247,29 +259,31 @@ async def _write(
     replace: bool,
 ) -> Written:
     caller.check_service()
-    belongs_to = domain.owner(*place)
+    owner = domain.parse_owner(*kind_and_id)
     content = data.file.file
     name = data.file.filename
-    return Written(await pictures.write(belongs_to, name, content, replace=replace))  # type: ignore[arg-type]
+    return Written(await pictures.write(owner, name, content, replace=replace))  # type: ignore[arg-type]
 
 
 def _headers(
-    found: ObjectMetadata, verdict: ConditionalResult, *, is_default: bool
+    metadata: ObjectMetadata, result: ConditionalResult, *, is_default: bool
 ) -> dict[str, str]:
     headers = {
-        "ETag": f'"{found.etag}"',
-        "Cache-Control": f"public, max-age={DEFAULT_SECONDS}" if is_default else REVALIDATE,
+        "ETag": f'"{metadata.etag}"',
+        "Cache-Control": f"public, max-age={DEFAULT_PICTURE_MAX_AGE_SECONDS}"
+        if is_default
+        else REVALIDATE,
         "Accept-Ranges": "bytes",
         "Content-Security-Policy": "default-src 'none'",
     }
-    if utc_now() - found.modified > SETTLED:
-        headers["Last-Modified"] = format_datetime(found.modified, usegmt=True)
-    if verdict.status == HTTPStatus.OK:
-        headers["Content-Length"] = str(found.size)
-    if verdict.status == HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE:
-        headers["Content-Range"] = f"bytes */{found.size}"
-    if verdict.span is not None:
-        start, end = verdict.span
+    if utc_now() - metadata.modified > LAST_MODIFIED_MIN_AGE:
+        headers["Last-Modified"] = format_datetime(metadata.modified, usegmt=True)
+    if result.status == HTTPStatus.OK:
+        headers["Content-Length"] = str(metadata.size)
+    if result.status == HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE:
+        headers["Content-Range"] = f"bytes */{metadata.size}"
+    if result.span is not None:
+        start, end = result.span
         headers["Content-Length"] = str(end - start)
-        headers["Content-Range"] = f"bytes {start}-{end - 1}/{found.size}"
+        headers["Content-Range"] = f"bytes {start}-{end - 1}/{metadata.size}"
     return headers

@@ -32,7 +32,7 @@ class PosterAccessController(Controller):
         caller: Caller,
         poster_access: NamedDependency[PosterAccess],
     ) -> None:
-        """Require the preview token."""
+        """Require the preview token to read the event's poster."""
         check_service(request, caller)
         await poster_access.restrict(event_id, data.preview_token)
 
@@ -44,6 +44,6 @@ class PosterAccessController(Controller):
         caller: Caller,
         poster_access: NamedDependency[PosterAccess],
     ) -> None:
-        """Lift the restriction permanently."""
+        """Make the event's poster public permanently."""
         check_service(request, caller)
         await poster_access.make_public(event_id)

@@ -1,4 +1,4 @@
-"""Pictures on the wire: what clients send and what they read."""
+"""Request and response schemas of the media API."""
 
 from typing import Annotated
 
@@ -14,8 +14,8 @@ class Form(Input, frozen=True):
     file: Annotated[
         UploadFile,
         Meta(
-            description="A JPEG, PNG, WebP, GIF or AVIF of at most 5 MB, by the name avatar or "
-            "poster with the ending of one of these."
+            description="A JPEG, PNG, WebP, GIF or AVIF file of at most 5 MB. The file name must "
+            "match the owner type, for example avatar.jpg for a user or poster.png for an event."
         ),
     ]
 

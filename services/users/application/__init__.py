@@ -1,1 +1,1 @@
-"""Use cases of accounts, and the ports they stand on."""
+"""Use cases and ports of the users service."""

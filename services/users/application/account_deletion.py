@@ -1,4 +1,4 @@
-"""Account deletion: profile and message in one transaction, then the account at Keycloak."""
+"""Deletes an account: first the profile in MongoDB, then the Keycloak account."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -9,7 +9,8 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.messages import UserDeleted, UserErased
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Intents, Outbox, Transaction
-from services.users.application.ports import REMOVAL, Accounts, Users
+from services.users.application.models import REMOVAL
+from services.users.application.ports import Accounts, Users
 from services.users.application.profiles import check_session
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
@@ -19,7 +20,7 @@ REMOVED = {"profiles": 1, "sign-in accounts": 1}
 
 @dataclass(frozen=True, kw_only=True)
 class ProfileDeletion:
-    """What ends with a profile, in one transaction; Keycloak need not be there."""
+    """Deletes a user's data from this service's database, without calling Keycloak."""
 
     users: Users
     outbox: Outbox
@@ -28,15 +29,17 @@ class ProfileDeletion:
     receipts: Receipts
     throttle: Throttle
 
-    async def delete_profile(self, user_id: str, account: str = "") -> str:
-        """Delete a profile, have all else follow, and return the receipt's id.
+    async def delete_profile(self, user_id: str, subject: str = "") -> str:
+        """Delete a profile and publish ``user.deleted`` atomically. Return the receipt ID.
+
+        Also opens an intent, so that `AccountDeletion.recover` deletes the Keycloak account.
 
         Args:
-            user_id: whose.
-            account: its id at Keycloak, empty where only Keycloak can tell, or has it no more.
+            user_id: the user to delete.
+            subject: Keycloak's account ID. If empty, it is looked up during recovery.
 
         Raises:
-            NotFoundError: nobody has this id.
+            NotFoundError: the user does not exist.
         """
 
         async def work() -> str:
@@ -44,8 +47,8 @@ class ProfileDeletion:
             if user is None:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
-            await self.throttle.forget(user_id)
-            await self.intents.open(REMOVAL, user_id, account=account)
+            await self.throttle.forget_known_addresses(user_id)
+            await self.intents.open(REMOVAL, user_id, account=subject)
             await self.outbox.append(UserDeleted(id=user_id), key=user_id, version=user.version + 1)
             return await self.receipts.open(user_id)
 
@@ -53,36 +56,44 @@ class ProfileDeletion:
 
 
 @dataclass(frozen=True, kw_only=True)
-class AccountDeletion(ProfileDeletion):
-    """The use cases, on ports."""
+class AccountDeletion:
+    """Deletes a user's profile and Keycloak account at the user's request."""
 
+    users: Users
     accounts: Accounts
+    intents: Intents
+    transaction: Transaction
+    receipts: Receipts
+    profile_deletion: ProfileDeletion
 
     async def delete(self, caller: Identity, user_id: str) -> str:
-        """Delete an account and return its receipt's id; Keycloak, if away, follows later.
+        """Delete the caller's account and return the ID of the deletion receipt.
+
+        If deleting the Keycloak account fails, the intent sweeper retries later.
 
         Raises:
-            ForbiddenError, NotFoundError: as they say.
-            UnauthenticatedError: the caller's session has ended.
-            UnavailableError: Keycloak cannot tell whether it has.
+            ForbiddenError: the account is not the caller's.
+            NotFoundError: the user does not exist.
+            UnauthenticatedError: the caller's session is no longer active.
+            UnavailableError: Keycloak is unreachable, so the session cannot be checked.
         """
         caller.check_self(user_id)
         if await self.users.get(user_id) is None:
             raise NotFoundError("no such user")
         await check_session(self.accounts, caller)
-        receipt = await self.delete_profile(user_id, caller.subject)
+        receipt_id = await self.profile_deletion.delete_profile(user_id, caller.subject)
         with suppress(UnavailableError):
             await self.recover(user_id, {"account": caller.subject})
-        return receipt
+        return receipt_id
 
     async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
-        """Delete the account at Keycloak and report it; safe to run again."""
-        account = intent_data["account"]
-        if not account:
-            known = await self.accounts.by_user_id(user_id)
-            account = known.subject if known else ""
-        if account:
-            await self.accounts.remove(account)
+        """Delete the Keycloak account and record the deletion on the receipt. Idempotent."""
+        subject = intent_data["account"]
+        if not subject:
+            record = await self.accounts.by_user_id(user_id)
+            subject = record.subject if record else ""
+        if subject:
+            await self.accounts.remove(subject)
 
         async def work() -> None:
             await self.receipts.collect(

@@ -1,4 +1,4 @@
-"""Everything that all services keep of one person, as one archive, whole or not at all."""
+"""Collects a user's personal data from all services into one archive. No partial exports."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
@@ -13,12 +13,12 @@ from services.kit.runtime.clock import instant_text
 from services.users.application.ports import Accounts, Users
 from services.users.application.profiles import check_session
 
-# Together less than the gateway waits for.
+# The sum of these two timeouts must stay below the gateway's response timeout.
 WAIT_SECONDS = 5.0
-MAKE_SECONDS = 23.0
+BUILD_SECONDS = 23.0
 MAX_CONCURRENT = 2
 MAX_FILES = 5_000
-KEPT_BY_KEYCLOAK = {
+KEYCLOAK_SECTIONS = {
     "sign-in": "Your account at the sign-in service (Keycloak).",
     "credentials": "What you sign in with, by kind and date; the secrets themselves are left "
     "out: of your password only a hash is kept.",
@@ -29,50 +29,50 @@ KEPT_BY_KEYCLOAK = {
 
 
 class Archive(Protocol):
-    """An archive under construction."""
+    """A data export archive that is being written."""
 
     size: int
 
     async def document(self, service: str, lines: AsyncIterator[ExportLine]) -> list[File]:
-        """Add what a service tells as one document, and return the files it names."""
+        """Add a service's export lines as one document, and return the files they reference."""
         ...
 
     async def picture(self, file: File, content: AsyncIterator[bytes] | None) -> None:
-        """Add a picture, or note that it is not there."""
+        """Add a picture to the archive, or record it as missing if `content` is ``None``."""
         ...
 
     def finish(self, user_id: str) -> None:
-        """Add what says what is in it; nothing can be added any more."""
+        """Write the manifest and finalize the archive."""
         ...
 
     def content(self) -> AsyncIterator[bytes]:
-        """Return the bytes, and forget them once they are read."""
+        """Stream the archive, then delete it."""
         ...
 
     def close(self) -> None:
-        """Forget it."""
+        """Delete the archive."""
         ...
 
 
 class Peers(Protocol):
-    """The other services; raise `UnavailableError` when one does not tell everything."""
+    """The other services that hold personal data. Failures raise `UnavailableError`."""
 
     @property
     def names(self) -> Sequence[str]:
-        """Which there are."""
+        """The names of the services to export from."""
         ...
 
     def lines(self, name: str, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what a service keeps of a person."""
+        """Stream the personal data that a service stores about a user."""
         ...
 
     def picture(self, key: str) -> AbstractAsyncContextManager[AsyncIterator[bytes] | None]:
-        """Open a picture; ``None`` where there is none."""
+        """Open a picture as a byte stream, or yield ``None`` if it does not exist."""
         ...
 
 
 class Exports:
-    """The use case, on ports."""
+    """Builds personal data exports, with a limit on how many run concurrently."""
 
     def __init__(
         self, *, users: Users, accounts: Accounts, peers: Peers, archive: Callable[[], Archive]
@@ -81,32 +81,31 @@ class Exports:
         self._accounts = accounts
         self._peers = peers
         self._archive = archive
-        self._under_way: set[str] = set()
+        self._running: set[str] = set()
         self._unread: WeakValueDictionary[str, Archive] = WeakValueDictionary()
-        self._turns = asyncio.Semaphore(MAX_CONCURRENT)
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT)
 
-    async def make(self, caller: Identity, user_id: str) -> Archive:
-        """Return the finished archive of somebody's own data.
+    async def create_archive(self, caller: Identity, user_id: str) -> Archive:
+        """Build an archive of the caller's personal data.
 
         Raises:
-            ForbiddenError: not the caller's own.
-            NotFoundError: no such user.
-            UnauthenticatedError: the caller's session has ended.
-            UnavailableError: a service did not tell everything in time, or it was not the caller's
-                turn in time.
-            TooManyRequestsError: theirs is being made already.
+            ForbiddenError: the account is not the caller's.
+            NotFoundError: the user does not exist.
+            UnauthenticatedError: the caller's session is no longer active.
+            UnavailableError: a service failed or timed out, or no export slot became free.
+            TooManyRequestsError: an export for this user is already running.
         """
         caller.check_self(user_id)
         if await self._users.get(user_id) is None:
             raise NotFoundError("no such user")
         await check_session(self._accounts, caller)
-        async with self._turn(user_id):
-            # Downloads that stall or broke off must not add up to all the room that there is.
+        async with self._slot(user_id):
+            # Delete the user's previous archive, so that abandoned downloads cannot fill the disk.
             if earlier := self._unread.get(user_id):
                 earlier.close()
             archive = self._unread[user_id] = self._archive()
             try:
-                async with asyncio.timeout(MAKE_SECONDS):
+                async with asyncio.timeout(BUILD_SECONDS):
                     await self._fill(archive, user_id)
             except TimeoutError as error:
                 archive.close()
@@ -117,25 +116,25 @@ class Exports:
             return archive
 
     @asynccontextmanager
-    async def _turn(self, user_id: str) -> AsyncIterator[None]:
-        if user_id in self._under_way:
+    async def _slot(self, user_id: str) -> AsyncIterator[None]:
+        if user_id in self._running:
             raise TooManyRequestsError(
-                "your export is being made already", retry_after=int(MAKE_SECONDS)
+                "your export is being made already", retry_after=int(BUILD_SECONDS)
             )
-        self._under_way.add(user_id)
+        self._running.add(user_id)
         try:
-            await self._wait()
+            await self._acquire_slot()
             try:
                 yield
             finally:
-                self._turns.release()
+                self._slots.release()
         finally:
-            self._under_way.discard(user_id)
+            self._running.discard(user_id)
 
-    async def _wait(self) -> None:
+    async def _acquire_slot(self) -> None:
         try:
             async with asyncio.timeout(WAIT_SECONDS):
-                await self._turns.acquire()
+                await self._slots.acquire()
         except TimeoutError as error:
             message = "others' exports are being made right now; try again in a moment"
             raise UnavailableError(message) from error
@@ -152,13 +151,13 @@ class Exports:
         archive.finish(user_id)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what users keep of a person."""
+        """Yield the personal data that the users service and Keycloak store about a user."""
         yield Section(name="account", about="Your account and your public profile.")
         user = await self._users.get(user_id)
         if user is not None:
             account = user.account
             profile = user.profile
-            born = account.birth_date
+            birth_date = account.birth_date
             yield Item(
                 {
                     "id": user.id,
@@ -168,7 +167,7 @@ class Exports:
                     "darkMode": account.dark_mode,
                     "language": account.language,
                     "gender": account.gender,
-                    "birthDate": None if born is None else instant_text(born),
+                    "birthDate": None if birth_date is None else instant_text(birth_date),
                     "interests": account.interests,
                     "name": profile.name,
                     "bio": profile.bio,
@@ -176,9 +175,9 @@ class Exports:
                     "avatar": profile.avatar,
                 }
             )
-        known = await self._accounts.by_user_id(user_id)
-        kept = {} if known is None else await self._accounts.kept(known.subject)
-        for name, about in KEPT_BY_KEYCLOAK.items():
+        record = await self._accounts.by_user_id(user_id)
+        keycloak_data = {} if record is None else await self._accounts.export(record.subject)
+        for name, about in KEYCLOAK_SECTIONS.items():
             yield Section(name=name, about=about)
-            for fields in kept.get(name, ()):
+            for fields in keycloak_data.get(name, ()):
                 yield Item(dict(fields))

@@ -1,4 +1,4 @@
-"""Where users can be written to, for other services: asked for each mail, so that none keeps it."""
+"""Looks up email recipients for other services, so that they need not store email addresses."""
 
 from dataclasses import dataclass
 
@@ -9,17 +9,17 @@ from services.users.application.ports import Accounts, Users
 
 @dataclass(frozen=True)
 class Contacts:
-    """Addresses as Keycloak has them, and languages as profiles do."""
+    """Combines a user's email address from Keycloak with the language from the profile."""
 
     users: Users
     accounts: Accounts
 
     async def get(self, user_id: str) -> Contact:
-        """Return where a user can be written to.
+        """Return a user's email address, its verification status and the user's language.
 
         Raises:
-            NotFoundError: there is no such user.
-            UnavailableError: Keycloak does not answer.
+            NotFoundError: the user does not exist.
+            UnavailableError: Keycloak is unreachable.
         """
         user = await self.users.get(user_id)
         account = await self.accounts.by_user_id(user_id)

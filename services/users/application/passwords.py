@@ -1,4 +1,4 @@
-"""Password changes and resets, e-mail verification, and the language of those mails."""
+"""Password changes, password resets, email verification and the language of Keycloak's emails."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -17,14 +17,8 @@ from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.ports import Intents
 from services.users import domain
-from services.users.application.ports import (
-    PASSWORD,
-    PASSWORD_RESET_SECONDS,
-    Accounts,
-    PasswordChange,
-    ResetRequests,
-    Users,
-)
+from services.users.application.models import PASSWORD, PASSWORD_RESET_SECONDS, PasswordChange
+from services.users.application.ports import Accounts, ResetRequests, Users
 from services.users.application.throttle import (
     HOUR,
     RESET,
@@ -37,13 +31,13 @@ from services.users.domain import User
 MAX_WAITING = 1_000
 SENDERS = 4
 POLL_SECONDS = 1.0
-FOLLOW_SECONDS = 3.0
+RESET_POLL_SECONDS = 3.0
 
 log = logs.get(__name__)
 
 
 class PasswordUseCases:
-    """The use cases, on ports; `verifies_new`: new accounts are sent a verification mail."""
+    """Changes and resets passwords, and sends verification emails through Keycloak."""
 
     def __init__(
         self,
@@ -53,66 +47,77 @@ class PasswordUseCases:
         accounts: Accounts,
         throttle: Throttle,
         reset_requests: ResetRequests,
-        verifies_new: bool = True,
+        verify_new_accounts: bool = True,
     ) -> None:
         self._users = users
         self._intents = intents
         self._accounts = accounts
         self._throttle = throttle
-        self._verifies_new = verifies_new
+        self._verify_new_accounts = verify_new_accounts
         self._reset_requests = reset_requests
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
-        """What has to run in the background, by name."""
-        return {"reset mails": self.send_resets, "resets": self.follow_resets}
+        """The background jobs for password resets, by name."""
+        return {"reset mails": self.send_resets, "resets": self.poll_resets}
 
     async def change(
-        self, caller: Identity, user_id: str, passwords: Sequence[str], address: str, otp: str = ""
+        self,
+        caller: Identity,
+        user_id: str,
+        passwords: Sequence[str],
+        ip_address: str,
+        otp: str = "",
     ) -> None:
-        """Change a password: current, new, new again; only the caller's session goes on.
+        """Change the caller's password and revoke the account's other sessions.
 
-        Who changes it at the same moment waits, and has a wrong current one then.
+        `passwords` holds the current password, the new password and its confirmation. Concurrent
+        changes are serialized, so the second fails the check of the current password.
 
         Raises:
-            InvalidError: the new ones differ, the current is wrong, or the policy refuses.
-            TooManyRequestsError: the current one was wrong too often.
+            InvalidError: the confirmation differs, the current password is wrong, or the new
+                password violates the policy.
+            TooManyRequestsError: too many wrong passwords were tried.
         """
         caller.check_self(user_id)
         current, new, confirmed = passwords
-        wanted = domain.secret("newPassword", new)
-        if wanted != domain.secret("confirmPassword", confirmed):
+        new_password = domain.new_password("newPassword", new)
+        if new_password != domain.new_password("confirmPassword", confirmed):
             raise InvalidError("confirmPassword: differs from newPassword", field="confirmPassword")
         async with self._intents.hold(PASSWORD, user_id):
-            await self._check_current(await self._user(user_id), current, address, otp)
+            await self._check_current(await self._user(user_id), current, ip_address, otp)
             before = await self._accounts.password_changed_at(caller.subject)
             await self._intents.open(PASSWORD, user_id, before=before)
             try:
-                await self._accounts.set_password(caller.subject, wanted)
+                await self._accounts.set_password(caller.subject, new_password)
             except InvalidError as error:
-                # The intent stays: it may stand for an earlier change, too.
-                words = error.message.removeprefix("password: ")
-                raise InvalidError(f"newPassword: {words}", field="newPassword") from error
+                # Leave the intent open: an earlier, interrupted change may still need recovery.
+                reason = error.message.removeprefix("password: ")
+                raise InvalidError(f"newPassword: {reason}", field="newPassword") from error
             changed_at = await self._accounts.password_changed_at(caller.subject)
             change = PasswordChange(session=caller.session, at=changed_at)
-            await self._users.keep_password_change(user_id, change)
-            await self._accounts.end_sessions(caller.subject, but=caller.session)
+            await self._users.record_password_change(user_id, change)
+            await self._accounts.revoke_sessions(caller.subject, keep=caller.session)
             await self._intents.close(PASSWORD, user_id)
 
     async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
-        """End the sessions that are older than the password, if a change was cut off after it."""
-        known = await self._accounts.by_user_id(user_id)
-        if known is not None:
-            changed_at = await self._accounts.password_changed_at(known.subject)
+        """Finish an interrupted password change by revoking sessions older than the password."""
+        record = await self._accounts.by_user_id(user_id)
+        if record is not None:
+            changed_at = await self._accounts.password_changed_at(record.subject)
             if changed_at != intent_data["before"]:
-                kept = await self._users.password_change(user_id)
-                own = kept.session if kept and kept.at == changed_at else ""
-                await self._accounts.end_sessions(known.subject, but=own, until=changed_at)
+                last_change = await self._users.password_change(user_id)
+                own_session = (
+                    last_change.session if last_change and last_change.at == changed_at else ""
+                )
+                await self._accounts.revoke_sessions(
+                    record.subject, keep=own_session, until=changed_at
+                )
 
-    async def _check_current(self, user: User, current: str, address: str, otp: str) -> None:
+    async def _check_current(self, user: User, current: str, ip_address: str, otp: str) -> None:
         domain.line("currentPassword", current, domain.MAX_NAME)
         try:
-            async with self._throttle.attempt(user.id, address):
+            async with self._throttle.attempt(user.id, ip_address):
                 code = domain.one_time_code(otp)
                 tokens = await self._accounts.sign_in(user.account.username, current, code)
         except UnauthenticatedError as error:
@@ -120,7 +125,7 @@ class PasswordUseCases:
                 raise InvalidError(error.message, code=error.code, field=error.field) from error
             raise InvalidError("currentPassword: is wrong", field="currentPassword") from error
         await self._accounts.sign_out(tokens.refresh)
-        await self._throttle.signed_in(user.id, address)
+        await self._throttle.record_success(user.id, ip_address)
 
     async def _user(self, user_id: str) -> User:
         user = await self._users.get(user_id)
@@ -128,73 +133,73 @@ class PasswordUseCases:
             raise NotFoundError("no such user")
         return user
 
-    async def ask_verification(self, caller: Identity, user_id: str, address: str) -> None:
-        """Send the mail that verifies an address again.
+    async def resend_verification(self, caller: Identity, user_id: str, ip_address: str) -> None:
+        """Resend the verification email to the caller.
 
         Raises:
-            TooManyRequestsError: too many were sent.
+            TooManyRequestsError: an email rate limit was reached.
         """
         caller.check_self(user_id)
-        target = domain.sign_in_name((await self._user(user_id)).account.email)
-        if not await self._throttle.may_mail(VERIFICATION, target, address):
+        recipient = domain.sign_in_name((await self._user(user_id)).account.email)
+        if not await self._throttle.consume_mail_quota(VERIFICATION, recipient, ip_address):
             raise too_many_mails(HOUR)
         await self._accounts.send_verification(caller.subject)
 
-    async def verify_new(self, user_id: str) -> None:
-        """Send the first verification mail, if new accounts get one and this one still stands.
+    async def send_initial_verification(self, user_id: str) -> None:
+        """Send a new account's verification email, if enabled and the account still exists.
 
-        Where somebody registers very many, `Throttle.registered` has counted it as sent.
+        Nothing is sent if `Throttle.record_registration` has used up the recipient's quota.
         """
-        if not self._verifies_new:
+        if not self._verify_new_accounts:
             return
-        known = await self._accounts.by_user_id(user_id)
-        if known is None:
+        record = await self._accounts.by_user_id(user_id)
+        if record is None:
             return
-        target = domain.sign_in_name(known.email)
-        if not await self._throttle.may_mail(VERIFICATION, target):
+        recipient = domain.sign_in_name(record.email)
+        if not await self._throttle.consume_mail_quota(VERIFICATION, recipient):
             return
         try:
-            await self._accounts.send_verification(known.subject)
+            await self._accounts.send_verification(record.subject)
         except UnavailableError as error:
-            # An address that takes no mail must not hold up the queue: its owner can ask again.
-            if await self._throttle.mail_failed(VERIFICATION, target):
+            # Limit retries, so that an undeliverable address cannot block the message queue.
+            if await self._throttle.restore_mail_quota(VERIFICATION, recipient):
                 raise
-            log.warning("a mail could not be sent", error=str(error))
+            log.warning("verification email failed", error=str(error))
 
-    async def use_language(self, user_id: str) -> None:
-        """Have Keycloak write to a user, and show its pages, in the language of the profile."""
+    async def sync_locale(self, user_id: str) -> None:
+        """Set the user's Keycloak locale, used for emails and pages, to the profile's language."""
         user = await self._users.get(user_id)
         if user is not None:
             await self._accounts.set_locale(user_id, user.account.language)
 
-    async def forgot(self, email: str, address: str) -> None:
-        """Have the mail sent that resets a password.
+    async def request_reset(self, email: str, ip_address: str) -> None:
+        """Queue a password reset email.
 
-        Nothing tells whether the address is known, or had too many mails: Keycloak is asked later.
+        The account is looked up later, so the response does not reveal whether it exists.
 
         Raises:
-            TooManyRequestsError: too many were asked for from the caller's address.
-            UnavailableError: too many wait to be sent.
+            TooManyRequestsError: the caller's IP address requested too many emails.
+            UnavailableError: the queue is full.
         """
-        target = domain.sign_in_name(texts.plain("email", email, domain.MAX_NAME))
+        recipient = domain.sign_in_name(texts.plain("email", email, domain.MAX_NAME))
         if await self._reset_requests.count() >= MAX_WAITING:
             raise UnavailableError("too many mails are waiting")
-        if await self._throttle.may_mail(RESET, target, address):
-            await self._reset_requests.add(target)
+        if await self._throttle.consume_mail_quota(RESET, recipient, ip_address):
+            await self._reset_requests.add(recipient)
 
     async def send_resets(self) -> None:
-        """Send what was asked for, until cancelled; one slow mail holds up no other."""
+        """Send queued password reset emails with several concurrent workers, until cancelled."""
         await worker_pool.run(self.send_next_reset, size=SENDERS, poll_seconds=POLL_SECONDS)
 
     async def send_next_reset(self) -> bool:
-        """Look after one request, and return whether that was done; without Keycloak it waits."""
+        """Process one queued reset request. Return False if none is due or Keycloak is down."""
         request = await self._reset_requests.claim()
         if request is None:
             return False
         try:
             subject = await self._accounts.subject_of(request.email)
         except UnavailableError as error:
-            log.warning("a mail waits for Keycloak", error=str(error))
+            log.warning("keycloak unavailable, will retry reset email", error=str(error))
             return False
         if subject:
             await self._send_reset(subject)
@@ -202,29 +207,31 @@ class PasswordUseCases:
         return True
 
     async def _send_reset(self, subject: str) -> None:
-        # A mail may go out though Keycloak's answer does not come: so this is first, and no retry.
-        await self._users.expect_reset(subject, int(utc_now().timestamp()), PASSWORD_RESET_SECONDS)
+        # Keycloak may send the email even if the call fails, so record it first and never retry.
+        await self._users.add_pending_reset(
+            subject, int(utc_now().timestamp()), PASSWORD_RESET_SECONDS
+        )
         try:
             await self._accounts.send_password_reset(subject)
         except UnavailableError as error:
-            log.warning("a mail could not be sent", error=str(error))
+            log.warning("password reset email failed", error=str(error))
 
-    async def follow_resets(self) -> None:
-        """End the older sessions of whoever used such a mail, until cancelled.
+    async def poll_resets(self) -> None:
+        """Poll for completed password resets and revoke the older sessions, until cancelled.
 
-        Keycloak's page does so only for those who tick a box.
+        Keycloak's reset page revokes other sessions only if the user ticks a box.
         """
         while True:
-            await self.follow_resets_once()
-            await asyncio.sleep(FOLLOW_SECONDS)
+            await self.poll_resets_once()
+            await asyncio.sleep(RESET_POLL_SECONDS)
 
-    async def follow_resets_once(self) -> None:
-        """Look once at whoever was sent such a mail and has not used it."""
-        for subject, since in (await self._users.expected_resets()).items():
+    async def poll_resets_once(self) -> None:
+        """Check the pending password resets, and revoke old sessions if the password changed."""
+        for subject, since in (await self._users.pending_resets()).items():
             try:
                 changed_at = await self._accounts.password_changed_at(subject)
                 if changed_at >= since:
-                    await self._accounts.end_sessions(subject, until=changed_at)
-                    await self._users.forget_reset(subject)
+                    await self._accounts.revoke_sessions(subject, until=changed_at)
+                    await self._users.remove_pending_reset(subject)
             except UnavailableError as error:
-                log.info("it is not known whether a password was reset", error=str(error))
+                log.info("password reset check failed, will retry", error=str(error))

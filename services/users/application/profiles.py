@@ -1,4 +1,4 @@
-"""Profiles and avatars; every use case survives a crash between any two steps."""
+"""Reading, searching and editing user profiles and avatars."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -15,7 +15,7 @@ from services.contracts.errors import (
     UnauthenticatedError,
 )
 from services.contracts.messages import UserProfile, UserUpdated
-from services.contracts.pictures import address_now
+from services.contracts.pictures import current_picture_url
 from services.contracts.roles import MEMBER
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
@@ -23,14 +23,15 @@ from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users import domain
-from services.users.application.ports import AVATAR, Accounts, Users
+from services.users.application.models import AVATAR
+from services.users.application.ports import Accounts, Users
 from services.users.domain import User
 
 Edit = Callable[[User], User]
 
 
 class Change(msgspec.Struct, frozen=True):
-    """New values of everything a user may edit; what is ``None`` becomes absent."""
+    """New values for all editable account and profile fields. ``None`` clears a field."""
 
     dark_mode: bool
     language: str
@@ -42,19 +43,21 @@ class Change(msgspec.Struct, frozen=True):
     contacts: list[str] | None = None
 
 
-class Addresses(msgspec.Struct, frozen=True):
-    """Where pictures and receipts are seen."""
+class PublicUrls(msgspec.Struct, frozen=True):
+    """Builds the public URLs of avatars and deletion receipts."""
 
     media: str
     users: str
 
     def avatar(self, user: User) -> str:
-        """Return the address of a user's picture."""
+        """Return the URL of a user's avatar, or of the default avatar."""
         stored = user.profile.avatar
-        return address_now(self.media, stored) if stored else f"{self.media}/users/default.png"
+        return (
+            current_picture_url(self.media, stored) if stored else f"{self.media}/users/default.png"
+        )
 
     def public_profile(self, user: User) -> dict[str, object]:
-        """Return the public fields of a user, as its messages carry them."""
+        """Return the fields of the ``user.created`` and ``user.updated`` messages for a user."""
         account = user.account
         profile = user.profile
         fields: dict[str, object] = msgspec.to_builtins(
@@ -73,24 +76,24 @@ class Addresses(msgspec.Struct, frozen=True):
         return fields
 
     def receipt(self, receipt_id: str) -> str:
-        """Return the address of a deletion's receipt."""
+        """Return the URL of a deletion receipt."""
         return f"{self.users}/receipts/{receipt_id}"
 
 
 @dataclass(frozen=True, kw_only=True)
-class AccountUseCases:
-    """The use cases, on ports."""
+class ProfileUseCases:
+    """Reads, searches and updates user profiles."""
 
     users: Users
     pictures: Pictures
     outbox: Outbox
     intents: Intents
     transaction: Transaction
-    addresses: Addresses
+    urls: PublicUrls
 
     @cached_property
     def avatar(self) -> OwnedPicture[User]:
-        """The pictures of users."""
+        """The helper that updates an avatar in the media service and the profile consistently."""
         return OwnedPicture(
             AVATAR,
             self.pictures,
@@ -105,27 +108,29 @@ class AccountUseCases:
         """Return a user.
 
         Raises:
-            NotFoundError: there is none with that id.
+            NotFoundError: the user does not exist.
         """
         user = await self.users.get(user_id)
         if user is None:
             raise NotFoundError("no such user")
         return user
 
-    async def search(self, prefix: str, role: str | None, asked: Window) -> Page[User]:
-        """Return users whose username or name starts with a text, whatever case and accents."""
+    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
+        """Return users whose username or name starts with `prefix`, ignoring case and accents."""
         if role is not None and role not in domain.ROLES:
             raise InvalidError(f"role: expected one of {', '.join(domain.ROLES)}", field="role")
-        start = texts.folded(domain.line("prefix", prefix, domain.MAX_NAME))
-        if prefix.strip() and not start:
-            return Page([], asked, has_more=False)
-        return await self.users.search(start, role, asked)
+        folded_prefix = texts.folded(domain.line("prefix", prefix, domain.MAX_NAME))
+        if prefix.strip() and not folded_prefix:
+            return Page([], window, has_more=False)
+        return await self.users.search(folded_prefix, role, window)
 
     async def update(self, caller: Identity, user_id: str, change: Change) -> None:
-        """Replace everything a user may edit.
+        """Replace all editable fields of the caller's account and profile.
 
         Raises:
-            ForbiddenError, NotFoundError, InvalidError: as they say.
+            ForbiddenError: the account is not the caller's.
+            NotFoundError: the user does not exist.
+            InvalidError: a value is invalid.
         """
         caller.check_self(user_id)
 
@@ -133,9 +138,9 @@ class AccountUseCases:
             account = replace(
                 user.account,
                 dark_mode=change.dark_mode,
-                language=domain.spoken_language(change.language),
+                language=domain.supported_language(change.language),
                 gender=domain.gender(change.gender) if user.role == MEMBER else None,
-                birth_date=_born(change) if user.role == MEMBER else None,
+                birth_date=_valid_birth_date(change) if user.role == MEMBER else None,
                 interests=domain.interests(change.interests),
             )
             profile = replace(
@@ -157,47 +162,47 @@ class AccountUseCases:
         return await self.transaction(work)
 
     async def _save(self, user: User) -> None:
-        """Store a user's new version and tell of it; inside the caller's transaction."""
+        """Store a user and add ``user.updated`` to the outbox, in the current transaction."""
         await self.users.replace(user)
-        updated = msgspec.convert(self.addresses.public_profile(user), UserUpdated)
+        updated = msgspec.convert(self.urls.public_profile(user), UserUpdated)
         await self.outbox.append(updated, key=user.id, version=user.version)
 
     async def _save_avatar(self, user: User, avatar: str | None) -> None:
         await self._save(user.with_avatar(avatar))
 
     async def set_avatar(self, caller: Identity, user_id: str, content: bytes | None) -> str:
-        """Store a picture, or the default where there is none, and return its address.
+        """Set the caller's avatar and return its URL. ``None`` restores the default avatar.
 
         Raises:
-            InvalidError: not a picture.
-            UnavailableError: the picture could not be stored; nothing changed.
+            InvalidError: the content is not a valid image.
+            UnavailableError: the media service could not store the picture.
         """
         caller.check_self(user_id)
         if content is not None:
             return await self.avatar.replace(user_id, content, self.get)
         await self.avatar.remove(user_id, self.get)
-        return self.addresses.avatar(await self.get(user_id))
+        return self.urls.avatar(await self.get(user_id))
 
     async def remove_avatar(self, caller: Identity, user_id: str) -> None:
-        """Go back to the default picture."""
+        """Delete the caller's avatar, restoring the default."""
         caller.check_self(user_id)
         await self.avatar.remove(user_id, self.get)
 
 
 async def check_session(accounts: Accounts, caller: Identity) -> None:
-    """Check that the session which a token came from still lives.
+    """Check with Keycloak that the caller's session is still active.
 
-    A token outlives its session, ended by a sign-out or a new password, by up to its lifetime: too
-    long for what cannot be undone or tells everything.
+    An access token remains valid for a while after a sign-out or password change. That is not
+    acceptable for account deletion and data export.
 
     Raises:
-        UnauthenticatedError: the session has ended.
-        UnavailableError: Keycloak does not answer.
+        UnauthenticatedError: the session is no longer active.
+        UnavailableError: Keycloak is unreachable.
     """
     if not await accounts.has_session(caller.subject, caller.session):
         raise UnauthenticatedError("this session has ended; sign in again")
 
 
-def _born(change: Change) -> datetime | None:
-    born = change.birth_date
-    return None if born is None else texts.birth_date("birthDate", born, utc_now())
+def _valid_birth_date(change: Change) -> datetime | None:
+    birth_date = change.birth_date
+    return None if birth_date is None else texts.birth_date("birthDate", birth_date, utc_now())

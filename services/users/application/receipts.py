@@ -1,6 +1,7 @@
-"""Receipts of deleted accounts: what each service removed or kept, and who has yet to say.
+"""Deletion receipts, which list the data that each service erased or retained for an account.
 
-A receipt names nobody. Whoever deleted the account got its unguessable id, and it ends by itself.
+A receipt contains no personal data. Its unguessable ID is returned by the deletion request, and it
+expires after 90 days.
 """
 
 import secrets
@@ -12,25 +13,25 @@ from typing import Protocol
 import msgspec
 
 from services.contracts.errors import InvalidError, NotFoundError
-from services.contracts.messages import Kept, UserErased
+from services.contracts.messages import RetainedData, UserErased
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.tombstones import pseudonym
 
-VALID = timedelta(days=90)
+RECEIPT_RETENTION = timedelta(days=90)
 MAX_KINDS = 50
 
 
 class Report(msgspec.Struct, frozen=True):
-    """What one service removed, by kind, and what it kept."""
+    """One service's erasure report: counts of removed records by kind, and the retained data."""
 
     service: str
     reported_at: datetime
     removed: dict[str, int]
-    kept: list[Kept]
+    kept: list[RetainedData]
 
 
 class Receipt(msgspec.Struct, frozen=True, rename="camel"):
-    """A receipt; ``subject`` is the mark of who it is about."""
+    """A deletion receipt. ``subject`` is a hash of the deleted user's ID."""
 
     id: str
     subject: str
@@ -41,71 +42,71 @@ class Receipt(msgspec.Struct, frozen=True, rename="camel"):
 
     @property
     def waiting_for(self) -> list[str]:
-        """The services that have not reported."""
+        """The services that have not yet reported their erasure."""
         reported = {report.service for report in self.reports}
         return [name for name in self.expected if name not in reported]
 
 
-class StoredReceipts(Protocol):
-    """The stored receipts."""
+class ReceiptStore(Protocol):
+    """Repository of deletion receipts."""
 
     async def insert(self, receipt: Receipt) -> None:
-        """Store a new one."""
+        """Store a new receipt."""
         ...
 
     async def get(self, receipt_id: str) -> Receipt | None:
-        """Return one, ``None`` where there is none."""
+        """Return a receipt, or ``None`` if it does not exist."""
         ...
 
     async def add(self, subject: str, report: Report) -> None:
-        """Add the first report of an expected service."""
+        """Add a report to a receipt, ignoring duplicates and unexpected services."""
         ...
 
 
 @dataclass(frozen=True)
 class Receipts:
-    """The use cases, on ports.
+    """Creates, updates and reads deletion receipts.
 
     Args:
-        stored: where they are kept.
-        expected: the services that will report.
+        store: the receipt repository.
+        expected: names of the services that must report.
     """
 
-    stored: StoredReceipts
+    store: ReceiptStore
     expected: Sequence[str]
     clock: Clock = utc_now
 
     async def open(self, user_id: str) -> str:
-        """Begin the receipt of a user who leaves, in the caller's transaction; return its id."""
+        """Create a deletion receipt in the current transaction and return its ID."""
         now = self.clock()
         receipt = Receipt(
             id=secrets.token_urlsafe(24),
             subject=pseudonym(user_id),
             requested_at=now,
-            expires_at=now + VALID,
+            expires_at=now + RECEIPT_RETENTION,
             expected=self.expected,
         )
-        await self.stored.insert(receipt)
+        await self.store.insert(receipt)
         return receipt.id
 
     async def collect(self, erased: UserErased) -> None:
-        """Add what a service reports; its first word stands.
+        """Add a service's erasure report to the receipt. Only its first report counts.
 
         Raises:
-            InvalidError: it reports more kinds than any service has.
+            InvalidError: the report lists more than `MAX_KINDS` kinds of data.
         """
         if len(erased.removed) + len(erased.kept) > MAX_KINDS:
             raise InvalidError(f"removed: at most {MAX_KINDS} kinds", field="removed")
         report = Report(erased.service, self.clock(), erased.removed, erased.kept)
-        await self.stored.add(pseudonym(erased.user_id), report)
+        await self.store.add(pseudonym(erased.user_id), report)
 
     async def get(self, receipt_id: str) -> Receipt:
         """Return a receipt.
 
         Raises:
-            NotFoundError: there is none, or no longer.
+            NotFoundError: the receipt does not exist or has expired.
         """
-        found = await self.stored.get(receipt_id)
-        if found is None or found.expires_at <= self.clock():
+        receipt = await self.store.get(receipt_id)
+        if receipt is None or receipt.expires_at <= self.clock():
             raise NotFoundError("no such receipt, or no longer")
-        return found
+        return receipt

@@ -1,9 +1,8 @@
-"""How often somebody may be wrong: failures are counted by address and account.
+"""Rate limits for failed sign-ins and for emails, by IP address and account (ADR 23).
 
-Keycloak's own guard counts by account alone, so that whoever guesses keeps the owner out, and it
-refuses right passwords that come at the same moment. Here, before Keycloak is asked, a guesser is
-slowed down where they come from. An address that somebody signed in from before stays open to them,
-however many others guess.
+Keycloak's brute-force detection counts only by account, so an attacker can lock the owner out.
+These limits slow down the attacker's IP address instead. Failures from elsewhere never block an IP
+address from which the user has signed in before.
 """
 
 import hashlib
@@ -16,155 +15,162 @@ from typing import Final, Protocol
 import msgspec
 
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
-from services.users.application.fair_turns import FairTurns
+from services.users.application.password_check_queue import PasswordCheckQueue
 
 VERIFICATION = "verification"
 RESET = "reset"
-MAILS_TO_TARGET = 3
-MAILS_FROM_ADDRESS = 30
+MAILS_PER_RECIPIENT = 3
+MAILS_PER_IP = 30
 
 
 class Limit(msgspec.Struct, frozen=True):
-    """How many failures are free, and how long the next one then waits; each doubles the wait.
+    """An exponential backoff policy for failed sign-ins.
 
-    Failures are forgotten a `window` after the last one, or after the first if it `is_fixed`.
+    Args:
+        threshold: the number of failures at which blocking starts.
+        first_delay: length of the first block. Each further failure doubles it.
+        max_delay: maximum length of a block.
+        window: time after the last failure at which the count resets.
+        is_fixed: measure `window` from the first failure instead.
     """
 
-    free: int
-    first: timedelta
-    longest: timedelta
+    threshold: int
+    first_delay: timedelta
+    max_delay: timedelta
     window: timedelta
     is_fixed: bool = False
 
 
 HOUR = timedelta(hours=1)
-PAIR: Final = Limit(5, timedelta(seconds=10), timedelta(minutes=15), HOUR)
-ACCOUNT: Final = Limit(50, timedelta(seconds=30), timedelta(minutes=5), HOUR)
-# A club's guests share an address, so it is free to be wrong often; one who tries a password on
-# many accounts is stopped nevertheless.
-ADDRESS: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR, is_fixed=True)
+ACCOUNT_AND_IP_LIMIT: Final = Limit(5, timedelta(seconds=10), timedelta(minutes=15), HOUR)
+ACCOUNT_LIMIT: Final = Limit(50, timedelta(seconds=30), timedelta(minutes=5), HOUR)
+# The per-IP limit is high because guests at a venue share one address. It still stops password
+# spraying across many accounts.
+IP_LIMIT: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR, is_fixed=True)
 
 
 class Counters(Protocol):
-    """The counters, shared by all replicas, and the addresses people signed in from."""
+    """Rate limit counters and known sign-in IP addresses, shared by all replicas."""
 
-    async def count(self, key: str, window: timedelta) -> tuple[int, timedelta]:
-        """Count one more, and return how many there are and when their window ends."""
+    async def increment(self, key: str, window: timedelta) -> tuple[int, timedelta]:
+        """Increment a counter, and return its value and the time left in its window."""
         ...
 
-    async def wait(self, keys: list[str]) -> timedelta:
-        """Return how long the last of these is still blocked."""
+    async def blocked_for(self, keys: list[str]) -> timedelta:
+        """Return the longest remaining block time among the given counter keys."""
         ...
 
-    async def add(self, limits: Mapping[str, Limit]) -> None:
+    async def add_failure(self, limits: Mapping[str, Limit]) -> None:
         """Count one failure for each key."""
         ...
 
-    async def forget(self, key: str) -> None:
-        """Begin a counter anew."""
+    async def reset(self, key: str) -> None:
+        """Reset a counter."""
         ...
 
-    async def know(self, account: str, key: str) -> None:
-        """Remember a mark of an account."""
+    async def add_known_address(self, account: str, key: str) -> None:
+        """Mark a hashed (account, IP address) pair as known after a successful sign-in."""
         ...
 
-    async def knows(self, key: str) -> bool:
-        """Tell whether a mark is remembered."""
+    async def is_known_address(self, key: str) -> bool:
+        """Return whether a hashed (account, IP address) pair has signed in before."""
         ...
 
     async def forget_account(self, account: str) -> None:
-        """Forget every mark of an account."""
+        """Delete all known IP addresses of an account."""
         ...
 
 
 class Throttle:
-    """Lets tries of a password through, or says how long to wait."""
+    """Rate-limits password attempts, verification emails and password reset emails."""
 
     def __init__(self, counters: Counters) -> None:
         self._counters = counters
-        self._turns = FairTurns()
+        self._queue = PasswordCheckQueue()
 
-    def turn(self, address: str) -> AbstractAsyncContextManager[None]:
-        """Return the time in which an address may have passwords hashed; see `FairTurns`."""
-        return self._turns.turn(address)
+    def slot(self, ip_address: str) -> AbstractAsyncContextManager[None]:
+        """Return a context manager that holds a password check slot for an IP address."""
+        return self._queue.slot(ip_address)
 
     @asynccontextmanager
-    async def attempt(self, account: str, address: str) -> AsyncIterator[None]:
-        """Let one try through; `UnauthenticatedError` inside the block counts as a failure.
+    async def attempt(self, account: str, ip_address: str) -> AsyncIterator[None]:
+        """Guard one password attempt. `UnauthenticatedError` in the block counts as a failure.
 
         Raises:
-            TooManyRequestsError: too many failures from this address, or for this account, or too
-                many tries at once; who did not get their turn has not failed.
+            TooManyRequestsError: the IP address or account is blocked, or no slot became free.
+                Neither counts as a failure.
         """
-        pair = _key("pair", account, address)
-        async with self.turn(address):
-            limits = {pair: PAIR}
-            if not await self._counters.knows(pair):
-                limits |= {_key("account", account): ACCOUNT, _key("address", address): ADDRESS}
+        pair = _key("pair", account, ip_address)
+        async with self.slot(ip_address):
+            limits = {pair: ACCOUNT_AND_IP_LIMIT}
+            if not await self._counters.is_known_address(pair):
+                limits |= {
+                    _key("account", account): ACCOUNT_LIMIT,
+                    _key("address", ip_address): IP_LIMIT,
+                }
             await self._check(list(limits))
             try:
                 yield
             except UnauthenticatedError:
-                await self._counters.add(limits)
+                await self._counters.add_failure(limits)
                 raise
 
     async def _check(self, keys: list[str]) -> None:
-        seconds = math.ceil((await self._counters.wait(keys)).total_seconds())
+        seconds = math.ceil((await self._counters.blocked_for(keys)).total_seconds())
         if seconds > 0:
             raise TooManyRequestsError(
                 f"too many wrong passwords; try again in {seconds} seconds", retry_after=seconds
             )
 
-    async def signed_in(self, account: str, address: str) -> None:
-        """Keep an address open to somebody who proved to be the account's owner there."""
-        pair = _key("pair", account, address)
-        await self._counters.forget(pair)
-        await self._counters.know(account, pair)
+    async def record_success(self, account: str, ip_address: str) -> None:
+        """Reset the failure count for an account and IP address, and mark the address as known."""
+        pair = _key("pair", account, ip_address)
+        await self._counters.reset(pair)
+        await self._counters.add_known_address(account, pair)
 
-    async def may_mail(self, kind: str, target: str, address: str = "") -> bool:
-        """Tell whether a target may get one more mail of a kind, asked for from an address.
+    async def consume_mail_quota(self, kind: str, recipient: str, ip_address: str = "") -> bool:
+        """Count an email against the hourly quotas. Return whether the recipient may get it.
 
         Raises:
-            TooManyRequestsError: too many were asked for from there, whoever they were for.
+            TooManyRequestsError: the IP address has requested too many emails.
         """
-        if address:
-            count, left = await self._counters.count(_key("mails-from", address), HOUR)
-            if count > MAILS_FROM_ADDRESS:
-                raise too_many_mails(left)
-        count, _ = await self._counters.count(_key("mails-to", kind, target), HOUR)
-        return count <= MAILS_TO_TARGET
+        if ip_address:
+            count, time_left = await self._counters.increment(_key("mails-from", ip_address), HOUR)
+            if count > MAILS_PER_IP:
+                raise too_many_mails(time_left)
+        count, _ = await self._counters.increment(_key("mails-to", kind, recipient), HOUR)
+        return count <= MAILS_PER_RECIPIENT
 
-    async def mail_failed(self, kind: str, target: str) -> bool:
-        """Leave a target its mails after one that did not go; tell whether to try once more."""
-        count, _ = await self._counters.count(_key("failed-mails-to", kind, target), HOUR)
-        if count <= MAILS_TO_TARGET:  # it may have gone all the same
-            await self._counters.forget(_key("mails-to", kind, target))
-        return count < MAILS_TO_TARGET
+    async def restore_mail_quota(self, kind: str, recipient: str) -> bool:
+        """Restore the recipient's email quota after a failed send. Return whether to retry."""
+        count, _ = await self._counters.increment(_key("failed-mails-to", kind, recipient), HOUR)
+        if count <= MAILS_PER_RECIPIENT:  # Limited, because the email may have been sent.
+            await self._counters.reset(_key("mails-to", kind, recipient))
+        return count < MAILS_PER_RECIPIENT
 
-    async def registered(self, target: str, address: str) -> None:
-        """Count the mail that verifies a new account, apart from those that people ask for.
+    async def record_registration(self, recipient: str, ip_address: str) -> None:
+        """Count a registration against the IP address's quota of verification emails.
 
-        From where too many were caused, the account gets none: those of its first hour count as
-        sent, and its owner asks for one later.
+        Over that quota, the new account's own quota is used up, so it gets no email for an hour.
         """
-        count, _ = await self._counters.count(_key("new-accounts-from", address), HOUR)
-        if count > MAILS_FROM_ADDRESS:
-            for _ in range(MAILS_TO_TARGET):
-                await self._counters.count(_key("mails-to", VERIFICATION, target), HOUR)
+        count, _ = await self._counters.increment(_key("new-accounts-from", ip_address), HOUR)
+        if count > MAILS_PER_IP:
+            for _ in range(MAILS_PER_RECIPIENT):
+                await self._counters.increment(_key("mails-to", VERIFICATION, recipient), HOUR)
 
-    async def forget(self, account: str) -> None:
-        """Forget where somebody signed in from."""
+    async def forget_known_addresses(self, account: str) -> None:
+        """Delete the IP addresses from which an account has signed in."""
         await self._counters.forget_account(account)
 
 
-def too_many_mails(left: timedelta) -> TooManyRequestsError:
-    """Return the refusal of one more mail."""
-    seconds = max(math.ceil(left.total_seconds()), 1)
+def too_many_mails(time_left: timedelta) -> TooManyRequestsError:
+    """Build the 429 error for an exceeded email quota."""
+    seconds = max(math.ceil(time_left.total_seconds()), 1)
     return TooManyRequestsError(
         f"too many mails; try again in {seconds} seconds", retry_after=seconds
     )
 
 
 def _key(*parts: str) -> str:
-    """Return what is stored instead of an address and an account."""
+    """Hash the parts of a counter key, so that IP and email addresses are not stored in clear."""
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()

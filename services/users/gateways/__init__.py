@@ -1,1 +1,1 @@
-"""Keycloak, the media service, the other services, and archives."""
+"""Adapters for Keycloak, the other services' export endpoints, and ZIP archives."""

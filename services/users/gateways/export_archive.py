@@ -1,4 +1,4 @@
-"""A zip file of everything about one person, on disk once it is large."""
+"""Writes a user's data export as a ZIP file, spooled to disk when it is large."""
 
 import asyncio
 import json
@@ -16,10 +16,10 @@ from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.runtime.clock import instant_text, utc_now
 
 MAX_BYTES_IN_MEMORY = 1_000_000
-# Of all archives of a process together, also those being read: a pod has 256 MiB for files.
+# Total size of all open archives in a process. A pod has 256 MiB of temporary storage.
 MAX_BYTES = 250_000_000
 DOWNLOAD_SECONDS = 1_800
-# Without a chunk being read for so long, a download gives its room up to an export that needs it.
+# A download that is idle this long is deleted if another export needs the disk space.
 STALLED_SECONDS = 60.0
 CHUNK_BYTES = 256 * 1024
 
@@ -46,7 +46,7 @@ accounts by their id at most; and backups, which hold the same things and are ov
 
 
 class ZipArchive:
-    """An archive under construction, then to be read once."""
+    """A temporary ZIP archive that is written, downloaded once, and then deleted."""
 
     _open: ClassVar[set["ZipArchive"]] = set()
 
@@ -59,14 +59,14 @@ class ZipArchive:
         self.size = 0
         self._used_at = time.monotonic()
         self._open.add(self)
-        # A reader that stalls would keep the file for as long as it likes.
+        # Without a deadline, a stalled download would hold the file open indefinitely.
         self._deadline = asyncio.get_running_loop().call_later(DOWNLOAD_SECONDS, self.close)
 
     async def document(self, service: str, lines: AsyncIterator[ExportLine]) -> list[File]:
-        """Add what a service tells as ``<service>.json`` and return the files it names.
+        """Write a service's export lines to ``<service>.json`` and return the referenced files.
 
         Raises:
-            UnavailableError: an item without a section, or more than fits.
+            UnavailableError: an item precedes the first section, or the size limit is exceeded.
         """
         sections: list[dict[str, Any]] = []
         files: list[File] = []
@@ -76,7 +76,7 @@ class ZipArchive:
                 if isinstance(line, File):
                     files.append(line)
                 elif isinstance(line, Section):
-                    self._put(out, (b"\n]}," if sections else b"") + _opening(line))
+                    self._put(out, (b"\n]}," if sections else b"") + _section_start(line))
                     sections.append({"name": line.name, "about": line.about, "items": 0})
                 else:
                     self._put(out, self._item(line, sections))
@@ -93,7 +93,7 @@ class ZipArchive:
         return (b"\n" if first else b",\n") + _json(line.value)
 
     async def picture(self, file: File, content: AsyncIterator[bytes] | None) -> None:
-        """Add a picture under its key, or note that it is not there."""
+        """Add a picture to the archive, or record it as missing if `content` is ``None``."""
         if not _KEY.fullmatch(file.key):
             raise UnavailableError("a service names a picture that cannot be one")
         name = f"pictures/{file.key}"
@@ -123,54 +123,56 @@ class ZipArchive:
 
     @classmethod
     def _is_disk_full(cls) -> bool:
-        return sum(one.written for one in cls._open) > MAX_BYTES
+        return sum(archive.written for archive in cls._open) > MAX_BYTES
 
     @classmethod
     def _close_stalled(cls) -> None:
-        for one in [one for one in cls._open if one.is_stalled]:
-            one.close()
+        for archive in [archive for archive in cls._open if archive.is_stalled]:
+            archive.close()
 
     @property
     def is_stalled(self) -> bool:
-        """Whether it is finished, and its reader has stopped reading."""
+        """Whether the archive is complete but its download has made no recent progress."""
         return self.size > 0 and time.monotonic() - self._used_at > STALLED_SECONDS
 
     def finish(self, user_id: str) -> None:
         """Add ``manifest.json`` and ``README.txt`` and make the archive ready to be read."""
-        moment = instant_text(utc_now())
+        created_at = instant_text(utc_now())
         manifest = {
             "format": "eventonight-export/1",
             "userId": user_id,
-            "madeAt": moment,
+            "madeAt": created_at,
             "documents": self._documents,
             "pictures": self._pictures,
         }
         self._zip.writestr("manifest.json", json.dumps(manifest, indent=2, ensure_ascii=False))
-        self._zip.writestr("README.txt", self._readme(user_id, moment))
+        self._zip.writestr("README.txt", self._readme(user_id, created_at))
         self._zip.close()
         self.size = self._file.seek(0, 2)
 
-    def _readme(self, user_id: str, moment: str) -> str:
+    def _readme(self, user_id: str, created_at: str) -> str:
         documents = [
-            f"{one['file']}\n"
+            f"{entry['file']}\n"
             + "".join(
-                f"  {part['name']} ({part['items']}): {part['about']}\n" for part in one["sections"]
+                f"  {section['name']} ({section['items']}): {section['about']}\n"
+                for section in entry["sections"]
             )
-            for one in self._documents
+            for entry in self._documents
         ]
         pictures = [
-            f"{one['file']}: {one['about']}" + (" (no longer there)" if one["missing"] else "")
-            for one in self._pictures
+            f"{entry['file']}: {entry['about']}"
+            + (" (no longer there)" if entry["missing"] else "")
+            for entry in self._pictures
         ]
         return README.format(
-            moment=moment,
+            moment=created_at,
             user_id=user_id,
             documents="\n".join(documents),
             pictures="\n".join(pictures) or "none",
         )
 
     async def content(self) -> AsyncIterator[bytes]:
-        """Return the bytes, and forget them once they are read."""
+        """Stream the archive, then delete it."""
         try:
             self._file.seek(0)
             while chunk := self._file.read(CHUNK_BYTES):
@@ -180,14 +182,14 @@ class ZipArchive:
             self.close()
 
     def close(self) -> None:
-        """Forget the archive."""
+        """Delete the archive's temporary file."""
         self._deadline.cancel()
         self._open.discard(self)
         self._zip.close()
         self._file.close()
 
 
-def _opening(section: Section) -> bytes:
+def _section_start(section: Section) -> bytes:
     name = _json(section.name)
     about = _json(section.about)
     return b'\n{"name": ' + name + b', "about": ' + about + b', "items": ['

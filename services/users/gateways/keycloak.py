@@ -1,4 +1,4 @@
-"""Keycloak's accounts and sign-in, each call with a timeout and with failures in our own words."""
+"""Keycloak client for accounts and sessions. Translates failures into the service's errors."""
 
 import asyncio
 import base64
@@ -29,12 +29,12 @@ from services.contracts.roles import PLATFORM
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
-from services.kit.runtime.http_client import public_trust
-from services.users.application.ports import (
+from services.kit.runtime.http_client import default_ssl_context
+from services.users.application.models import (
     PASSWORD_RESET_SECONDS,
+    AccountRecord,
     AlreadyRegisteredError,
     Claims,
-    Credential,
     Device,
     Tokens,
 )
@@ -44,28 +44,28 @@ from services.users.gateways import keycloak_export
 T = TypeVar("T")
 CALL_SECONDS = 10
 VERIFICATION_SECONDS = 86_400
-# Of one account's sessions, one by one.
-MAX_ENDED = 30
-AT_ONCE = 10
-PROFILE = ("username", "email", "firstName", "lastName")
-ACCOUNT_PAGE = "account-console"
-# What Keycloak has only an inner code for, by field.
-REFUSED = {"email": "expected an address like name@example.com"}
-# How the codes begin by which it refuses a password.
-WEAK = "invalidPassword"
-# What Keycloak says of a right password while the account has a required action.
+# Above this number, all of an account's sessions are revoked in one call instead of one by one.
+MAX_INDIVIDUAL_REVOCATIONS = 30
+MAX_CONCURRENT_REVOCATIONS = 10
+PROFILE_FIELDS = ("username", "email", "firstName", "lastName")
+ACCOUNT_CONSOLE_CLIENT = "account-console"
+# Readable messages, by field, for errors that Keycloak reports only as an internal code.
+FIELD_ERROR_MESSAGES = {"email": "expected an address like name@example.com"}
+# Prefix of Keycloak's error codes for password policy violations.
+POLICY_ERROR_PREFIX = "invalidPassword"
+# Keycloak's error for a correct password on an account with a pending required action.
 REQUIRED_ACTION = "Account is not fully set up"
 
 
 class Keycloak:
-    """The realm's accounts.
+    """Manages the accounts and sessions of a Keycloak realm.
 
     Args:
-        base: Keycloak's address for calls inside the cluster.
-        realm: the realm.
-        issuer: the realm's public address, where people find their account's own page.
-        login: our confidential client.
-        tokens: our own token, for administration.
+        base: Keycloak's in-cluster URL.
+        realm: the realm name.
+        issuer: the realm's public URL, used to link to the account console.
+        login: credentials of this service's confidential client.
+        tokens: provides service tokens for the admin API.
         client: HTTP client.
     """
 
@@ -80,10 +80,11 @@ class Keycloak:
         client: httpx.AsyncClient,
     ) -> None:
         url = f"{base.rstrip('/')}/"
-        # For the library's own clients, which are replaced: each would read all authorities.
-        options: dict[str, Any] = {"timeout": CALL_SECONDS, "verify": public_trust()}
-        self._open = KeycloakOpenID(url, realm, login.client_id, **options)
-        self._open.connection.async_s = self._client = _authenticated(client, login)
+        # python-keycloak's HTTP clients are replaced below, to add our authentication and CA
+        # bundle. Passing the shared TLS context stops the unused clients from loading CAs.
+        options: dict[str, Any] = {"timeout": CALL_SECONDS, "verify": default_ssl_context()}
+        self._openid = KeycloakOpenID(url, realm, login.client_id, **options)
+        self._openid.connection.async_s = self._client = _authenticated(client, login)
         self._tokens_url = f"{url}realms/{realm}/protocol/openid-connect/token"
         self._keys_url = f"{url}realms/{realm}/protocol/openid-connect/certs"
         self._no_realm_url = f"{url}realms/{realm}-ping"
@@ -96,7 +97,7 @@ class Keycloak:
 
     @classmethod
     def of(cls, context: DatabaseContext, settings: DatabaseSettings) -> Self:
-        """Return the accounts of the realm that the service's settings name."""
+        """Create a client for the realm configured in the service's settings."""
         return cls(
             settings.keycloak_url,
             settings.keycloak_realm,
@@ -107,11 +108,11 @@ class Keycloak:
         )
 
     async def create(self, registration: Registration, user_id: str) -> str:
-        """Make an enabled account with its password, in one call, and return its id at Keycloak.
+        """Create an enabled account with its password, and return Keycloak's account ID.
 
         Raises:
-            AlreadyRegisteredError: username or e-mail is taken.
-            InvalidError: Keycloak refuses a value, the password's policy among them.
+            AlreadyRegisteredError: the username or email address is taken.
+            InvalidError: Keycloak rejected a value, such as a weak password.
         """
         body = {
             "username": sign_in_name(registration.username),
@@ -127,133 +128,133 @@ class Keycloak:
                 "locale": [registration.mail_language],
             },
         }
-        subject: str = await _checked_input(self._admin.a_create_user(body))
+        subject: str = await _submit(self._admin.a_create_user(body))
         return subject
 
     async def grant_role(self, subject: str, role: str) -> None:
-        """Give an account a role."""
+        """Assign a realm role to an account."""
         if role in self._roles:
-            known = self._admin.a_assign_realm_roles(subject, [self._roles[role]])
-            # Where there is none of this id any more, the role was made anew.
+            assignment = self._admin.a_assign_realm_roles(subject, [self._roles[role]])
+            # A 404 means the role was re-created and the cached ID is stale, so look it up again.
             with contextlib.suppress(KeycloakError):
-                await _answer(known, httpx.codes.NOT_FOUND)
+                await _call(assignment, httpx.codes.NOT_FOUND)
                 return
-        self._roles[role] = await _answer(self._admin.a_get_realm_role(quote(role, safe="")))
-        await _answer(self._admin.a_assign_realm_roles(subject, [self._roles[role]]))
+        self._roles[role] = await _call(self._admin.a_get_realm_role(quote(role, safe="")))
+        await _call(self._admin.a_assign_realm_roles(subject, [self._roles[role]]))
 
     async def set_platform(self, user_id: str, *, granted: bool) -> None:
-        """Give an account the role of those who run the product, or take it back; twice is fine."""
-        known = await self.by_user_id(user_id)
-        if known is None:
-            raise UnavailableError("Keycloak does not know the account")
+        """Grant or revoke a user's platform administrator role. Idempotent."""
+        record = await self.by_user_id(user_id)
+        if record is None:
+            raise UnavailableError("account not found in Keycloak")
         if granted:
-            await self.grant_role(known.subject, PLATFORM)
+            await self.grant_role(record.subject, PLATFORM)
             return
-        role = await _answer(self._admin.a_get_realm_role(PLATFORM))
-        await _answer(self._admin.a_delete_realm_roles_of_user(known.subject, [role]))
+        role = await _call(self._admin.a_get_realm_role(PLATFORM))
+        await _call(self._admin.a_delete_realm_roles_of_user(record.subject, [role]))
 
-    async def by_user_id(self, user_id: str) -> Credential | None:
-        """Return what Keycloak knows of a user."""
+    async def by_user_id(self, user_id: str) -> AccountRecord | None:
+        """Return the Keycloak account with the application's user ID, or ``None``."""
         rows = await self._accounts(user_id)
-        return _credential(rows[0]) if rows else None
+        return _account_record(rows[0]) if rows else None
 
     async def _accounts(self, user_id: str) -> list[dict[str, Any]]:
         query = {"q": f"custom_user_id:{user_id}", "briefRepresentation": False}
-        return await _answer(self._admin.a_get_users(query))
+        return await _call(self._admin.a_get_users(query))
 
-    async def by_subject(self, subject: str) -> Credential | None:
-        """Return what Keycloak knows of an account."""
-        row = await _answer_if_any(self._admin.a_get_user(subject))
-        return _credential(row) if row else None
+    async def by_subject(self, subject: str) -> AccountRecord | None:
+        """Return the account with Keycloak's account ID, or ``None``."""
+        row = await _call_or_none(self._admin.a_get_user(subject))
+        return _account_record(row) if row else None
 
     async def set_locale(self, user_id: str, language: str) -> None:
-        """Have Keycloak write to a user in a language, if it knows both; twice is fine."""
+        """Set the language of a user's Keycloak emails and pages, if the account exists."""
         for row in await self._accounts(user_id):
             attributes = row.get("attributes", {})
             if attributes.get("locale") != [language]:
-                # Keycloak empties what is left out of the profile once there are attributes.
-                # No more than that: `enabled`, as it was read, would undo a ban of this moment.
+                # An update with attributes clears any omitted profile field, so resend those
+                # fields. Omit `enabled`, because a stale value could undo a concurrent ban.
                 body = {
-                    **{name: row[name] for name in PROFILE if name in row},
+                    **{name: row[name] for name in PROFILE_FIELDS if name in row},
                     "attributes": {**attributes, "locale": [language]},
                 }
-                await _answer(self._admin.a_update_user(row["id"], body))
+                await _call(self._admin.a_update_user(row["id"], body))
 
-    async def kept(self, subject: str) -> dict[str, list[dict[str, Any]]]:
-        """Return everything that Keycloak keeps of an account, by kind."""
+    async def export(self, subject: str) -> dict[str, list[dict[str, Any]]]:
+        """Return the personal data that Keycloak stores about an account, by export section."""
         admin = self._admin
-        known = await _answer(admin.a_get_user(subject))
-        groups = await _answer(admin.a_get_user_groups(subject))
-        roles = await _answer(admin.a_get_all_roles_of_user(subject))
-        credentials = await _answer(admin.a_get_credentials(subject))
-        sessions = await _answer(admin.a_get_sessions(subject))
-        consents = await _answer(admin.a_user_consents(subject))
-        linked = await _answer(admin.a_get_user_social_logins(subject))
+        record = await _call(admin.a_get_user(subject))
+        groups = await _call(admin.a_get_user_groups(subject))
+        roles = await _call(admin.a_get_all_roles_of_user(subject))
+        credentials = await _call(admin.a_get_credentials(subject))
+        sessions = await _call(admin.a_get_sessions(subject))
+        consents = await _call(admin.a_user_consents(subject))
+        linked = await _call(admin.a_get_user_social_logins(subject))
         return {
-            "sign-in": [keycloak_export.account(known, groups, roles)],
-            "credentials": [keycloak_export.credential(one) for one in credentials],
-            "sessions": [keycloak_export.session(one) for one in sessions],
-            "consents": [keycloak_export.consent(one) for one in consents],
-            "linked accounts": [keycloak_export.linked_account(one) for one in linked],
+            "sign-in": [keycloak_export.account(record, groups, roles)],
+            "credentials": [keycloak_export.credential(entry) for entry in credentials],
+            "sessions": [keycloak_export.session(entry) for entry in sessions],
+            "consents": [keycloak_export.consent(entry) for entry in consents],
+            "linked accounts": [keycloak_export.linked_account(entry) for entry in linked],
         }
 
     async def remove(self, subject: str) -> None:
-        """Delete an account; one that is gone is fine."""
-        await _answer_if_any(self._admin.a_delete_user(subject))
+        """Delete a Keycloak account if it exists."""
+        await _call_or_none(self._admin.a_delete_user(subject))
 
     async def set_password(self, subject: str, password: str) -> None:
         """Set a password.
 
         Raises:
-            InvalidError: the policy refuses it.
+            InvalidError: the password violates the realm's policy.
         """
-        await _checked_input(self._admin.a_set_user_password(subject, password, temporary=False))
+        await _submit(self._admin.a_set_user_password(subject, password, temporary=False))
 
     async def sign_in(
         self, username: str, password: str, otp: str = "", device: Device | None = None
     ) -> Tokens:
-        """Exchange a password, and a one-time code where the account has one, for tokens.
+        """Exchange a password and an optional one-time code for tokens.
 
         Raises:
-            UnauthenticatedError: wrong, locked for a while, or disabled; its code says whether the
-                account wants a one-time code and none was given, be the password right or wrong.
-            ForbiddenError: right, but the account's owner has something to do first, such as
-                choosing another password in place of one that an administrator set.
+            UnauthenticatedError: the credentials are wrong, or the account is locked or disabled.
+                The code is ``otp-required`` if a one-time code is missing, whatever the password.
+            ForbiddenError: the account has a required action, such as replacing a temporary
+                password.
         """
         name = sign_in_name(username)
         headers = self._headers(device) if device else {}
         for form in password_forms(password):
             try:
-                return _tokens(await _answer(self._token(name, form, otp, headers), 400, 401))
+                return _tokens(await _call(self._token(name, form, otp, headers), 400, 401))
             except KeycloakError as error:
-                if _words(error) == REQUIRED_ACTION:
+                if _error_message(error) == REQUIRED_ACTION:
                     message = f"this account has a step to finish first, at {self._account_page}"
                     raise ForbiddenError(message, code="required-action") from error
-        raise await self._refusal(name, otp)
+        raise await self._sign_in_error(name, otp)
 
-    async def _refusal(self, name: str, otp: str) -> UnauthenticatedError:
+    async def _sign_in_error(self, name: str, otp: str) -> UnauthenticatedError:
         wrong = "wrong username or password"
         if otp:
             return UnauthenticatedError(f"{wrong}, or a wrong or used one-time code")
         try:
             if not await self._has_otp(name):
                 return UnauthenticatedError(wrong)
-        except UnavailableError:  # the guess was made all the same, and has to count
+        except UnavailableError:  # Report a failed sign-in, so that the throttle counts it.
             return UnauthenticatedError(f"{wrong}, or a one-time code is missing")
         message = "this account signs in with a one-time code as well"
         return UnauthenticatedError(message, code="otp-required", field="otp")
 
     def _headers(self, device: Device) -> dict[str, str]:
-        """Return what Keycloak notes of a session; else each would have our address and client."""
+        """Return headers that make Keycloak record the user's browser and IP for the session."""
         headers = {"User-Agent": device.user_agent}
-        # On plain http it refuses to sign in whoever has a public address.
+        # Over plain HTTP, Keycloak rejects sign-ins from public IP addresses.
         if self._account_page.startswith("https:"):
-            # Of an IPv6 network, its first address.
+            # IPv6 clients are identified by their /64 network, so remove the prefix length.
             headers["X-Forwarded-For"] = device.address.partition("/")[0]
         return headers
 
     async def _token(self, name: str, password: str, otp: str, headers: dict[str, str]) -> Any:
-        """Ask for tokens; the package's own method has the headers of one call in all others."""
+        """Request tokens directly, since python-keycloak shares headers between all requests."""
         form = {
             "grant_type": "password",
             "client_id": self._client_id,
@@ -267,15 +268,15 @@ class Keycloak:
                 self._tokens_url, data=form, headers=headers, timeout=CALL_SECONDS
             )
         except httpx.HTTPError as error:
-            raise KeycloakConnectionError("no answer") from error
+            raise KeycloakConnectionError("token request failed") from error
         return raise_error_from_response(response, KeycloakPostError)
 
     async def _has_otp(self, name: str) -> bool:
-        # A username may look like an address.
+        # A name with "@" can be a username or an email address, so check both.
         for kind in ("username", "email") if "@" in name else ("username",):
-            for row in await _answer(self._admin.a_get_users({"exact": True, kind: name})):
-                credentials = await _answer(self._admin.a_get_credentials(row["id"]))
-                if any(one["type"] == "otp" for one in credentials):
+            for row in await _call(self._admin.a_get_users({"exact": True, kind: name})):
+                credentials = await _call(self._admin.a_get_credentials(row["id"]))
+                if any(entry["type"] == "otp" for entry in credentials):
                     return True
         return False
 
@@ -283,159 +284,166 @@ class Keycloak:
         """Exchange a refresh token for new tokens.
 
         Raises:
-            InvalidError: it is refused.
+            InvalidError: the token is invalid or expired.
         """
         try:
-            tokens = _tokens(await _answer(self._open.a_refresh_token(token), 400, 401))
+            tokens = _tokens(await _call(self._openid.a_refresh_token(token), 400, 401))
         except KeycloakError as error:
             message = "refreshToken: invalid or expired"
             raise InvalidError(message, field="refreshToken") from error
-        return msgspec.structs.replace(tokens, renewed_since=_payload(token, _Issued).iat)
+        return msgspec.structs.replace(tokens, previous_issued_at=_payload(token, _Issued).iat)
 
     async def sign_out(self, token: str, *, account_page: bool = False) -> None:
-        """End the session of a refresh token; an invalid one has none.
+        """Revoke a refresh token's session. An invalid token is ignored.
 
-        With `account_page` those of Keycloak's own page end, too, in whichever browser they are.
+        With `account_page`, also revoke the user's Keycloak account console sessions.
         """
         with contextlib.suppress(KeycloakError):
-            await _answer(self._open.a_logout(token), 400)
+            await _call(self._openid.a_logout(token), 400)
             if not account_page:
                 return
-            # Keycloak has just found the token genuine.
+            # Keycloak has just accepted the token, so its claims can be trusted.
             subject = _payload(token, Claims).subject
-            rows = await _answer_if_any(self._admin.a_get_sessions(subject)) or ()
-            await self._end(
-                subject, [row["id"] for row in rows if ACCOUNT_PAGE in row["clients"].values()]
+            rows = await _call_or_none(self._admin.a_get_sessions(subject)) or ()
+            await self._revoke(
+                subject,
+                [row["id"] for row in rows if ACCOUNT_CONSOLE_CLIENT in row["clients"].values()],
             )
 
     async def password_changed_at(self, subject: str) -> int:
-        """Return when an account's password was set, in epoch seconds; 0 where it has none."""
-        rows = await _answer(self._admin.a_get_credentials(subject))
+        """Return when an account's password was set, in epoch seconds, or 0 if it has none."""
+        rows = await _call(self._admin.a_get_credentials(subject))
         dates = [row.get("createdDate", 0) for row in rows if row["type"] == "password"]
         return max(dates, default=0) // 1000
 
     async def has_session(self, subject: str, session: str) -> bool:
-        """Tell whether a session of an account still lives."""
-        rows = await _answer_if_any(self._admin.a_get_sessions(subject))
+        """Return whether a session of the account is still active."""
+        rows = await _call_or_none(self._admin.a_get_sessions(subject))
         return session in {row["id"] for row in rows or ()}
 
-    async def end_sessions(self, subject: str, *, but: str = "", until: int | None = None) -> None:
-        """End an account's sessions, but for one and those that began later.
+    async def revoke_sessions(
+        self, subject: str, *, keep: str = "", until: int | None = None
+    ) -> None:
+        """Revoke an account's sessions.
 
-        Of very many, all end: a thief must not keep one by beginning more than are ended.
+        If too many sessions match, all sessions are revoked, including `keep`. An attacker
+        therefore cannot preserve a session by opening very many.
 
         Args:
-            subject: whose.
-            but: the session that goes on.
-            until: the last epoch second in which sessions began that end.
+            subject: Keycloak's account ID.
+            keep: the ID of a session to leave active.
+            until: revoke only sessions that started up to this time, in epoch seconds.
         """
-        rows = await _answer(self._admin.a_get_sessions(subject))
+        rows = await _call(self._admin.a_get_sessions(subject))
         old = [row for row in rows if until is None or row["start"] // 1000 <= until]
-        await self._end(subject, [row["id"] for row in old if row["id"] != but])
+        await self._revoke(subject, [row["id"] for row in old if row["id"] != keep])
 
-    async def _end(self, subject: str, sessions: list[str]) -> None:
-        if len(sessions) > MAX_ENDED:
-            await _answer(self._admin.a_user_logout(subject))
+    async def _revoke(self, subject: str, sessions: list[str]) -> None:
+        if len(sessions) > MAX_INDIVIDUAL_REVOCATIONS:
+            await _call(self._admin.a_user_logout(subject))
             return
-        for start in range(0, len(sessions), AT_ONCE):
-            ends = (self._end_session(one) for one in sessions[start : start + AT_ONCE])
-            await asyncio.gather(*ends)
+        for start in range(0, len(sessions), MAX_CONCURRENT_REVOCATIONS):
+            calls = (
+                self._revoke_session(session)
+                for session in sessions[start : start + MAX_CONCURRENT_REVOCATIONS]
+            )
+            await asyncio.gather(*calls)
 
-    async def _end_session(self, session: str) -> None:
-        ended = self._admin.connection.a_raw_delete(f"{self._path}/sessions/{session}")
-        await _answer_if_any(_read(ended))
+    async def _revoke_session(self, session: str) -> None:
+        call = self._admin.connection.a_raw_delete(f"{self._path}/sessions/{session}")
+        await _call_or_none(_read(call))
 
     async def send_verification(self, subject: str) -> None:
-        """Have Keycloak mail a link that verifies the address."""
-        # The package's own method cannot say for how long the link is good.
+        """Send an email verification link through Keycloak."""
+        # Use a raw request, because python-keycloak's method cannot set the link's lifespan.
         path = f"{self._path}/users/{subject}/send-verify-email"
-        sent = self._admin.connection.a_raw_put(path, "", **self._link(VERIFICATION_SECONDS))
-        await _answer_if_any(_read(sent))
+        call = self._admin.connection.a_raw_put(path, "", **self._link(VERIFICATION_SECONDS))
+        await _call_or_none(_read(call))
 
     async def subject_of(self, email: str) -> str | None:
-        """Return the account that has an address."""
-        rows = await _answer(self._admin.a_get_users({"exact": True, "email": email}))
+        """Return Keycloak's account ID for an email address, or ``None``."""
+        rows = await _call(self._admin.a_get_users({"exact": True, "email": email}))
         return str(rows[0]["id"]) if rows else None
 
     async def send_password_reset(self, subject: str) -> None:
-        """Have Keycloak mail a link that sets a new password."""
+        """Send a password reset link through Keycloak."""
         options = self._link(PASSWORD_RESET_SECONDS)
-        sent = self._admin.a_send_update_account(subject, ["UPDATE_PASSWORD"], **options)
-        await _answer_if_any(sent)
+        call = self._admin.a_send_update_account(subject, ["UPDATE_PASSWORD"], **options)
+        await _call_or_none(call)
 
     def _link(self, seconds: int) -> dict[str, Any]:
-        # Of the client, Keycloak takes where the link's last page leads back to.
+        # The client ID determines where Keycloak's confirmation page links back to.
         return {"client_id": self._client_id, "lifespan": seconds}
 
     async def ping(self) -> None:
-        """Raise unless the realm answers, and the database beneath it."""
-        # A connection that is kept goes on to a pod that new ones are not led to.
-        anew = {"Connection": "close"}
-        keys = await self._client.get(self._keys_url, headers=anew, timeout=CALL_SECONDS)
+        """Raise an error unless the Keycloak realm and its database are reachable."""
+        # Do not reuse the connection: it could reach a pod that new connections cannot.
+        no_keep_alive = {"Connection": "close"}
+        keys = await self._client.get(self._keys_url, headers=no_keep_alive, timeout=CALL_SECONDS)
         keys.raise_for_status()
-        # The keys come from a cache; that a realm does not exist is looked up each time.
+        # The keys are cached, but a request for an unknown realm always queries the database.
         looked_up = await self._client.get(self._no_realm_url, timeout=CALL_SECONDS)
         if looked_up.is_server_error:
             looked_up.raise_for_status()
 
 
 def _authenticated(client: httpx.AsyncClient, auth: httpx.Auth) -> httpx.AsyncClient:
-    """Return a client that authenticates each call, over the connections of another one."""
-    made = copy.copy(client)
-    made.auth = auth
-    return made
+    """Return a copy of an HTTP client that shares its connection pool but uses `auth`."""
+    authenticated = copy.copy(client)
+    authenticated.auth = auth
+    return authenticated
 
 
-async def _answer(call: Awaitable[T], *refusals: int) -> T:
-    """Return what Keycloak answers.
+async def _call(call: Awaitable[T], *expected_statuses: int) -> T:
+    """Await a Keycloak call and return its result.
 
     Raises:
-        KeycloakError: it refuses with one of these statuses.
-        UnavailableError: it does not answer, or refuses with another one.
+        KeycloakError: the response status is one of `expected_statuses`.
+        UnavailableError: Keycloak is unreachable, or returned any other error.
     """
     try:
         return await call
     except KeycloakError as error:
         status = error.response_code
-        if status in refusals:
+        if status in expected_statuses:
             raise
-        words = f"Keycloak answered {status}" if status else "sign-in is not available right now"
-        raise UnavailableError(words) from error
+        message = f"Keycloak answered {status}" if status else "sign-in is not available right now"
+        raise UnavailableError(message) from error
 
 
-async def _answer_if_any(call: Awaitable[T]) -> T | None:
-    """Return what Keycloak answers about an object, ``None`` where it is gone."""
+async def _call_or_none(call: Awaitable[T]) -> T | None:
+    """Await a Keycloak call and return its result, or ``None`` on a 404."""
     try:
-        return await _answer(call, httpx.codes.NOT_FOUND)
+        return await _call(call, httpx.codes.NOT_FOUND)
     except KeycloakError:
         return None
 
 
-async def _checked_input(call: Awaitable[object]) -> Any:
-    """Send what somebody wrote, and return the answer.
+async def _submit(call: Awaitable[object]) -> Any:
+    """Await a Keycloak call that submits user input, and translate validation errors.
 
     Raises:
-        AlreadyRegisteredError: another account has it.
-        InvalidError: Keycloak refuses it; names the field, if it tells which.
+        AlreadyRegisteredError: the username or email address is taken.
+        InvalidError: Keycloak rejected a value.
     """
     try:
-        return await _answer(call, httpx.codes.BAD_REQUEST, httpx.codes.CONFLICT)
+        return await _call(call, httpx.codes.BAD_REQUEST, httpx.codes.CONFLICT)
     except KeycloakError as error:
         if error.response_code == httpx.codes.CONFLICT:
             raise AlreadyRegisteredError("the username or the e-mail address is taken") from error
         body = _error_body(error)
         field = body.get("field")
-        words = _words(error)
-        if str(body.get("error", "")).startswith(WEAK):
+        message = _error_message(error)
+        if str(body.get("error", "")).startswith(POLICY_ERROR_PREFIX):
             field = "password"
-            words = words.removeprefix("Invalid password: ")
-        if " " not in words:  # one of Keycloak's inner codes, which say nothing to people
-            words = REFUSED.get(str(field), "this value is not allowed")
-        raise InvalidError(f"{field}: {words}" if field else words, field=field) from error
+            message = message.removeprefix("Invalid password: ")
+        if " " not in message:  # An internal error code, which is not meaningful to users.
+            message = FIELD_ERROR_MESSAGES.get(str(field), "this value is not allowed")
+        raise InvalidError(f"{field}: {message}" if field else message, field=field) from error
 
 
 async def _read(call: Awaitable[httpx.Response]) -> object:
-    """Return what a response says that the package has no method for."""
+    """Decode the response of a raw Keycloak request, raising `KeycloakError` on failure."""
     return raise_error_from_response(await call, KeycloakGetError)
 
 
@@ -454,19 +462,19 @@ class _Issued(msgspec.Struct, frozen=True):
 
 
 def _payload(token: str, kind: type[T]) -> T:
-    """Return what a token says that Keycloak itself has just issued or accepted."""
+    """Decode a JWT's payload without verifying it. Only for tokens that Keycloak just checked."""
     payload = token.split(".")[1]
     padded = payload + "=" * (-len(payload) % 4)
     return msgspec.json.decode(base64.urlsafe_b64decode(padded), type=kind)
 
 
-def _credential(row: dict[str, Any]) -> Credential:
+def _account_record(row: dict[str, Any]) -> AccountRecord:
     attributes = row.get("attributes", {})
 
-    def first(name: str, other: str = "") -> str:
-        return str(next(iter(attributes.get(name, [])), other))
+    def first(name: str, default: str = "") -> str:
+        return str(next(iter(attributes.get(name, [])), default))
 
-    return Credential(
+    return AccountRecord(
         subject=row["id"],
         user_id=first("custom_user_id"),
         username=first("registered_username", row.get("username", "")),
@@ -484,9 +492,9 @@ def _error_body(error: KeycloakError) -> dict[str, Any]:
     return body
 
 
-def _words(error: KeycloakError) -> str:
+def _error_message(error: KeycloakError) -> str:
     body = _error_body(error)
-    words = str(body.get("errorMessage") or body.get("error_description") or "")
+    message = str(body.get("errorMessage") or body.get("error_description") or "")
     for index, value in enumerate(body.get("params") or []):
-        words = words.replace(f"{{{index}}}", str(value))
-    return words
+        message = message.replace(f"{{{index}}}", str(value))
+    return message

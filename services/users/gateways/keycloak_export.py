@@ -1,4 +1,4 @@
-"""What Keycloak keeps of an account, for its owner; of credentials never what proves them."""
+"""Converts Keycloak records for a user's data export. Credential secrets are never included."""
 
 from collections.abc import Mapping
 from datetime import UTC, datetime
@@ -10,7 +10,7 @@ Row = Mapping[str, Any]
 
 
 def account(row: Row, groups: list[Row], roles: Row) -> dict[str, Any]:
-    """Return the account itself."""
+    """Return the exported fields of a Keycloak account, with its groups and roles."""
     return {
         "subject": row["id"],
         "username": row.get("username"),
@@ -19,48 +19,48 @@ def account(row: Row, groups: list[Row], roles: Row) -> dict[str, Any]:
         "firstName": row.get("firstName"),
         "lastName": row.get("lastName"),
         "enabled": row.get("enabled"),
-        "createdAt": _moment(row.get("createdTimestamp")),
-        "notBefore": _moment(1000 * (row.get("notBefore") or 0)),
+        "createdAt": _timestamp(row.get("createdTimestamp")),
+        "notBefore": _timestamp(1000 * (row.get("notBefore") or 0)),
         "requiredActions": row.get("requiredActions", []),
         "attributes": row.get("attributes", {}),
-        "groups": [one["path"] for one in groups],
-        "roles": [one["name"] for one in roles.get("realmMappings", [])],
+        "groups": [entry["path"] for entry in groups],
+        "roles": [entry["name"] for entry in roles.get("realmMappings", [])],
     }
 
 
 def credential(row: Row) -> dict[str, Any]:
-    """Return of which kind a credential is and since when."""
+    """Return a credential's type, label and creation time."""
     return {
         "type": row.get("type"),
         "label": row.get("userLabel"),
-        "createdAt": _moment(row.get("createdDate")),
+        "createdAt": _timestamp(row.get("createdDate")),
     }
 
 
 def session(row: Row) -> dict[str, Any]:
-    """Return where somebody is signed in and since when."""
+    """Return a session's IP address, timestamps and clients."""
     return {
         "id": row.get("id"),
         "address": row.get("ipAddress"),
-        "startedAt": _moment(row.get("start")),
-        "lastUsedAt": _moment(row.get("lastAccess")),
+        "startedAt": _timestamp(row.get("start")),
+        "lastUsedAt": _timestamp(row.get("lastAccess")),
         "rememberMe": row.get("rememberMe", False),
         "clients": sorted(row.get("clients", {}).values()),
     }
 
 
 def consent(row: Row) -> dict[str, Any]:
-    """Return what a client was allowed."""
+    """Return the scopes that the user granted to an OAuth client."""
     return {
         "client": row.get("clientId"),
         "scopes": row.get("grantedClientScopes", []),
-        "createdAt": _moment(row.get("createdDate")),
-        "changedAt": _moment(row.get("lastUpdatedDate")),
+        "createdAt": _timestamp(row.get("createdDate")),
+        "changedAt": _timestamp(row.get("lastUpdatedDate")),
     }
 
 
 def linked_account(row: Row) -> dict[str, Any]:
-    """Return an account elsewhere that somebody signs in with."""
+    """Return the exported fields of a linked identity provider account."""
     return {
         "provider": row.get("identityProvider"),
         "subject": row.get("userId"),
@@ -68,5 +68,5 @@ def linked_account(row: Row) -> dict[str, Any]:
     }
 
 
-def _moment(milliseconds: int | None) -> str | None:
+def _timestamp(milliseconds: int | None) -> str | None:
     return instant_text(datetime.fromtimestamp(milliseconds / 1000, UTC)) if milliseconds else None

@@ -1,4 +1,4 @@
-"""The other services, asked for everything they keep of a person."""
+"""Fetches a user's personal data and pictures from the other services."""
 
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
@@ -16,75 +16,77 @@ CALL_SECONDS = 8.0
 
 
 class HttpPeers:
-    """Every other service of the installation.
+    """HTTP client for the other services' internal export endpoints.
 
     Args:
-        addresses: by name, from the configuration; nothing here knows which there are.
-        media: the address of the one that keeps pictures.
-        tokens: our own token.
+        urls: base URLs by service name, from the ``PEERS`` setting.
+        media_url: base URL of the media service.
+        tokens: provides service tokens.
         client: HTTP client.
     """
 
     def __init__(
         self,
-        addresses: Mapping[str, str],
-        media: str,
+        urls: Mapping[str, str],
+        media_url: str,
         tokens: ServiceTokens,
         client: httpx.AsyncClient,
     ) -> None:
-        self._addresses = addresses
-        self._media = media.rstrip("/")
+        self._urls = urls
+        self._media_url = media_url.rstrip("/")
         self._tokens = tokens
         self._client = client
-        self.names = tuple(addresses)
+        self.names = tuple(urls)
 
     async def lines(self, name: str, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what a service keeps of a person, line by line.
+        """Stream the personal data that a service stores about a user.
 
         Raises:
-            UnavailableError: it does not answer, or not to the end.
+            UnavailableError: the service is unreachable, or its response is incomplete.
         """
         path = personal_data.PATH.format(user_id=quote(user_id, safe=""))
         try:
-            async with self._opened(f"{self._addresses[name].rstrip('/')}{path}") as response:
-                async for line in _whole(response.raise_for_status().aiter_bytes()):
+            async with self._stream(f"{self._urls[name].rstrip('/')}{path}") as response:
+                async for line in _decode_lines(response.raise_for_status().aiter_bytes()):
                     yield line
         except (httpx.HTTPError, msgspec.DecodeError, EOFError) as error:
             raise UnavailableError(f"{name} did not tell everything; try again later") from error
 
     @asynccontextmanager
     async def picture(self, key: str) -> AsyncIterator[AsyncIterator[bytes] | None]:
-        """Open a picture; ``None`` where there is none.
+        """Open a picture as a byte stream, or yield ``None`` if it does not exist.
 
         Raises:
-            UnavailableError: media does not answer, or not to the end.
+            UnavailableError: the media service is unreachable, or the download is interrupted.
         """
         try:
-            async with self._opened(f"{self._media}/internal/pictures/{quote(key)}") as response:
+            async with self._stream(
+                f"{self._media_url}/internal/pictures/{quote(key)}"
+            ) as response:
                 missing = response.status_code == httpx.codes.NOT_FOUND
                 yield None if missing else response.raise_for_status().aiter_bytes()
         except httpx.HTTPError as error:
             raise UnavailableError("media did not send every picture; try again later") from error
 
     @asynccontextmanager
-    async def _opened(self, url: str) -> AsyncIterator[httpx.Response]:
-        opened = self._client.stream("GET", url, auth=self._tokens, timeout=CALL_SECONDS)
-        async with opened as response:
+    async def _stream(self, url: str) -> AsyncIterator[httpx.Response]:
+        stream = self._client.stream("GET", url, auth=self._tokens, timeout=CALL_SECONDS)
+        async with stream as response:
             yield response
 
 
-async def _whole(chunks: AsyncIterator[bytes]) -> AsyncIterator[ExportLine]:
-    """Return the lines before the end; raise `EOFError` where that does not fit them."""
+async def _decode_lines(chunks: AsyncIterator[bytes]) -> AsyncIterator[ExportLine]:
+    """Yield export lines. Raise `EOFError` if the end marker is missing or its count is wrong."""
     count = 0
     async for text in _split(chunks):
         line = personal_data.decode(text)
         if isinstance(line, End):
             if line.lines != count:
-                raise EOFError(f"{line.lines} lines were announced, {count} came")
+                raise EOFError(f"expected {line.lines} export lines, received {count}")
             return
         count += 1
         yield line
-    raise EOFError("no end")
+    raise EOFError("export has no end marker")
 
 
 async def _split(chunks: AsyncIterator[bytes]) -> AsyncIterator[bytes]:

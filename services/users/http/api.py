@@ -1,35 +1,46 @@
-"""The users API as a whole: its controllers, the form of its errors, and its parameters."""
+"""Definition of the users API: routes, error format and parameter descriptions."""
 
-from services.kit.http.api_docs.openapi import Parameters, described, whole_number
+from typing import TypedDict
+
+from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import plain_text
+from services.kit.identity.signing_keys import SigningKeys
+from services.users.application.account_deletion import AccountDeletion
+from services.users.application.exports import Exports
+from services.users.application.mail_recipients import Contacts
+from services.users.application.passwords import PasswordUseCases
+from services.users.application.profiles import ProfileUseCases
+from services.users.application.receipts import Receipts
+from services.users.application.sign_in import SignInUseCases
 from services.users.domain import MAX_NAME, ROLES
 from services.users.http.authentication import SessionController
 from services.users.http.controllers import UserController
-from services.users.http.cookie_sessions import PageSessionController
-from services.users.http.personal_data import PrivacyController, contact_of
+from services.users.http.cookie_sessions import BrowserSessionController
+from services.users.http.personal_data import PrivacyController, get_contact
 
 PARAMETERS: Parameters = {
     "user_id": described("The user's id.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="uuid"),
     "receipt_id": described(
-        "The receipt's id, from the `Location` of a deletion.",
+        "Receipt ID, from the `Location` header of the account deletion response.",
         "9f2c4b7d1e6a4f0c8b3d5a7e9c1f2b4d",
         format="id of a receipt",
     ),
     "role": described(
-        "Only users of this role; both without one, or where it is empty.",
+        "Return only users with this role. Omit it or leave it empty for all roles.",
         "organization",
         enum=[*ROLES, ""],
     ),
     "prefix": described(
-        "How the username or the name begins; case and accents do not count.",
+        "Prefix of the username or display name. Case and accents are ignored.",
         "ali",
         maxLength=MAX_NAME,
         default="",
     ),
-    "limit": described("How many users a page has; 10 by default, never over 20.", 10)
-    | whole_number(1),
-    "offset": described("How many users to pass over.", 0) | whole_number(0),
+    "limit": described("Page size. The default is 10 and the maximum is 20.", 10)
+    | integer_parameter(1),
+    "offset": described("Number of users to skip.", 0) | integer_parameter(0),
 }
 
 API = Api(
@@ -37,10 +48,24 @@ API = Api(
     routes=[
         PrivacyController,
         SessionController,
-        PageSessionController,
+        BrowserSessionController,
         UserController,
-        contact_of,
+        get_contact,
     ],
     error_format=plain_text,
     parameters=PARAMETERS,
 )
+
+
+class RouteDependencies(TypedDict):
+    """The objects that Litestar injects into route handlers, by argument name."""
+
+    profiles: ProfileUseCases
+    sign_in: SignInUseCases
+    passwords: PasswordUseCases
+    account_deletion: AccountDeletion
+    contacts: Contacts
+    exports: Exports
+    receipts: Receipts
+    keys: SigningKeys
+    trusted_proxies: TrustedProxies

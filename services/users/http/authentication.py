@@ -1,4 +1,4 @@
-"""Signing up, in and out, over HTTP."""
+"""HTTP routes for registration, sign-in and sign-out, with tokens in the response body."""
 
 from typing import Any
 
@@ -11,9 +11,9 @@ from services.kit.http.client_address import ClientAddress
 from services.kit.http.error_responses import exception_handler, problem
 from services.kit.identity.signing_keys import SigningKeys
 from services.users import domain
+from services.users.application.models import Device
 from services.users.application.passwords import PasswordUseCases
-from services.users.application.ports import Device
-from services.users.application.profiles import AccountUseCases
+from services.users.application.profiles import ProfileUseCases
 from services.users.application.sign_in import SignInUseCases
 from services.users.domain import Registration
 from services.users.http.controllers import CLIENT_ADDRESS
@@ -27,24 +27,24 @@ from services.users.http.schemas import (
     TokenRequest,
     TokensView,
     login_view,
-    token_fields,
+    tokens_view,
 )
 
 MAX_USER_AGENT = 512
 
 
 def provide_device(request: Request[Any, Any, Any], client_address: ClientAddress) -> Device:
-    """Return where a request comes from; of the browser's name what may be sent on."""
+    """Return the client's IP address and its User-Agent, reduced to printable ASCII."""
     user_agent = request.headers.get("user-agent", "")[:MAX_USER_AGENT]
-    printable = "".join(one for one in user_agent if one.isascii() and one.isprintable())
+    printable = "".join(char for char in user_agent if char.isascii() and char.isprintable())
     return Device(client_address, printable.strip())
 
 
 DEVICE = {**CLIENT_ADDRESS, "device": Provide(provide_device, sync_to_thread=False)}
 
 
-def registration_of(request: Request[Any, Any, Any], data: RegistrationRequest) -> Registration:
-    """Return what is asked for, checked; mails are in the browser's language if none is named."""
+def parse_registration(request: Request[Any, Any, Any], data: RegistrationRequest) -> Registration:
+    """Validate a registration request. Accept-Language is the fallback language for emails."""
     return domain.registration(
         data.username,
         data.email,
@@ -56,7 +56,7 @@ def registration_of(request: Request[Any, Any, Any], data: RegistrationRequest) 
 
 
 class SessionController(Controller):
-    """Signing up, in and out."""
+    """Token-based authentication routes."""
 
     path = "/"
     tags = ("sessions",)
@@ -66,58 +66,82 @@ class SessionController(Controller):
         "/login",
         status_code=200,
         responses=documented(400, 401, 403, 404, 429, 503),
-        summary="Sign in with username or e-mail",
+        operation_id="signIn",
+        summary="Sign in a user",
     )
     async def login(
         self,
         data: JSONBody[LoginRequest],
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
         device: NamedDependency[Device],
     ) -> LoginView:
-        """Return tokens and the user they belong to."""
-        found = await sign_in.login(data.username, data.password, device, data.otp)
-        return login_view(accounts, *found)
+        """Sign in with a username or email address, and return the user and tokens."""
+        user, tokens = await sign_in.login(data.username, data.password, device, data.otp)
+        return login_view(profiles, user, tokens)
 
-    @post("/register", responses=documented(400, 429, 503), summary="Register and sign in")
+    @post(
+        "/register",
+        responses=documented(400, 429, 503),
+        operation_id="registerUser",
+        summary="Register a user",
+    )
     async def register(
         self,
         request: Request[Any, Any, Any],
         data: JSONBody[RegistrationRequest],
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
         device: NamedDependency[Device],
     ) -> LoginView:
-        """Return the new user with tokens."""
-        registration = registration_of(request, data)
-        return login_view(accounts, *await sign_in.register(registration, device))
+        """Create an account, sign in, and return the user and tokens."""
+        registration = parse_registration(request, data)
+        return login_view(profiles, *await sign_in.register(registration, device))
 
-    @post("/refresh", status_code=200, responses=documented(400, 503), summary="Renew tokens")
+    @post(
+        "/refresh",
+        status_code=200,
+        responses=documented(400, 503),
+        operation_id="refreshTokens",
+        summary="Refresh tokens",
+    )
     async def refresh(
         self, data: JSONBody[TokenRequest], sign_in: NamedDependency[SignInUseCases]
     ) -> TokensView:
-        """Return new tokens."""
-        return TokensView(**token_fields(await sign_in.refresh(data.refresh_token)))
+        """Exchange a refresh token for new access and refresh tokens."""
+        return tokens_view(await sign_in.refresh(data.refresh_token))
 
-    @post("/logout", status_code=204, responses=documented(400, 503), summary="Sign out")
+    @post(
+        "/logout",
+        status_code=204,
+        responses=documented(400, 503),
+        operation_id="signOut",
+        summary="Sign out a user",
+    )
     async def logout(
         self, data: JSONBody[TokenRequest], sign_in: NamedDependency[SignInUseCases]
     ) -> None:
-        """End the session of a refresh token."""
+        """Revoke the session that a refresh token belongs to."""
         await sign_in.logout(data.refresh_token)
 
-    @get("/public-keys", responses=documented(503), summary="Keys that tokens are signed with")
+    @get(
+        "/public-keys",
+        responses=documented(503),
+        operation_id="listPublicKeys",
+        summary="List token signing keys",
+    )
     async def public_keys(self, keys: NamedDependency[SigningKeys]) -> KeysView:
-        """Return the realm's RSA keys."""
-        found = await keys.all()
-        return KeysView(keys=[Key(kid=kid, public_key=key) for kid, key in found.items()])
+        """Return the RSA public keys that verify access tokens."""
+        public_keys = await keys.all()
+        return KeysView(keys=[Key(kid=kid, public_key=key) for kid, key in public_keys.items()])
 
     @post(
         "/password/forgotten",
         status_code=202,
         responses=documented(400, 429, 503, problem=True),
         exception_handlers={Exception: exception_handler(problem)},
-        summary="Mail a link for a new password",
+        operation_id="requestPasswordReset",
+        summary="Request a password reset email",
     )
     async def forgot_password(
         self,
@@ -125,5 +149,5 @@ class SessionController(Controller):
         passwords: NamedDependency[PasswordUseCases],
         client_address: ClientAddress,
     ) -> None:
-        """Answer the same whether the address is known or not."""
-        await passwords.forgot(data.email, client_address)
+        """Email a password reset link. The response does not reveal whether the account exists."""
+        await passwords.request_reset(data.email, client_address)

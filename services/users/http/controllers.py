@@ -1,4 +1,4 @@
-"""Decode, guard, call a use case, encode."""
+"""HTTP routes for user profiles, avatars, passwords and account deletion."""
 
 from typing import Annotated
 
@@ -17,7 +17,7 @@ from services.kit.http.multipart import file_limit
 from services.users import domain
 from services.users.application.account_deletion import AccountDeletion
 from services.users.application.passwords import PasswordUseCases
-from services.users.application.profiles import AccountUseCases, Change
+from services.users.application.profiles import Change, ProfileUseCases
 from services.users.http.schemas import (
     AccountView,
     AvatarForm,
@@ -31,7 +31,7 @@ from services.users.http.schemas import (
     user_view,
 )
 
-# More than a picture, so that one that is too large is refused by its field.
+# The form limit exceeds the file limit, so that the error for a large file can name the field.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 PICTURE_LIMIT = file_limit(MAX_PICTURE_BYTES)
 SEARCH_DEFAULT = 10
@@ -40,38 +40,51 @@ CLIENT_ADDRESS = {"client_address": Provide(provide_client_address, sync_to_thre
 
 
 class UserController(Controller):
-    """Profiles."""
+    """Routes for reading and managing users."""
 
     path = "/"
     tags = ("users",)
     middleware = (invalidating,)
     dependencies = CLIENT_ADDRESS
 
-    @get("/search", responses=documented(400, 503), summary="Find users by the start of a name")
+    @get(
+        "/search",
+        responses=documented(400, 503),
+        operation_id="searchUsers",
+        summary="Search users",
+    )
     async def search(
         self,
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         role: FromQuery[str | None] = None,
         prefix: Annotated[str, QueryParameter(max_length=255)] = "",
         limit: FromQuery[str | None] = None,
         offset: FromQuery[str | None] = None,
     ) -> SearchPage:
-        """Return members first; case and accents do not count."""
-        asked = paging.window(limit, offset, default=SEARCH_DEFAULT, maximum=SEARCH_MAX)
-        page = await accounts.search(prefix, role or None, asked)
-        return SearchPage.of(page, lambda user: user_view(accounts, user))
+        """Find users by name prefix. Members are listed before organizations."""
+        window = paging.window(limit, offset, default=SEARCH_DEFAULT, maximum=SEARCH_MAX)
+        page = await profiles.search(prefix, role or None, window)
+        return SearchPage.of(page, lambda user: user_view(profiles, user))
 
-    @get("/{user_id:str}", middleware=[cacheable], responses=documented(404, 503), summary="A user")
+    @get(
+        "/{user_id:str}",
+        middleware=[cacheable],
+        responses=documented(404, 503),
+        operation_id="getUser",
+        summary="Get a user",
+    )
     async def get_user(
-        self, user_id: FromPath[str], visitor: Visitor, accounts: NamedDependency[AccountUseCases]
+        self, user_id: FromPath[str], visitor: Visitor, profiles: NamedDependency[ProfileUseCases]
     ) -> UserView:
-        """Return the public view, or the whole account to its owner."""
-        user = await accounts.get(user_id)
-        own = visitor is not None and visitor.user_id == user.id
-        mark_public(Public(made_from=(user.id,), is_writer=lambda one: one.user_id == user.id))
-        account = account_view(user) if own else AccountView(username=user.account.username)
+        """Return a user's public profile. The owner also receives the private account fields."""
+        user = await profiles.get(user_id)
+        is_owner = visitor is not None and visitor.user_id == user.id
+        mark_public(
+            Public(source_ids=(user.id,), is_writer=lambda caller: caller.user_id == user.id)
+        )
+        account = account_view(user) if is_owner else AccountView(username=user.account.username)
         return UserView(
-            id=user.id, role=user.role, account=account, profile=profile_view(accounts, user)
+            id=user.id, role=user.role, account=account, profile=profile_view(profiles, user)
         )
 
     @put(
@@ -79,16 +92,17 @@ class UserController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
-        summary="Replace account and profile",
+        operation_id="updateUser",
+        summary="Update a user",
     )
     async def update(
         self,
         user_id: FromPath[str],
         data: JSONBody[UserChange],
         caller: Caller,
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
     ) -> None:
-        """Replace everything editable; what is absent is removed."""
+        """Replace all editable account and profile fields. Omitted optional fields are cleared."""
         account = data.account
         profile = data.profile
         change = Change(
@@ -101,25 +115,26 @@ class UserController(Controller):
             bio=profile.bio,
             contacts=profile.contacts,
         )
-        await accounts.update(caller, user_id, change)
+        await profiles.update(caller, user_id, change)
 
     @delete(
         "/{user_id:str}",
         status_code=204,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
+        operation_id="deleteUser",
         summary="Delete an account",
     )
     async def remove(
         self,
         user_id: FromPath[str],
         caller: Caller,
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         account_deletion: NamedDependency[AccountDeletion],
     ) -> Response[None]:
-        """Delete the account and, by event, what belongs to it; `Location` names a receipt."""
+        """Delete the account and start erasing its data. `Location` links to a receipt."""
         receipt = await account_deletion.delete(caller, user_id)
-        return Response(None, headers={"Location": accounts.addresses.receipt(receipt)})
+        return Response(None, headers={"Location": profiles.urls.receipt(receipt)})
 
     @post(
         "/{user_id:str}/avatar",
@@ -128,38 +143,41 @@ class UserController(Controller):
         request_max_body_size=FORM_BYTES,
         opt=PICTURE_LIMIT,
         responses=documented(400, 401, 403, 404, 413, 503),
-        summary="Set the picture",
+        operation_id="setAvatar",
+        summary="Upload an avatar",
     )
     async def set_avatar(
         self,
         user_id: FromPath[str],
         caller: Caller,
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         data: MultipartBody[AvatarForm],
     ) -> AvatarView:
-        """Store the form's ``avatar``; without one the default picture is set."""
+        """Set the user's avatar. A form without a file restores the default avatar."""
         content = await data.avatar.read() if data.avatar is not None else None
-        address = await accounts.set_avatar(caller, user_id, content)
-        return AvatarView(user_id=user_id, avatar_url=address)
+        avatar_url = await profiles.set_avatar(caller, user_id, content)
+        return AvatarView(user_id=user_id, avatar_url=avatar_url)
 
     @delete(
         "/{user_id:str}/avatar",
         status_code=204,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
-        summary="Remove the picture",
+        operation_id="deleteAvatar",
+        summary="Delete an avatar",
     )
     async def remove_avatar(
-        self, user_id: FromPath[str], caller: Caller, accounts: NamedDependency[AccountUseCases]
+        self, user_id: FromPath[str], caller: Caller, profiles: NamedDependency[ProfileUseCases]
     ) -> None:
-        """Go back to the default picture."""
-        await accounts.remove_avatar(caller, user_id)
+        """Delete the user's avatar, restoring the default."""
+        await profiles.remove_avatar(caller, user_id)
 
     @put(
         "/{user_id:str}/password",
         status_code=204,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 429, 503),
+        operation_id="changePassword",
         summary="Change the password",
     )
     async def change_password(
@@ -170,9 +188,9 @@ class UserController(Controller):
         passwords: NamedDependency[PasswordUseCases],
         client_address: ClientAddress,
     ) -> None:
-        """Change it after checking the current one."""
-        words = (data.current_password, data.new_password, data.confirm_password)
-        await passwords.change(caller, user_id, words, client_address, data.otp)
+        """Change the user's password and sign out the user's other sessions."""
+        submitted = (data.current_password, data.new_password, data.confirm_password)
+        await passwords.change(caller, user_id, submitted, client_address, data.otp)
 
     @post(
         "/{user_id:str}/verification",
@@ -180,14 +198,15 @@ class UserController(Controller):
         security=BEARER,
         exception_handlers={Exception: exception_handler(problem)},
         responses=documented(401, 403, 404, 429, 503, problem=True),
-        summary="Mail the verification link again",
+        operation_id="resendVerificationEmail",
+        summary="Resend the verification email",
     )
-    async def ask_verification(
+    async def resend_verification(
         self,
         user_id: FromPath[str],
         caller: Caller,
         passwords: NamedDependency[PasswordUseCases],
         client_address: ClientAddress,
     ) -> None:
-        """Send the mail that verifies the account's address."""
-        await passwords.ask_verification(caller, user_id, client_address)
+        """Send a new verification link to the account's email address."""
+        await passwords.resend_verification(caller, user_id, client_address)

@@ -1,7 +1,6 @@
-"""Sessions of pages: the refresh token is in a cookie that no script can read.
+"""Browser sessions, which store the refresh token in an HttpOnly cookie (ADR 32).
 
-A browser sends a cookie for whatever page asks. So who asks has to be a page of the same origin,
-which browsers tell and pages cannot change.
+To prevent cross-site request forgery, the Origin header must match the requested host.
 """
 
 import re
@@ -24,11 +23,11 @@ from services.contracts.errors import (
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import AnyConnection, AnyRequest, cookie
 from services.kit.http.error_responses import exception_handler, problem
-from services.users.application.ports import Device, Tokens
-from services.users.application.profiles import AccountUseCases
+from services.users.application.models import Device, Tokens
+from services.users.application.profiles import ProfileUseCases
 from services.users.application.sign_in import SignInUseCases
 from services.users.domain import User
-from services.users.http.authentication import DEVICE, registration_of
+from services.users.http.authentication import DEVICE, parse_registration
 from services.users.http.schemas import (
     LoginRequest,
     RegistrationRequest,
@@ -41,10 +40,10 @@ _PREFIX = re.compile(r"(/[a-z]+)*")
 
 
 def check_same_origin(connection: AnyConnection, _: BaseRouteHandler) -> None:
-    """Refuse what pages of other origins ask for, sibling hosts among them.
+    """Reject cross-origin requests, including those from sibling subdomains.
 
     Raises:
-        ForbiddenError: it comes from elsewhere, or from no page at all.
+        ForbiddenError: the Origin header is missing or does not match the Host header.
     """
     origin = urlsplit(connection.headers.get("origin", ""))
     if not origin.netloc or origin.netloc != connection.headers.get("host"):
@@ -52,7 +51,7 @@ def check_same_origin(connection: AnyConnection, _: BaseRouteHandler) -> None:
 
 
 def _cookie(request: AnyRequest, token: str, *, seconds: int) -> Cookie:
-    """Return the cookie; it is sent to these routes alone, wherever the gateway has them."""
+    """Build the session cookie, scoped to the session routes under the gateway's path prefix."""
     prefix = request.headers.get("x-forwarded-prefix", "")
     return Cookie(
         COOKIE,
@@ -65,83 +64,91 @@ def _cookie(request: AnyRequest, token: str, *, seconds: int) -> Cookie:
     )
 
 
-def _forget_anyway(request: AnyRequest, error: Exception) -> Response[object]:
-    """Answer an outage, but take the cookie: whoever has this browser next is somebody else."""
-    answer = exception_handler(problem)(request, error)
-    answer.set_cookie(_cookie(request, "", seconds=0))
-    return answer
+def _clear_cookie_on_outage(request: AnyRequest, error: Exception) -> Response[object]:
+    """Return the outage error but still clear the cookie, in case the browser is shared."""
+    response = exception_handler(problem)(request, error)
+    response.set_cookie(_cookie(request, "", seconds=0))
+    return response
 
 
-class PageSessionController(Controller):
-    """Sessions of pages."""
+class BrowserSessionController(Controller):
+    """Cookie-based authentication routes for the web app."""
 
     path = "/session"
     tags = ("sessions",)
     dependencies = DEVICE
     guards = (check_same_origin,)
-    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - the framework's way
+    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - Litestar's API
 
     @post(
         "/",
         status_code=200,
         responses=documented(400, 401, 403, 404, 429, 503, problem=True),
-        summary="Sign a page in",
+        operation_id="createBrowserSession",
+        summary="Create a browser session",
     )
-    async def begin(
+    async def create(
         self,
         request: AnyRequest,
         data: JSONBody[LoginRequest],
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
-        """Return an access token and its user; the rest of the session is in a cookie."""
-        found = await sign_in.login(data.username, data.password, device, data.otp)
-        return _with_cookie(request, accounts, *found)
+        """Sign in and return the user and an access token. The refresh token is a cookie."""
+        user, tokens = await sign_in.login(data.username, data.password, device, data.otp)
+        return _with_cookie(request, profiles, user, tokens)
 
     @post(
         "/registration",
         responses=documented(400, 403, 429, 503, problem=True),
-        summary="Register and sign a page in",
+        operation_id="registerWithBrowserSession",
+        summary="Register a user and create a browser session",
     )
     async def register(
         self,
         request: AnyRequest,
         data: JSONBody[RegistrationRequest],
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
-        """Make an account; the answer is that of a sign-in."""
-        registration = registration_of(request, data)
-        found = await sign_in.register(registration, device)
-        return _with_cookie(request, accounts, *found)
+        """Create an account, set the session cookie, and return the user and an access token."""
+        registration = parse_registration(request, data)
+        user, tokens = await sign_in.register(registration, device)
+        return _with_cookie(request, profiles, user, tokens)
 
-    @put("/", responses=documented(401, 403, 503, problem=True), summary="Go on with a session")
+    @put(
+        "/",
+        responses=documented(401, 403, 503, problem=True),
+        operation_id="refreshBrowserSession",
+        summary="Refresh a browser session",
+    )
     async def renew(
         self,
         request: AnyRequest,
-        accounts: NamedDependency[AccountUseCases],
+        profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
     ) -> Response[SessionView]:
         """Return a new access token for the cookie's session."""
         token = cookie(request, COOKIE)
         if not token:
             raise UnauthenticatedError("this page is not signed in")
-        return _with_cookie(request, accounts, *await sign_in.resume(token))
+        return _with_cookie(request, profiles, *await sign_in.resume(token))
 
     @delete(
         "/",
         status_code=204,
         responses=documented(403, 503, problem=True),
-        exception_handlers={UnavailableError: _forget_anyway},
-        summary="Sign out",
+        exception_handlers={UnavailableError: _clear_cookie_on_outage},
+        operation_id="deleteBrowserSession",
+        summary="Delete a browser session",
     )
-    async def end(
+    async def sign_out(
         self, request: AnyRequest, sign_in: NamedDependency[SignInUseCases]
     ) -> Response[None]:
-        """End the cookie's session, and those of Keycloak's page that the browser may have, too."""
-        # What cannot be a token has no session.
+        """Sign out: revoke this session and any Keycloak account console sessions."""
+        # A malformed token has no session to revoke.
         with suppress(InvalidError):
             if token := cookie(request, COOKIE):
                 await sign_in.logout(token, account_page=True)
@@ -149,7 +156,7 @@ class PageSessionController(Controller):
 
 
 def _with_cookie(
-    request: AnyRequest, accounts: AccountUseCases, user: User, tokens: Tokens
+    request: AnyRequest, profiles: ProfileUseCases, user: User, tokens: Tokens
 ) -> Response[SessionView]:
     renewed = _cookie(request, tokens.refresh, seconds=tokens.refresh_expires_in)
-    return Response(session_view(accounts, user, tokens), cookies=[renewed])
+    return Response(session_view(profiles, user, tokens), cookies=[renewed])

@@ -1,4 +1,4 @@
-"""What people may ask about their own data, and the little that other services may."""
+"""HTTP routes for data exports, deletion receipts and the internal email recipient lookup."""
 
 from litestar import Controller, get
 from litestar.di import NamedDependency
@@ -24,32 +24,33 @@ ARCHIVE = {200: ResponseSpec(data_container=bytes, media_type=ZIP, generate_exam
 
 
 @get(contact.PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
-async def contact_of(
+async def get_contact(
     request: AnyRequest, user_id: FromPath[str], caller: Caller, contacts: NamedDependency[Contacts]
 ) -> Contact:
-    """Return where a user can be written to, to other services only."""
+    """Return a user's email address and language. Requires a service token."""
     check_service(request, caller)
     return await contacts.get(user_id)
 
 
 class PrivacyController(Controller):
-    """Copies and receipts."""
+    """Routes for personal data exports and deletion receipts."""
 
     path = "/"
     tags = ("privacy",)
-    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - as the framework reads it
+    exception_handlers = {Exception: exception_handler(problem)}  # noqa: RUF012 - Litestar's API
 
     @get(
         "/{user_id:str}/export",
         security=BEARER,
         responses=documented(401, 403, 404, 429, 503, problem=True) | ARCHIVE,
-        summary="Everything that is kept of a person, as a zip file",
+        operation_id="exportPersonalData",
+        summary="Export personal data",
     )
     async def export(
         self, user_id: FromPath[str], caller: Caller, exports: NamedDependency[Exports]
     ) -> Stream:
-        """Return it to its owner, from every service, whole; 503 where one does not answer."""
-        archive = await exports.make(caller, user_id)
+        """Download the caller's data from all services as a ZIP file. Returns 503 if any fails."""
+        archive = await exports.create_archive(caller, user_id)
         headers = {
             **PRIVATE,
             "Content-Disposition": f'attachment; filename="{FILE_NAME}"',
@@ -60,10 +61,11 @@ class PrivacyController(Controller):
     @get(
         "/receipts/{receipt_id:str}",
         responses=documented(404, 503, problem=True),
-        summary="What was removed and kept when an account was deleted",
+        operation_id="getDeletionReceipt",
+        summary="Get an account deletion receipt",
     )
     async def receipt(
         self, receipt_id: FromPath[str], receipts: NamedDependency[Receipts]
     ) -> Response[ReceiptView]:
-        """Return the receipt that the deletion's `Location` named; it needs no account."""
+        """List the data that each service erased or retained. No authentication is required."""
         return Response(receipt_view(await receipts.get(receipt_id)), headers=PRIVATE)

@@ -1,17 +1,17 @@
-"""Users on the wire: what clients send and what they read."""
+"""Request and response schemas of the users API."""
 
-from typing import Annotated, Any
+from typing import Annotated
 
 import msgspec
 from litestar.datastructures import UploadFile
 from msgspec import Meta
 
 from services.contracts.languages import LANGUAGES
-from services.contracts.messages import Kept
+from services.contracts.messages import RetainedData
 from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text
-from services.users.application.ports import Tokens
-from services.users.application.profiles import AccountUseCases
+from services.users.application.models import Tokens
+from services.users.application.profiles import ProfileUseCases
 from services.users.application.receipts import Receipt
 from services.users.domain import (
     GENDERS,
@@ -22,58 +22,68 @@ from services.users.domain import (
     User,
 )
 
-POLICY = "As the realm demands: by default 8 characters, with a small letter, a digit and a sign."
-PASSWORD = "notteBuona24!"  # noqa: S105 - that of every demo account
+POLICY = (
+    "New password. The default policy requires at least 8 characters, including a lower-case "
+    "letter, a digit and a special character."
+)
+PASSWORD = "notteBuona24!"  # noqa: S105 - the public password of the demo accounts
 NEW_PASSWORD = "buonaNotte25!"  # noqa: S105 - an example
-OTP = about("The one-time code, where the account has a second factor.", "")
-LANGUAGE = about(f"One of {', '.join(LANGUAGES)}.", "it")
+OTP = about("One-time code. Required if the account uses two-factor authentication.", "")
+LANGUAGE = about(f"Preferred language: {', '.join(LANGUAGES)}.", "it")
 
 
 class PasswordRequest(Input, frozen=True):
-    """The old password once, the new one twice."""
+    """A request to change the password."""
 
-    current_password: Annotated[str, about("The one in force.", PASSWORD)]
+    current_password: Annotated[str, about("The account's current password.", PASSWORD)]
     new_password: Annotated[str, about(POLICY, NEW_PASSWORD)]
-    confirm_password: Annotated[str, about("The new one again.", NEW_PASSWORD)]
+    confirm_password: Annotated[str, about("Must equal `newPassword`.", NEW_PASSWORD)]
     otp: Annotated[str, OTP] = ""
 
 
 class AccountChange(Input, frozen=True):
-    """New preferences; what is absent or null is removed."""
+    """New account preferences. Omitted or null fields are cleared."""
 
-    dark_mode: Annotated[bool, about("Whether pages are dark.", example=True)]
+    dark_mode: Annotated[bool, about("Whether the user prefers the dark theme.", example=True)]
     language: Annotated[str, LANGUAGE]
-    gender: Annotated[str | None, about(f"One of {', '.join(GENDERS)}.", "other")] = None
+    gender: Annotated[str | None, about(f"Gender: {', '.join(GENDERS)}.", "other")] = None
     birth_date: Annotated[
-        str | None, about("A past day or instant, as in ISO 8601.", "1995-04-12T00:00:00.000Z")
+        str | None,
+        about(
+            "Date of birth, as an ISO 8601 date or timestamp in the past.",
+            "1995-04-12T00:00:00.000Z",
+        ),
     ] = None
     interests: Annotated[
-        list[str] | None, about(f"At most {MAX_INTERESTS} words.", ["Techno", "Jazz"])
+        list[str] | None,
+        about(f"The user's interests, at most {MAX_INTERESTS}.", ["Techno", "Jazz"]),
     ] = None
 
 
 class ProfileChange(Input, frozen=True):
-    """New profile; what is absent or null is removed."""
+    """New public profile. Omitted or null fields are cleared."""
 
-    name: Annotated[str, about(f"At most {MAX_NAME} characters.", "Alba Rossi")]
-    bio: Annotated[str | None, about(f"At most {MAX_BIO} characters.", "Ballo fino all'alba")] = (
-        None
-    )
+    name: Annotated[str, about(f"Display name, at most {MAX_NAME} characters.", "Alba Rossi")]
+    bio: Annotated[
+        str | None, about(f"Profile text, at most {MAX_BIO} characters.", "Ballo fino all'alba")
+    ] = None
     contacts: Annotated[
         list[str] | None,
-        about(f"At most {MAX_CONTACTS} web or e-mail addresses.", ["https://alba.example.com"]),
+        about(
+            f"An organization's contact URLs, at most {MAX_CONTACTS}.", ["https://alba.example.com"]
+        ),
     ] = None
 
 
 class UserChange(Input, frozen=True):
-    """Everything a user may edit, whole."""
+    """Replacement values for all editable fields of a user."""
 
     account: AccountChange = msgspec.field(name="accountDTO")
     profile: ProfileChange = msgspec.field(name="profileDTO")
 
 
 class AccountView(View, frozen=True, kw_only=True):
-    """An account; everybody sees the username, its owner the rest too."""
+    """Account details. Only the username is public. Other fields are returned to the owner."""
 
     username: str
     email: str | None = None
@@ -85,7 +95,7 @@ class AccountView(View, frozen=True, kw_only=True):
 
 
 class ProfileView(View, frozen=True, kw_only=True):
-    """A profile as everybody sees it."""
+    """A user's public profile."""
 
     name: str
     avatar: str
@@ -94,7 +104,7 @@ class ProfileView(View, frozen=True, kw_only=True):
 
 
 class UserView(View, frozen=True, kw_only=True):
-    """A user; the account is whole for its owner only."""
+    """A user. Private account fields are returned only to the account's owner."""
 
     id: str
     role: str
@@ -103,13 +113,13 @@ class UserView(View, frozen=True, kw_only=True):
 
 
 class SearchPage(PageView[UserView], frozen=True, kw_only=True):
-    """Found users."""
+    """A page of user search results."""
 
     items: list[UserView] = msgspec.field(name="data")
 
 
 class AvatarView(View, frozen=True, kw_only=True):
-    """Where the picture is."""
+    """The URL of a user's avatar."""
 
     user_id: str
     avatar_url: str
@@ -121,47 +131,55 @@ class AvatarForm(Input, frozen=True):
     avatar: Annotated[
         UploadFile | None,
         Meta(
-            description="A JPEG, PNG, WebP, GIF or AVIF of at most 5 MB; without one the default "
-            "picture is set."
+            description="A JPEG, PNG, WebP, GIF or AVIF file of at most 5 MB. Omit it to restore "
+            "the default avatar."
         ),
     ] = None
 
 
 class LoginRequest(Input, frozen=True):
-    """Credentials. The examples are a demo account's."""
+    """Sign-in credentials. The example values belong to a demo account."""
 
-    username: Annotated[str, about("Or the e-mail address.", "alice95@example.com")]
-    password: Annotated[str, about("The one in force.", PASSWORD)]
+    username: Annotated[str, about("Username or email address.", "alice95@example.com")]
+    password: Annotated[str, about("The account's password.", PASSWORD)]
     otp: Annotated[str, OTP] = ""
 
 
 class RegistrationRequest(Input, frozen=True):
-    """A wish to register.
+    """A request to create an account.
 
-    Without a ``language`` the profile's is English, and the first mail is in that of the request.
+    If ``language`` is omitted, the profile uses English and the verification email follows the
+    Accept-Language header.
     """
 
-    username: Annotated[str, about(f"Free; at most {MAX_NAME} characters.", "alba.rossi")]
-    email: Annotated[str, about("Free; a link is sent to it.", "alba.rossi@example.com")]
+    username: Annotated[
+        str, about(f"Unique username, at most {MAX_NAME} characters.", "alba.rossi")
+    ]
+    email: Annotated[
+        str,
+        about("Unique email address. It receives a verification link.", "alba.rossi@example.com"),
+    ]
     password: Annotated[str, about(POLICY, PASSWORD)]
-    role: Annotated[str, about("Either member or organization.", "member")]
+    role: Annotated[str, about("Account type: member or organization.", "member")]
     language: Annotated[str | None, LANGUAGE] = None
 
 
 class TokenRequest(Input, frozen=True):
     """A refresh token."""
 
-    refresh_token: Annotated[str, about("The last one that was answered.", "eyJhbGciOi…")]
+    refresh_token: Annotated[
+        str, about("The refresh token from the latest sign-in or refresh.", "eyJhbGciOi…")
+    ]
 
 
 class ForgottenRequest(Input, frozen=True):
-    """The address to send the mail to."""
+    """A request for a password reset email."""
 
-    email: Annotated[str, about("An account's.", "alice95@example.com")]
+    email: Annotated[str, about("The account's email address.", "alice95@example.com")]
 
 
 class TokensView(View, frozen=True, kw_only=True):
-    """Tokens; lifetimes in seconds."""
+    """An access token and a refresh token, with their lifetimes in seconds."""
 
     access_token: str
     refresh_token: str
@@ -170,7 +188,7 @@ class TokensView(View, frozen=True, kw_only=True):
 
 
 class LoginView(TokensView, frozen=True, kw_only=True):
-    """Who signed in, and their tokens."""
+    """The signed-in user, with an access token and a refresh token."""
 
     id: str
     role: str
@@ -179,7 +197,7 @@ class LoginView(TokensView, frozen=True, kw_only=True):
 
 
 class SessionView(View, frozen=True, kw_only=True):
-    """Who signed in, and an access token for as many seconds."""
+    """The signed-in user, with an access token and its lifetime in seconds."""
 
     id: str
     role: str
@@ -197,22 +215,22 @@ class Key(View, frozen=True, kw_only=True):
 
 
 class KeysView(View, frozen=True, kw_only=True):
-    """The realm's RSA keys."""
+    """The RSA public keys that verify access tokens."""
 
     keys: list[Key]
 
 
 class ReportView(View, frozen=True):
-    """What one service removed, by kind, and what it kept and why."""
+    """One service's erasure report: removed records by kind, and retained data with reasons."""
 
     service: str
     reported_at: str
     removed: dict[str, int]
-    kept: list[Kept]
+    kept: list[RetainedData]
 
 
 class ReceiptView(View, frozen=True):
-    """A receipt of a deletion; complete once nobody is waited for."""
+    """An account deletion receipt. It is complete once every service has reported."""
 
     id: str
     requested_at: str
@@ -236,59 +254,62 @@ def account_view(user: User) -> AccountView:
     )
 
 
-def profile_view(accounts: AccountUseCases, user: User) -> ProfileView:
-    """Return the profile as everybody sees it."""
+def profile_view(profiles: ProfileUseCases, user: User) -> ProfileView:
+    """Build a user's public profile."""
     profile = user.profile
     return ProfileView(
         name=profile.name,
-        avatar=accounts.addresses.avatar(user),
+        avatar=profiles.urls.avatar(user),
         bio=profile.bio,
         contacts=None if profile.contacts is None else list(profile.contacts),
     )
 
 
-def user_view(accounts: AccountUseCases, user: User) -> UserView:
-    """Return a user as everybody sees one in a list."""
-    profile = msgspec.structs.replace(profile_view(accounts, user), contacts=None)
+def user_view(profiles: ProfileUseCases, user: User) -> UserView:
+    """Build a user's entry in search results, without contact URLs or private fields."""
+    profile = msgspec.structs.replace(profile_view(profiles, user), contacts=None)
     name = AccountView(username=user.account.username)
     return UserView(id=user.id, role=user.role, account=name, profile=profile)
 
 
-def login_view(accounts: AccountUseCases, user: User, tokens: Tokens) -> LoginView:
-    """Return the answer of a sign-in."""
+def login_view(profiles: ProfileUseCases, user: User, tokens: Tokens) -> LoginView:
+    """Build the response to a token-based sign-in."""
     return LoginView(
         id=user.id,
         role=user.role,
         account=account_view(user),
-        profile=profile_view(accounts, user),
-        **token_fields(tokens),
+        profile=profile_view(profiles, user),
+        access_token=tokens.access,
+        refresh_token=tokens.refresh,
+        expires_in=tokens.expires_in,
+        refresh_expires_in=tokens.refresh_expires_in,
     )
 
 
-def session_view(accounts: AccountUseCases, user: User, tokens: Tokens) -> SessionView:
-    """Return what a page may know of its session."""
+def session_view(profiles: ProfileUseCases, user: User, tokens: Tokens) -> SessionView:
+    """Build the response to a cookie-based sign-in, which omits the refresh token."""
     return SessionView(
         id=user.id,
         role=user.role,
         account=account_view(user),
-        profile=profile_view(accounts, user),
+        profile=profile_view(profiles, user),
         access_token=tokens.access,
         expires_in=tokens.expires_in,
     )
 
 
-def token_fields(tokens: Tokens) -> dict[str, Any]:
-    """Return the fields that every response with tokens has."""
-    return {
-        "access_token": tokens.access,
-        "refresh_token": tokens.refresh,
-        "expires_in": tokens.expires_in,
-        "refresh_expires_in": tokens.refresh_expires_in,
-    }
+def tokens_view(tokens: Tokens) -> TokensView:
+    """Build the response to a token refresh."""
+    return TokensView(
+        access_token=tokens.access,
+        refresh_token=tokens.refresh,
+        expires_in=tokens.expires_in,
+        refresh_expires_in=tokens.refresh_expires_in,
+    )
 
 
 def receipt_view(receipt: Receipt) -> ReceiptView:
-    """Return a receipt as its owner reads it."""
+    """Build the response for a deletion receipt."""
     return ReceiptView(
         id=receipt.id,
         requested_at=instant_text(receipt.requested_at),
@@ -296,7 +317,9 @@ def receipt_view(receipt: Receipt) -> ReceiptView:
         complete=not receipt.waiting_for,
         waiting_for=receipt.waiting_for,
         services=[
-            ReportView(one.service, instant_text(one.reported_at), one.removed, one.kept)
-            for one in receipt.reports
+            ReportView(
+                report.service, instant_text(report.reported_at), report.removed, report.kept
+            )
+            for report in receipt.reports
         ],
     )

@@ -1,4 +1,4 @@
-"""The app's files and pages over HTTP."""
+"""HTTP routes for the web app's static files, HTML pages, robots.txt and sitemap."""
 
 import base64
 import gzip
@@ -15,14 +15,15 @@ from litestar.params import FromPath
 
 from services.contracts.errors import NotFoundError
 from services.contracts.languages import first_language
-from services.frontend import domain
-from services.frontend.application import Files, Pages
+from services.frontend.application.pages import Files, Pages
+from services.frontend.domain.pages import parse_route
 from services.kit.http import app
 from services.kit.http.app import AnyRequest
 from services.kit.http.error_responses import exception_handler, plain_text
 from services.kit.runtime.health import Health
 
-# Scripts and styles from here alone. Pictures may be data: posters are cut to size on the page.
+# The Content Security Policy allows only same-origin scripts and styles. Images may also use data:
+# and blob: URLs, because posters are cropped in the browser.
 POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; "
     "img-src 'self' data: blob:; connect-src 'self'; manifest-src 'self'; worker-src 'self'; "
@@ -35,69 +36,69 @@ PAGE_HEADERS: Final = {
     "Vary": "Accept-Encoding, Accept-Language, Cookie",
 }
 ASSETS: Final = "assets/"
-FOREVER: Final = "public, max-age=31536000, immutable"
+IMMUTABLE: Final = "public, max-age=31536000, immutable"
 THEME_COOKIE: Final = "theme"
 LANGUAGE_COOKIE: Final = "language"
 
 
 @get("/robots.txt", media_type=MediaType.TEXT, sync_to_thread=False)
 def robots(pages: NamedDependency[Pages]) -> str:
-    """Tell search engines what to read."""
+    """Return robots.txt."""
     return f"User-agent: *\nDisallow: /api/\nSitemap: {pages.origin}/sitemap.xml\n"
 
 
 @get("/sitemap.xml", media_type=MediaType.XML)
 async def sitemap(pages: NamedDependency[Pages]) -> str:
-    """List what search engines are to know."""
-    links = "".join(f"<url><loc>{escape(one)}</loc></url>" for one in await pages.sitemap())
+    """Return the XML sitemap."""
+    links = "".join(f"<url><loc>{escape(url)}</loc></url>" for url in await pages.sitemap())
     return f'<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">{links}</urlset>'
 
 
 @get("/")
-async def first(
+async def home_page(
     request: AnyRequest,
     files: NamedDependency[Files],
     pages: NamedDependency[Pages],
     policy: NamedDependency[str],
 ) -> Response[bytes]:
-    """Return the first page."""
+    """Return the home page."""
     return await read(request, "", files, pages, policy)
 
 
 @get("/{path:path}")
-async def other(
+async def file_or_page(
     request: AnyRequest,
     path: FromPath[str],
     files: NamedDependency[Files],
     pages: NamedDependency[Pages],
     policy: NamedDependency[str],
 ) -> Response[bytes]:
-    """Return a file, or the page at an address."""
+    """Return the static file or HTML page at a path."""
     return await read(request, path.strip("/"), files, pages, policy)
 
 
 async def read(
     request: AnyRequest, path: str, files: Files, pages: Pages, policy: str
 ) -> Response[bytes]:
-    """Return what is at a path.
+    """Build the response for a static file or an HTML page.
 
     Raises:
-        NotFoundError: a file that is not there: a script must not get a page instead.
+        NotFoundError: the path names a missing file. Browsers must not get HTML for a script.
     """
-    found = files.get(path)
-    if found is not None:
-        kept = FOREVER if path.startswith(ASSETS) else "no-cache"
-        response = app.file_response(request, found, kept)
-        # A worker has the policy of its own file, not that of the page.
+    file = files.get(path)
+    if file is not None:
+        cache_control = IMMUTABLE if path.startswith(ASSETS) else "no-cache"
+        response = app.file_response(request, file, cache_control)
+        # A web worker uses the CSP header of its own script, not the page's header.
         response.headers["Content-Security-Policy"] = POLICY
         return response
     if path.startswith(ASSETS) or "." in path.rpartition("/")[2]:
         raise NotFoundError("no such file")
-    wanted = app.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
+    languages = app.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
     has_query = bool(request.scope["query_string"])
-    where = domain.address(path, first_language(wanted), has_query=has_query)
-    text, is_there = await pages.page(where, app.cookie(request, THEME_COOKIE) or "")
-    status = HTTPStatus.OK if is_there else HTTPStatus.NOT_FOUND
+    route = parse_route(path, first_language(languages), has_query=has_query)
+    text, exists = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
+    status = HTTPStatus.OK if exists else HTTPStatus.NOT_FOUND
     headers = {**PAGE_HEADERS, "Content-Security-Policy": policy}
     content = text.encode()
     if "gzip" in request.headers.get("accept-encoding", ""):
@@ -106,18 +107,22 @@ async def read(
     return Response(content, status_code=status, media_type=MediaType.HTML, headers=headers)
 
 
-def policy_with(tiles_host: str) -> str:
-    """Return the pages' policy; the host of the map's tiles, if any, is all that it has more."""
-    own = "connect-src 'self'"
-    return POLICY.replace(own, f"{own} {tiles_host}") if tiles_host else POLICY
+def policy_with_tiles(tiles_host: str) -> str:
+    """Return the Content Security Policy, extended to allow the map tile host if there is one."""
+    directive = "connect-src 'self'"
+    return POLICY.replace(directive, f"{directive} {tiles_host}") if tiles_host else POLICY
 
 
 def with_inline_scripts(policy: str, shell: str) -> str:
-    """Return a policy that permits the scripts inside the built page, by their hashes."""
+    """Add the hashes of the shell's inline scripts to a Content Security Policy."""
     scripts = re.findall(r"<script>(.*?)</script>", shell, re.DOTALL)
-    hashes = [base64.b64encode(hashlib.sha256(one.encode()).digest()).decode() for one in scripts]
-    own = "script-src 'self'"
-    return policy.replace(own, " ".join([own, *(f"'sha256-{one}'" for one in hashes)]))
+    hashes = [
+        base64.b64encode(hashlib.sha256(script.encode()).digest()).decode() for script in scripts
+    ]
+    directive = "script-src 'self'"
+    return policy.replace(
+        directive, " ".join([directive, *(f"'sha256-{digest}'" for digest in hashes)])
+    )
 
 
 def build_app(
@@ -125,12 +130,12 @@ def build_app(
     pages: Pages,
     health: Health,
     tiles_host: str = "",
-    beside: Sequence[Router] = (),
+    extra_routers: Sequence[Router] = (),
 ) -> Litestar:
-    """Return the service's application; `beside` the pages there may be other routes."""
-    policy = with_inline_scripts(policy_with(tiles_host), pages.shell)
-    made = Litestar(
-        route_handlers=[*app.PROBES, robots, sitemap, *beside, first, other],
+    """Build the frontend's Litestar application."""
+    policy = with_inline_scripts(policy_with_tiles(tiles_host), pages.shell)
+    litestar_app = Litestar(
+        route_handlers=[*app.PROBES, robots, sitemap, *extra_routers, home_page, file_or_page],
         dependencies={
             "files": app.provided(files),
             "pages": app.provided(pages),
@@ -140,5 +145,5 @@ def build_app(
         openapi_config=None,
         logging_config=None,
     )
-    made.state.health = health
-    return made
+    litestar_app.state.health = health
+    return litestar_app

@@ -1,4 +1,4 @@
-"""What is said of tonight's sale, by what Prometheus answers; no server runs."""
+"""Tests of the sale health report with mocked Prometheus responses."""
 
 import asyncio
 import re
@@ -9,15 +9,15 @@ import httpx
 import pytest
 
 from fakes import Clock
-from local.monitoring.prometheus import RULES
-from services.sale_health import application, domain
-from services.sale_health.application import SaleNights
-from services.sale_health.domain import SaleNight
-from services.sale_health.gateways import HttpPrometheus
+from local.components.prometheus import RULES
+from services.frontend.application.sale_health import SaleHealthCheck
+from services.frontend.domain import sale_health
+from services.frontend.domain.sale_health import SaleHealth
+from services.frontend.gateways.prometheus import HttpPrometheus
 
 NAMESPACE = "night"
 SUMMARY = "it is broken"
-PAGE = "https://git.example/docs/alerts/people.md#x"
+RUNBOOK_URL = "https://git.example/docs/alerts/slo.md#x"
 Respond = Callable[[httpx.Request], httpx.Response]
 
 
@@ -26,10 +26,10 @@ def rule(name: str = "EvenToNightSaleFailing", *active: Mapping[str, Any], **mor
 
 
 def alert(name: str, *, state: str = "firing", severity: str = "critical", **labels: str) -> Any:
-    told = {"alertname": name, "severity": severity, "namespace": NAMESPACE, **labels}
+    all_labels = {"alertname": name, "severity": severity, "namespace": NAMESPACE, **labels}
     active = {
-        "labels": told,
-        "annotations": {"summary": SUMMARY, "runbook_url": PAGE},
+        "labels": all_labels,
+        "annotations": {"summary": SUMMARY, "runbook_url": RUNBOOK_URL},
         "state": state,
         "activeAt": "2026-05-01T19:58:03.123456789Z",
     }
@@ -37,39 +37,39 @@ def alert(name: str, *, state: str = "firing", severity: str = "critical", **lab
 
 
 def prometheus(*rules: Any, sales: str = "3", seen: bool = True) -> Respond:
-    """Return answers in Prometheus' own form: a value for each graph, sales of their own."""
+    """Return a mock Prometheus handler that serves the given rules and one value per graph."""
 
     def respond(request: httpx.Request) -> httpx.Response:
         if request.url.path.endswith("/rules"):
             data: Any = {"groups": [{"name": "g", "rules": rules}]}
         else:
-            asked = request.url.params
-            assert f'namespace="{NAMESPACE}"' in asked["query"]
-            value = sales if "order.confirmed" in asked["query"] else "40"
-            values = [[int(asked["start"]), "NaN"], [int(asked["end"]), value]]
+            params = request.url.params
+            assert f'namespace="{NAMESPACE}"' in params["query"]
+            value = sales if "order.confirmed" in params["query"] else "40"
+            values = [[int(params["start"]), "NaN"], [int(params["end"]), value]]
             data = {"resultType": "matrix", "result": [{"metric": {}, "values": values}] * seen}
         return httpx.Response(200, json={"status": "success", "data": data})
 
     return respond
 
 
-async def look(respond: Respond) -> SaleNight:
+async def get_report(respond: Respond) -> SaleHealth:
     async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
-        watcher = HttpPrometheus("http://prometheus:9090/", NAMESPACE, client)
-        return await SaleNights(watcher=watcher, consoles={}, clock=Clock()).look()
+        monitoring = HttpPrometheus("http://prometheus:9090/", NAMESPACE, client)
+        return await SaleHealthCheck(monitoring=monitoring, consoles={}, clock=Clock()).report()
 
 
 async def test_a_sale_without_alerts_is_healthy() -> None:
-    found = await look(prometheus(rule()))
-    assert (found.state, found.reason) == ("green", "selling")
-    assert found.checked_at == "2026-05-01T20:00:00Z"
-    assert found.graphs.keys() == domain.QUERIES.keys()
-    assert found.graphs["stock"] == [None] * domain.STEPS + [40]
+    report = await get_report(prometheus(rule()))
+    assert (report.state, report.reason) == ("green", "selling")
+    assert report.checked_at == "2026-05-01T20:00:00Z"
+    assert report.graphs.keys() == sale_health.QUERIES.keys()
+    assert report.graphs["stock"] == [None] * sale_health.STEPS + [40]
 
 
-async def test_a_night_on_which_nobody_sells_is_healthy_too() -> None:
-    found = await look(prometheus(rule(), sales="0"))
-    assert (found.state, found.reason) == ("green", "quiet")
+async def test_no_recent_sales_is_green_and_quiet() -> None:
+    report = await get_report(prometheus(rule(), sales="0"))
+    assert (report.state, report.reason) == ("green", "quiet")
 
 
 @pytest.mark.parametrize(
@@ -96,12 +96,14 @@ async def test_a_night_on_which_nobody_sells_is_healthy_too() -> None:
         ),
     ],
 )
-async def test_an_alert_decides_by_what_it_is_about(firing: Any, state: str, reason: str) -> None:
-    found = await look(prometheus(rule(), firing))
-    assert (found.state, found.reason) == (state, reason)
-    (shown,) = found.alerts
-    assert (shown.summary, shown.page) == (SUMMARY, PAGE)
-    assert shown.since == "2026-05-01T19:58:03.123Z"
+async def test_sale_health_depends_on_alert_name_and_labels(
+    firing: Any, state: str, reason: str
+) -> None:
+    report = await get_report(prometheus(rule(), firing))
+    assert (report.state, report.reason) == (state, reason)
+    (reported,) = report.alerts
+    assert (reported.summary, reported.page) == (SUMMARY, RUNBOOK_URL)
+    assert reported.since == "2026-05-01T19:58:03.123Z"
 
 
 @pytest.mark.parametrize(
@@ -112,22 +114,24 @@ async def test_an_alert_decides_by_what_it_is_about(firing: Any, state: str, rea
         (alert("EvenToNightGatewayGone"), "0e+00", "red", "failing"),
     ],
 )
-async def test_a_sale_goes_on_before_its_alert_ends(
+async def test_slo_alert_without_recent_errors_reports_recovered(
     firing: Any, value: str, state: str, reason: str
 ) -> None:
     firing["alerts"][0]["value"] = value
-    found = await look(prometheus(firing))
-    assert (found.state, found.reason) == (state, reason)
+    report = await get_report(prometheus(firing))
+    assert (report.state, report.reason) == (state, reason)
 
 
-async def test_the_worst_alert_counts_and_comes_first() -> None:
+async def test_most_serious_alert_sets_state_and_is_listed_first() -> None:
     slow = alert("EvenToNightServiceSlow", service="ticketing")
     late = alert("EvenToNightDeadLetters", severity="warning")
     stock = alert("EvenToNightPlacesDoNotAddUp")
     cache = alert("EvenToNightDependencyDown", dependency="redis")
-    found = await look(prometheus(late, cache, slow, stock))
-    assert (found.state, found.reason) == ("red", "miscounted")
-    assert [one.name for one in found.alerts] == [one["name"] for one in (stock, slow, cache, late)]
+    report = await get_report(prometheus(late, cache, slow, stock))
+    assert (report.state, report.reason) == ("red", "miscounted")
+    assert [entry.name for entry in report.alerts] == [
+        entry["name"] for entry in (stock, slow, cache, late)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -137,21 +141,21 @@ async def test_the_worst_alert_counts_and_comes_first() -> None:
         alert("EvenToNightSaleFailing", namespace="another"),
         alert("EvenToNightDeadLetters", severity="warning", state="pending"),
     ],
-    ids=["of the cluster", "of another installation", "not yet on"],
+    ids=["cluster alert", "other installation", "pending warning"],
 )
-async def test_alerts_of_others_do_not_count(other: Any) -> None:
-    found = await look(prometheus(rule(), other))
-    assert (found.state, found.alerts) == ("green", [])
+async def test_unrelated_alerts_and_pending_warnings_are_ignored(other: Any) -> None:
+    report = await get_report(prometheus(rule(), other))
+    assert (report.state, report.alerts) == ("green", [])
 
 
-def silent(_: httpx.Request) -> httpx.Response:
+def unreachable(_: httpx.Request) -> httpx.Response:
     raise httpx.ConnectError("refused")
 
 
 @pytest.mark.parametrize(
     ("respond", "reason"),
     [
-        (silent, "silent"),
+        (unreachable, "silent"),
         (lambda _: httpx.Response(503, text="starting"), "silent"),
         (lambda _: httpx.Response(200, text="<html>"), "silent"),
         (lambda _: httpx.Response(200, json={"status": "success"}), "silent"),
@@ -159,21 +163,21 @@ def silent(_: httpx.Request) -> httpx.Response:
         (prometheus(rule(health="unknown")), "unseen"),
         (prometheus(rule(), seen=False), "unseen"),
     ],
-    ids=["away", "starting", "another server", "no data", "no rules", "not judged", "no metrics"],
+    ids=["down", "starting", "not Prometheus", "no data", "no rules", "bad rule", "no metrics"],
 )
-async def test_what_nobody_watches_is_never_green(respond: Respond, reason: str) -> None:
-    found = await look(respond)
-    assert (found.state, found.reason) == ("unknown", reason)
+async def test_broken_monitoring_reports_unknown(respond: Respond, reason: str) -> None:
+    report = await get_report(respond)
+    assert (report.state, report.reason) == ("unknown", reason)
 
 
-async def test_without_a_prometheus_nobody_watches() -> None:
+async def test_unconfigured_prometheus_reports_unknown() -> None:
     consoles = {"Grafana": "https://grafana.example/"}
-    found = await SaleNights(watcher=None, consoles=consoles).look()
-    assert (found.state, found.reason, found.consoles) == ("unknown", "notWatched", consoles)
+    report = await SaleHealthCheck(monitoring=None, consoles=consoles).report()
+    assert (report.state, report.reason, report.consoles) == ("unknown", "notWatched", consoles)
 
 
-async def test_a_prometheus_that_hangs_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(application, "ANSWER_SECONDS", 0.01)
+async def test_prometheus_timeout_reports_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.frontend.application.sale_health.TIMEOUT_SECONDS", 0.01)
 
     class Hanging:
         async def alerts(self) -> Any:
@@ -182,11 +186,11 @@ async def test_a_prometheus_that_hangs_is_given_up(monkeypatch: pytest.MonkeyPat
         async def graph(self, *_: object) -> Any:
             await asyncio.Event().wait()
 
-    found = await SaleNights(watcher=Hanging(), consoles={}).look()
-    assert (found.state, found.reason) == ("unknown", "silent")
+    report = await SaleHealthCheck(monitoring=Hanging(), consoles={}).report()
+    assert (report.state, report.reason) == ("unknown", "silent")
 
 
-def test_the_verdict_speaks_of_alerts_that_exist() -> None:
+def test_mapped_alert_names_exist_in_alerting_rules() -> None:
     text = "".join(path.read_text() for path in RULES.glob("*.yaml"))
     rules = set(re.findall(r"alert: (\w+)", text))
-    assert domain.MEANINGS.keys() <= rules
+    assert sale_health.ALERT_REASONS.keys() <= rules

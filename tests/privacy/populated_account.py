@@ -1,4 +1,4 @@
-"""Somebody who has left something everywhere."""
+"""Creates a test user who has personal data in every service."""
 
 import io
 import uuid
@@ -11,8 +11,8 @@ from client import Client, Person, eventually, picture
 
 
 @dataclass
-class Known:
-    """An organization with a profile, pictures, events and things it helps with."""
+class PopulatedAccount:
+    """A test organization, with the IDs and texts of the data created for it."""
 
     person: Person
     name: str
@@ -20,17 +20,17 @@ class Known:
     published: str
     draft: str
     cancelled: str
-    helped: str
+    collaboration: str
     followed: str
-    written: str
+    chat_text: str
 
     @property
     def texts(self) -> list[str]:
         person = self.person
-        return [person.id, person.username, person.email, self.name, self.bio, self.written]
+        return [person.id, person.username, person.email, self.name, self.bio, self.chat_text]
 
 
-async def somebody(product: Client) -> Known:
+async def create_populated_account(product: Client) -> PopulatedAccount:
     person = await product.register("organization")
     name = f"Nome {uuid.uuid4().hex[:8]}"
     bio = f"bio {uuid.uuid4().hex}"
@@ -41,8 +41,8 @@ async def somebody(product: Client) -> Known:
     path = f"/{person.id}"
     assert (await product.users("PUT", path, json=body, headers=person.auth)).status_code == 204
     files: dict[str, Any] = {"avatar": ("a.jpg", portrait(), "image/jpeg")}
-    done = await product.users("POST", f"{path}/avatar", files=files, headers=person.auth)
-    assert done.status_code == 200
+    response = await product.users("POST", f"{path}/avatar", files=files, headers=person.auth)
+    assert response.status_code == 200
     await product.media(
         "GET", f"/users/{person.id}/avatar.jpg", params={"width": 320}, headers={"Accept": "*/*"}
     )
@@ -52,50 +52,57 @@ async def somebody(product: Client) -> Known:
     await product.events("DELETE", f"/{cancelled}", headers=person.auth)
     calendar = await product.events("POST", "/calendar", headers=person.auth)
     assert calendar.status_code == 201, calendar.text
-    helped, followed = await _helped(product, person)
-    written = await _written(product, person)
-    return Known(person, name, bio, published, draft, cancelled, helped, followed, written)
+    collaboration, followed = await _add_collaboration(product, person)
+    chat_text = await _add_chat(product, person)
+    return PopulatedAccount(
+        person, name, bio, published, draft, cancelled, collaboration, followed, chat_text
+    )
 
 
-async def _written(product: Client, person: Person) -> str:
-    """Return what somebody writes to a member, who answers."""
+async def _add_chat(product: Client, person: Person) -> str:
+    """Exchange chat messages with a new member, and return the text that `person` sent."""
     member = await product.register()
-    words = f"parole {uuid.uuid4().hex}"
+    text = f"parole {uuid.uuid4().hex}"
     await product.reachable(person, member)
-    body = {"recipientId": member.id, "content": words}
+    body = {"recipientId": member.id, "content": text}
     path = f"/users/{person.id}/conversations"
     sent = await product.chat("POST", path, json=body, headers=person.auth)
     assert sent.status_code == 201, sent.text
     path = f"/users/{member.id}/conversations/{sent.json()['conversationId']}/messages"
-    answer = await product.chat("POST", path, json={"content": "Grazie"}, headers=member.auth)
-    assert answer.status_code == 201, answer.text
-    return words
+    response = await product.chat("POST", path, json={"content": "Grazie"}, headers=member.auth)
+    assert response.status_code == 201, response.text
+    return text
 
 
-async def _helped(product: Client, person: Person) -> tuple[str, str]:
-    """Return an event that somebody helps with, and who made it: they follow each other."""
+async def _add_collaboration(product: Client, person: Person) -> tuple[str, str]:
+    """Add `person` as a collaborator, follower and ticket buyer of another organization.
+
+    Return the IDs of the event and of the other organization.
+    """
     other = await product.register("organization")
     await product.known(person, other)
-    for one, followed in ((person, other), (other, person)):
+    for follower, followed in ((person, other), (other, person)):
         body = {"followedId": followed.id}
-        path = f"/users/{one.id}/following"
-        answer = await product.interactions("POST", path, json=body, headers=one.auth)
-        assert answer.status_code == 201, answer.text
+        path = f"/users/{follower.id}/following"
+        response = await product.interactions("POST", path, json=body, headers=follower.auth)
+        assert response.status_code == 201, response.text
 
-    async def known() -> str:
-        answer = await product.post_event(other, collaboratorIds=[person.id])
-        return str(answer.json()["eventId"]) if answer.status_code == 201 else ""
+    async def create_event() -> str:
+        response = await product.post_event(other, collaboratorIds=[person.id])
+        return str(response.json()["eventId"]) if response.status_code == 201 else ""
 
-    event_id = str(await eventually(known))
+    event_id = str(await eventually(create_event))
     await product.accept_invitation(person, event_id)
 
     order = await product.checkout(person, await product.sell(other, event_id, price=0))
     assert order.status_code == 201, order.text
 
     async def in_feed() -> bool:
-        answer = await product.events("GET", "/feed", headers=person.auth)
-        found = {one["eventId"]: one["reasons"] for one in answer.json()["items"]}
-        return any(why["code"] == "FOLLOWED_ORGANIZATION" for why in found.get(event_id, ()))
+        response = await product.events("GET", "/feed", headers=person.auth)
+        reasons = {event["eventId"]: event["reasons"] for event in response.json()["items"]}
+        return any(
+            reason["code"] == "FOLLOWED_ORGANIZATION" for reason in reasons.get(event_id, ())
+        )
 
     await eventually(in_feed)
     return event_id, other.id

@@ -1,4 +1,4 @@
-"""The demo accounts: members and organizations of our own invention."""
+"""The fictional members and organizations of the demo data."""
 
 import unicodedata
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ PASSWORD = "notteBuona24!"  # noqa: S105 - the demo accounts' password is public
 
 
 @dataclass(frozen=True)
-class Person:
+class DemoAccount:
     """A demo account."""
 
     username: str
@@ -21,20 +21,20 @@ class Person:
 
     @property
     def email(self) -> str:
-        """The account's address."""
-        bare = unicodedata.normalize("NFKD", self.username.casefold())
-        plain = "".join(one for one in bare if one.isascii() and one.isalnum())
-        return f"{plain}@example.com"
+        """The account's email address, derived from the username."""
+        decomposed = unicodedata.normalize("NFKD", self.username.casefold())
+        local_part = "".join(char for char in decomposed if char.isascii() and char.isalnum())
+        return f"{local_part}@example.com"
 
 
 def _member(
     username: str, name: str, language: str, year: int, bio: str, *interests: str
-) -> Person:
-    return Person(username, "member", name, language, bio, interests, year)
+) -> DemoAccount:
+    return DemoAccount(username, "member", name, language, bio, interests, year)
 
 
-def _organization(username: str, name: str, language: str, bio: str, link: str) -> Person:
-    return Person(username, "organization", name, language, bio, link=link)
+def _organization(username: str, name: str, language: str, bio: str, link: str) -> DemoAccount:
+    return DemoAccount(username, "organization", name, language, bio, link=link)
 
 
 MEMBERS = (
@@ -82,4 +82,4 @@ ORGANIZATIONS = (
     ),
 )
 
-EVERYBODY = MEMBERS + ORGANIZATIONS
+ALL_ACCOUNTS = MEMBERS + ORGANIZATIONS

@@ -1,18 +1,18 @@
-"""What the demo's members and organizations write to each other."""
+"""Demo chat conversations between members and organizations."""
 
 from typing import NamedTuple
 
 
-class Talk(NamedTuple):
-    """A conversation: the member's line first, then by turns."""
+class Conversation(NamedTuple):
+    """A chat conversation. The member writes first, then the two sides alternate."""
 
     member: str
     organization: str
     lines: tuple[str, ...]
 
 
-TALKS = (
-    Talk(
+CONVERSATIONS = (
+    Conversation(
         "alice95",
         "sunset",
         (
@@ -30,16 +30,24 @@ TALKS = (
             "A sabato! Il tramonto è alle 20:41, noi arriveremmo prima.",
         ),
     ),
-    Talk(
+    Conversation(
         "john_doe", "sunset", ("Hi! Is the terrace open when it rains?", "It has a roof. See you!")
     ),
-    Talk("jane_smith", "sunset", ("Do you take vinyl DJs on Sundays?", "Send us a mix, gladly.")),
-    Talk("bob", "sunset", ("Moin! Gibt es am Freitag alkoholfreies Bier?", "Ja, zwei Sorten.")),
-    Talk("carol", "sunset", ("Bonsoir, le concert commence à l'heure ?", "Toujours, à 22 h.")),
-    Talk("emma_lopez", "sunset", ("¿Hay guardarropa?", "Sí, dos euros por prenda.")),
-    Talk("grace", "sunset", ("C'è uno sconto per studenti?",)),
-    Talk("henry_photographer", "sunset", ("May I bring a camera?", "Yes, without a flash.")),
-    Talk(
+    Conversation(
+        "jane_smith", "sunset", ("Do you take vinyl DJs on Sundays?", "Send us a mix, gladly.")
+    ),
+    Conversation(
+        "bob", "sunset", ("Moin! Gibt es am Freitag alkoholfreies Bier?", "Ja, zwei Sorten.")
+    ),
+    Conversation(
+        "carol", "sunset", ("Bonsoir, le concert commence à l'heure ?", "Toujours, à 22 h.")
+    ),
+    Conversation("emma_lopez", "sunset", ("¿Hay guardarropa?", "Sí, dos euros por prenda.")),
+    Conversation("grace", "sunset", ("C'è uno sconto per studenti?",)),
+    Conversation(
+        "henry_photographer", "sunset", ("May I bring a camera?", "Yes, without a flash.")
+    ),
+    Conversation(
         "nora_b", "taste_nightlife", ("Il menu del venerdì è anche vegano?", "Metà del menu, sì.")
     ),
 )

@@ -1,0 +1,1 @@
+"""Page rendering and sale health rules. No I/O."""

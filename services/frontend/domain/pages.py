@@ -1,0 +1,252 @@
+"""Renders a page's HTML head: title, link preview, structured data and preload hints. No I/O."""
+
+import gzip
+import json
+from collections.abc import Mapping, Sequence
+from html import escape
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+import msgspec
+
+from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
+
+SITE: Final = "EvenToNight"
+THEMES: Final = ("system", "dark", "light")
+CANCELLED: Final = {
+    "en": "Cancelled",
+    "it": "Annullato",
+    "de": "Abgesagt",
+    "es": "Cancelado",
+    "fr": "Annulé",
+}
+MAX_SUMMARY: Final = 200
+# Strings in the built index.html that mark where page-specific HTML is inserted.
+ROOT = '<html lang="en" data-theme="system">'
+TITLE = f"<title>{SITE}</title>"
+END: Final = "</body>"
+
+# The app's routes without the language prefix. A test compares them with web/src/routes.ts.
+PAGES: Final = frozenset(
+    {
+        *("", "explore", "events/new", "events/:id", "events/:id/edit", "events/:id/tickets"),
+        *("orders", "orders/:id", "invitations"),
+        *("events/:id/sales", "tickets", "verify/:id", "users/:id", "insights", "chat", "chat/:id"),
+        *("notifications", "settings", "welcome", "sign-in", "sign-up", "forgotten-password"),
+        *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
+    }
+)
+
+# The srcset widths and sizes of each page's first poster. A test compares them with web/src.
+POSTER_WIDTHS: Final = (320, 640, 1280)
+POSTER_SIZES: Final = {
+    "": "(width < 26rem) 62vw, 16rem",
+    "explore": "(width < 33rem) 35vw, 18rem",
+    "events/:id": "(width < 40rem) 100vw, 30rem",
+}
+# The exact search queries that the app sends when a listing page opens. A later query runs only if
+# the previous one has no results. A browser test checks that the app does not repeat them.
+FIRST_SEARCHES: Final = {
+    "": ("limit=12&when=tonight", "limit=12&other=upcoming"),
+    "explore": ("limit=20&facets=tags%2Ccities%2Cprice&currency=EUR",),
+}
+
+
+class File(msgspec.Struct, frozen=True):
+    """A static file and its compressed versions, by content encoding.
+
+    `plain` is ``None`` if the content can be restored from the gzip version.
+    """
+
+    plain: bytes | None
+    media_type: str
+    etag: str
+    coded: Mapping[str, bytes]
+
+    @property
+    def content(self) -> bytes:
+        """The uncompressed content."""
+        return gzip.decompress(self.coded["gzip"]) if self.plain is None else self.plain
+
+
+class Head(msgspec.Struct, frozen=True, kw_only=True):
+    """A page's metadata and preloaded data.
+
+    Args:
+        title: page title. Empty selects the site name.
+        summary: description of one or two sentences.
+        picture: URL of the link preview image, if any.
+        kind: Open Graph type.
+        data: schema.org structured data.
+        poster: URL of the poster to preload, if any.
+        responses: JSON API responses to embed in the page, by request path.
+        is_cancelled: whether link previews mark the event as cancelled.
+    """
+
+    title: str = ""
+    summary: str = ""
+    picture: str = ""
+    kind: str = "website"
+    data: Mapping[str, Any] | None = None
+    poster: str = ""
+    responses: Mapping[str, str] = {}
+    is_cancelled: bool = False
+
+
+class MapSource(msgspec.Struct, frozen=True):
+    """The provider of map tiles.
+
+    Args:
+        tiles: tile URL template with ``{z}``, ``{x}`` and ``{y}``. Empty shows only coastlines.
+        attribution: the credit shown on the map.
+    """
+
+    tiles: str = ""
+    attribution: str = ""
+
+    @property
+    def host(self) -> str:
+        """The tile server's origin, or an empty string if no tiles are configured."""
+        return self.tiles and "{0.scheme}://{0.netloc}".format(urlsplit(self.tiles))
+
+
+class Route(msgspec.Struct, frozen=True):
+    """A parsed page URL: the language, the remaining path, and whether there is a query string."""
+
+    language: str
+    path: str
+    has_query: bool = False
+
+    @property
+    def page(self) -> str:
+        """The matching route pattern in `PAGES`, or the path itself if no pattern matches."""
+        first, *rest = self.path.split("/")
+        pattern = "/".join([first, ":id", *rest[1:]])
+        return pattern if self.path not in PAGES and pattern in PAGES else self.path
+
+    @property
+    def is_known(self) -> bool:
+        """Whether the app has such a page."""
+        return self.page in PAGES
+
+
+class Scripts(msgspec.Struct, frozen=True):
+    """URLs of the scripts that each page and each language needs."""
+
+    pages: Mapping[str, Sequence[str]]
+    languages: Mapping[str, Sequence[str]]
+
+    def needed(self, route: Route) -> Sequence[str]:
+        """Return the URLs of the scripts to preload for a page."""
+        return [*self.languages.get(route.language, []), *self.pages.get(route.page, [])]
+
+
+def parse_route(path: str, language: str, *, has_query: bool = False) -> Route:
+    """Parse a URL path. `language` is used if the path has no language prefix."""
+    first, _, rest = path.strip("/").partition("/")
+    if first in LANGUAGES:
+        return Route(first, rest, has_query)
+    return Route(language, path.strip("/"), has_query)
+
+
+def shortened(text: str) -> str:
+    """Collapse whitespace and truncate a text to `MAX_SUMMARY` characters."""
+    line = " ".join(text.split())
+    return line if len(line) <= MAX_SUMMARY else f"{line[: MAX_SUMMARY - 1].rstrip()}…"
+
+
+def with_map(shell: str, source: MapSource) -> str:
+    """Add a ``<meta>`` tag with the map tile configuration to the HTML shell."""
+    if not source.tiles:
+        return shell
+    tiles = escape(source.tiles)
+    attribution = escape(source.attribution)
+    html = f'<meta name="map" content="{tiles}" data-attribution="{attribution}">'
+    return shell.replace("</head>", f"{html}</head>", 1)
+
+
+def render_page(
+    shell: str, origin: str, route: Route, head: Head, theme: str, scripts: Scripts
+) -> str:
+    """Insert a page's metadata, preload hints and embedded API responses into the HTML shell.
+
+    Args:
+        shell: the built ``index.html``.
+        origin: the site's public origin.
+        route: the requested page.
+        head: the page's metadata.
+        theme: the visitor's theme. Unknown values fall back to ``system``.
+        scripts: the scripts to preload for each page and language.
+    """
+    valid_theme = theme if theme in THEMES else THEMES[0]
+    root = f'<html lang="{route.language}" data-theme="{valid_theme}">'
+    preloads = [f'<link rel="modulepreload" href="{url}">' for url in scripts.needed(route)]
+    if route.page in POSTER_SIZES:
+        preloads += _poster_preload(head.poster, POSTER_SIZES[route.page])
+    lines = "".join([*_meta_tags(origin, route, head), *preloads])
+    responses = "".join(_embedded_response(path, text) for path, text in head.responses.items())
+    html = shell.replace(ROOT, root, 1).replace(TITLE, lines, 1)
+    # The embedded responses go last, so that browsers discover scripts and styles first.
+    return html.replace(END, f"{responses}{END}", 1)
+
+
+def _poster_preload(url: str, sizes: str) -> Sequence[str]:
+    """Return a preload link for a poster, if the media service hosts the poster."""
+    parts = urlsplit(url)
+    if not (parts.hostname or "").startswith("media."):
+        return []
+    srcset = ", ".join(f"/api/media{parts.path}?width={width} {width}w" for width in POSTER_WIDTHS)
+    attributes = f'imagesrcset="{escape(srcset)}" imagesizes="{escape(sizes)}"'
+    return [f'<link rel="preload" as="image" fetchpriority="high" {attributes}>']
+
+
+def _meta_tags(origin: str, route: Route, head: Head) -> Sequence[str]:
+    title = f"{head.title} · {SITE}" if head.title else SITE
+    canonical_url = _link(origin, route.language, route.path)
+    prefix = f"{CANCELLED[route.language]} · " if head.is_cancelled else ""
+    properties = {
+        "og:site_name": SITE,
+        "og:type": head.kind,
+        "og:title": prefix + (head.title or SITE),
+        "og:description": head.summary,
+        "og:url": canonical_url,
+        "og:image": head.picture,
+    }
+    return [
+        f"<title>{escape(title)}</title>",
+        f'<meta name="description" content="{escape(head.summary)}">',
+        *(
+            f'<meta property="{key}" content="{escape(text)}">'
+            for key, text in properties.items()
+            if text
+        ),
+        f'<link rel="canonical" href="{escape(canonical_url)}">',
+        *(_alternate(language, _link(origin, language, route.path)) for language in LANGUAGES),
+        _alternate("x-default", _link(origin, DEFAULT_LANGUAGE, route.path)),
+        *([_json_ld(head.data)] if head.data else []),
+    ]
+
+
+def _link(origin: str, language: str, path: str) -> str:
+    return f"{origin}/{language}/{path}".rstrip("/")
+
+
+def _alternate(language: str, link: str) -> str:
+    return f'<link rel="alternate" hreflang="{language}" href="{escape(link)}">'
+
+
+def _json_ld(data: Mapping[str, Any]) -> str:
+    """Return a JSON-LD script element for search engines."""
+    text = json.dumps({"@context": "https://schema.org", **data}, ensure_ascii=False)
+    return f'<script type="application/ld+json">{_escape_json(text)}</script>'
+
+
+def _embedded_response(path: str, text: str) -> str:
+    """Return a script element that embeds an API response for the web app to read."""
+    content = _escape_json(text)
+    return f'<script type="application/json" data-answer="{escape(path)}">{content}</script>'
+
+
+def _escape_json(text: str) -> str:
+    """Escape ``<`` in JSON, so that user text cannot close the script element."""
+    return text.replace("<", r"\u003c")

@@ -1,0 +1,1 @@
+"""HTTP clients for the events and users services, Prometheus and the gateway."""

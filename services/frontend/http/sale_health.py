@@ -1,0 +1,26 @@
+"""The ``/tonight.json`` route, which requires the ``platform`` role."""
+
+from litestar import Router, get
+from litestar.di import NamedDependency
+
+from services.frontend.application.sale_health import SaleHealthCheck
+from services.frontend.domain.sale_health import SaleHealth
+from services.kit.http import app
+from services.kit.http.app import Caller
+
+
+@get("/tonight.json", security=app.BEARER)
+async def tonight(caller: Caller, sale_health: NamedDependency[SaleHealthCheck]) -> SaleHealth:
+    """Return the health report of ticket sales."""
+    caller.check_platform()
+    return await sale_health.report()
+
+
+def router(sale_health: SaleHealthCheck) -> Router:
+    """Build the sale health router. The application must set ``state.verifier``."""
+    return Router(
+        "/",
+        route_handlers=[tonight],
+        guards=[app.check_caller],
+        dependencies={"caller": app.CALLERS["caller"], "sale_health": app.provided(sale_health)},
+    )
