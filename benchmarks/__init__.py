@@ -1,7 +1,7 @@
 """Performance regression benchmarks: ``make bench``. See ``docs/benchmarks.md``.
 
 Each module is one benchmark. `measuring` contains the shared tools, `data` the generated events,
-and `floors` the minimal reference implementations that the services are compared with.
+and `baselines` the minimal reference implementations that the services are compared with.
 """
 
 import sys
@@ -9,5 +9,5 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[1]
 
-# The stack of real servers and the client are those of the tests.
+# The benchmarks reuse the server stack and the API client of the test suite.
 sys.path.append(str(ROOT / "tests"))

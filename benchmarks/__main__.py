@@ -16,7 +16,6 @@ from benchmarks.measuring.results import Figure
 NAMES = (
     "idle",
     "accounts",
-    "commands",
     "reads",
     "cached",
     "tokens",

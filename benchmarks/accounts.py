@@ -13,7 +13,7 @@ from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.plain_app import PLAIN_REQUEST, plain_app
 from benchmarks.measuring.results import Figure, Ratio
-from client import PASSWORD, from_elsewhere
+from client import PASSWORD, random_ip_header
 
 REQUESTS = 20
 PLAIN_REQUESTS = 3_000
@@ -52,27 +52,29 @@ def _figures(operation: str, rounds: list[dict[str, Cost]]) -> list[Figure]:
 async def _account_costs(port: int, pid: int) -> dict[str, Cost]:
     names = [f"u-{uuid.uuid4().hex[:10]}" for _ in range(REQUESTS)]
     logins = [{"username": name, "password": PASSWORD} for name in names]
-    people = [
-        {**one, "email": f"{one['username']}@example.com", "role": "member"} for one in logins
+    registrations = [
+        {**body, "email": f"{body['username']}@example.com", "role": "member"} for body in logins
     ]
     return {
-        "registration": await _cost(port, pid, [_post("/register", one) for one in people], 201),
-        "sign-in": await _cost(port, pid, [_post("/login", one) for one in logins], 200),
+        "registration": await _cost(
+            port, pid, [_post("/register", body) for body in registrations], 201
+        ),
+        "sign-in": await _cost(port, pid, [_post("/login", body) for body in logins], 200),
     }
 
 
 def _post(path: str, body: object) -> bytes:
-    headers = {**from_elsewhere(), "Content-Type": "application/json"}
+    headers = {**random_ip_header(), "Content-Type": "application/json"}
     return http_client.request("POST", path, headers, json.dumps(body).encode())
 
 
 async def _cost(port: int, pid: int, requests: list[bytes], status: int) -> Cost:
-    waits = []
+    latencies = []
     before = processes.cpu_seconds(pid)
-    async with http_client.connections(port, 1) as (line,):
-        for one in requests:
+    async with http_client.connections(port, 1) as (connection,):
+        for request in requests:
             started = time.perf_counter()
-            await line.ask(one, status)
-            waits.append(time.perf_counter() - started)
+            await connection.send(request, status)
+            latencies.append(time.perf_counter() - started)
     cpu = (processes.cpu_seconds(pid) - before) / len(requests)
-    return Cost(1_000 * cpu, 1_000 * statistics.median(waits))
+    return Cost(1_000 * cpu, 1_000 * statistics.median(latencies))

@@ -11,18 +11,22 @@ from itertools import islice
 from typing import Any, Final
 
 from benchmarks.data.bulk_load import fill
-from benchmarks.data.corpus import Corpus, Night
+from benchmarks.data.corpus import Corpus, GeneratedEvent
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.raw_driver import raw_driver
 from benchmarks.measuring.results import Figure, Ratio
 from services.contracts.roles import MEMBER
 from services.events.application.feed import FeedUseCases
-from services.events.application.ports import Privacy, Profile, Tie, TieKind
-from services.events.storage.events import PROFILES, MongoEvents
+from services.events.application.models import Privacy, Profile, Relation, RelationKind
+from services.events.storage.events import PRIVACY_SETTINGS, PROFILES, MongoEvents
 from services.events.storage.feeds import FEED_INDEXES, FEEDS, MongoFeeds
-from services.events.storage.search.index_scan import DERIVED
-from services.events.storage.tastes import MUTED, TASTE_INDEXES, TIES, MongoTastes
+from services.events.storage.search.index_scan import EVENT_PROJECTION
+from services.events.storage.user_relations import (
+    MUTED,
+    RELATION_INDEXES,
+    RELATIONS,
+    MongoUserRelations,
+)
 from services.kit.http.cursors import Cursors
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
@@ -37,80 +41,82 @@ SAMPLES: Final = 60
 USER: Final = "a-member"
 CALLER: Final = Identity("s", USER, frozenset({MEMBER}), "web", 0.0)
 
-Ask = Callable[[], Awaitable[Any]]
+Operation = Callable[[], Awaitable[Any]]
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return how long pages of a feed take, and making one."""
-    database = Mongo(env.url("events", "MONGO_URL"), service="bench")
-    nights = list(Corpus(utc_now().replace(tzinfo=None)).nights(EVENTS))
+    """Measure the latency of a feed page, with and without rebuilding the feed."""
+    database = Mongo(env.setting("events", "MONGO_URL"), service="bench")
+    events = list(Corpus(utc_now().replace(tzinfo=None)).events(EVENTS))
     try:
-        await fill(database, nights)
-        await _tie(database, nights)
+        await fill(database, events)
+        await _store_relations(database, events)
         feed = FeedUseCases(
-            MongoEvents(database),
-            MongoFeeds(database),
-            MongoTastes(database),
-            MongoReplica(database, PROFILES, Profile),
-            MongoReplica(database, "privacy", Privacy),
-            Cursors(lambda: "secret"),
+            events=MongoEvents(database),
+            feeds=MongoFeeds(database),
+            relations=MongoUserRelations(database),
+            profiles=MongoReplica(database, PROFILES, Profile),
+            privacy=MongoReplica(database, PRIVACY_SETTINGS, Privacy),
+            cursors=Cursors(lambda: "secret"),
         )
-        sides = {name: partial(_turn, ask) for name, ask in _asked(database, feed).items()}
-        return _figures(await interleave.interleaved(sides))
+        variants = {
+            name: partial(_median_latency, operation)
+            for name, operation in _operations(database, feed).items()
+        }
+        return _figures(await interleave.interleaved(variants))
     finally:
-        for name in (FEEDS, TIES, MUTED):
+        for name in (FEEDS, RELATIONS, MUTED):
             await database[name].drop()
         await fill(database, [])
         await database.close()
 
 
-async def _tie(database: Mongo, nights: Sequence[Night]) -> None:
-    """Have the member follow who makes events, and like every hundredth."""
-    await database.ensure_indexes({**FEED_INDEXES, **TASTE_INDEXES})
-    tastes = MongoTastes(database)
-    makers = dict.fromkeys(night.event.creator_id for night in nights)
-    for maker in islice(makers, FOLLOWS):
-        await tastes.put(Tie(TieKind.FOLLOW, USER, maker), 1)
-    for night in nights[:: EVENTS // LIKES]:
-        event = night.event
-        await tastes.put(Tie(TieKind.LIKE, USER, event.id, None, event.tags), 1)
+async def _store_relations(database: Mongo, events: Sequence[GeneratedEvent]) -> None:
+    """Store the member's follows of event creators and a like of every hundredth event."""
+    await database.ensure_indexes({**FEED_INDEXES, **RELATION_INDEXES})
+    relations = MongoUserRelations(database)
+    creator_ids = dict.fromkeys(generated.event.creator_id for generated in events)
+    for creator_id in islice(creator_ids, FOLLOWS):
+        await relations.put(Relation(RelationKind.FOLLOW, USER, creator_id), 1)
+    for generated in events[:: EVENTS // LIKES]:
+        event = generated.event
+        await relations.put(Relation(RelationKind.LIKE, USER, event.id, None, event.tags), 1)
 
 
-def _asked(database: Mongo, feed: FeedUseCases) -> dict[str, Ask]:
+def _operations(database: Mongo, feed: FeedUseCases) -> dict[str, Operation]:
     rows = database["events"]
 
     async def find() -> Any:
-        coming = {"status": "PUBLISHED", "date": {"$gt": utc_now()}}
-        found = rows.find(coming, DERIVED).sort({"date": 1, "_id": 1})
-        with raw_driver():
-            return await found.limit(PAGE + 1).to_list()
+        upcoming = {"status": "PUBLISHED", "date": {"$gt": utc_now()}}
+        cursor = rows.find(upcoming, EVENT_PROJECTION).sort({"date": 1, "_id": 1})
+        return await cursor.limit(PAGE + 1).to_list()
 
     async def page() -> Any:
-        return await feed.page(CALLER, PAGE, here=None, cursor=None)
+        return await feed.page(CALLER, PAGE, origin=None, cursor=None)
 
-    async def made() -> Any:
-        await feed.feeds.outdate(USER)
+    async def rebuild_and_read() -> Any:
+        await feed.feeds.invalidate(USER)
         return await page()
 
-    return {"driver query": find, "stored feed": page, "rebuilt feed": made}
+    return {"driver query": find, "stored feed": page, "rebuilt feed": rebuild_and_read}
 
 
-async def _turn(ask: Ask) -> float:
+async def _median_latency(operation: Operation) -> float:
     """Return the median latency in milliseconds. Higher percentiles vary too much for a guard."""
-    waits = []
-    await ask()
+    latencies = []
+    await operation()
     for _ in range(SAMPLES):
         started = time.perf_counter()
-        await ask()
-        waits.append((time.perf_counter() - started) * 1000)
-    return results.quantile(waits, 0.5)
+        await operation()
+        latencies.append((time.perf_counter() - started) * 1000)
+    return results.quantile(latencies, 0.5)
 
 
-def _figures(found: Mapping[str, Sequence[float]]) -> list[Figure]:
-    stored = results.ratios(found["stored feed"], found["driver query"])
-    rebuilt = results.ratios(found["rebuilt feed"], found["driver query"])
+def _figures(latencies: Mapping[str, Sequence[float]]) -> list[Figure]:
+    stored = results.ratios(latencies["stored feed"], latencies["driver query"])
+    rebuilt = results.ratios(latencies["rebuilt feed"], latencies["driver query"])
     return [
         Ratio("page of 20, p50, stored feed / driver query", stored, key="stored"),
         Ratio("page of 20, p50, rebuilt feed / driver query", rebuilt, key="rebuilt"),
-        *(Figure(f"page of 20, p50, {name}", values, "ms") for name, values in found.items()),
+        *(Figure(f"page of 20, p50, {name}", values, "ms") for name, values in latencies.items()),
     ]

@@ -20,11 +20,11 @@ MAX_SERIES = 2_000
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return the figures of all services; it has to run before they are put under load."""
+    """Measure the memory of each service. Run this before any benchmark that generates load."""
     plain = [await _plain_memory() for _ in range(ROUNDS)]
     unused = [figure for name in SERVICES for figure in await _figures(env, name, plain)]
     await _use_once(env)
-    await env.calm()
+    await env.wait_until_idle()
     used = {name: _memory(await _samples(env.port(name))) for name in SERVICES}
     return [
         Figure("plain application, resident memory", plain, "MiB"),
@@ -45,10 +45,10 @@ async def _use_once(env: Environment) -> None:
     buyer = await env.client.register()
     event_id = await client.create_event(env.organizer)
     (await client.events("GET", f"/{event_id}/calendar")).raise_for_status()
-    bought = (await client.checkout(buyer, await client.sell(env.organizer, event_id))).json()
-    await client.choose(bought["redirectUrl"], "pay")
-    await client.order(buyer, bought["orderId"], "COMPLETED")
-    path = f"/orders/{bought['orderId']}/pdf"
+    checkout = (await client.checkout(buyer, await client.sell(env.organizer, event_id))).json()
+    await client.submit_payment(checkout["redirectUrl"], "pay")
+    await client.order(buyer, checkout["orderId"], "COMPLETED")
+    path = f"/orders/{checkout['orderId']}/pdf"
     (await client.ticketing("GET", path, headers=buyer.auth)).raise_for_status()
 
 

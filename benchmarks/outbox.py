@@ -1,4 +1,4 @@
-"""Events on their way out, beside the same messages published without an outbox."""
+"""Throughput of the outbox relay, relative to publishing the same messages directly."""
 
 from functools import partial
 
@@ -17,20 +17,20 @@ QUEUE = "bench"
 async def measure(env: Environment) -> list[Figure]:
     """Measure the throughput of the outbox relay and of direct publishing."""
     settings = {"MONGO_URL": await _database(env), "AMQP_URL": await _vhost(env)}
-    async with processes.program("benchmarks.floors.publishers", settings) as program:
-        sides = {name: partial(_rate, program, name) for name in ("relay", "bare")}
-        rates = await interleave.interleaved(sides)
-    ratios = results.ratios(rates["relay"], rates["bare"])
+    async with processes.program("benchmarks.baselines.publishers", settings) as program:
+        variants = {name: partial(_rate, program, name) for name in ("relay", "direct")}
+        rates = await interleave.interleaved(variants)
+    ratios = results.ratios(rates["relay"], rates["direct"])
     label = f"{ROWS:,} messages, throughput"
     return [
         Ratio(f"{label}, relay / direct publishing", ratios, key="relay", higher_is_better=True),
         Figure(f"{label}, relay", rates["relay"], "per s"),
-        Figure(f"{label}, direct publishing", rates["bare"], "per s"),
+        Figure(f"{label}, direct publishing", rates["direct"], "per s"),
     ]
 
 
-async def _rate(program: Program, way: str) -> float:
-    return ROWS / float(await program.ask(f"{way} {ROWS}"))
+async def _rate(program: Program, command: str) -> float:
+    return ROWS / float(await program.send(f"{command} {ROWS}"))
 
 
 async def _database(env: Environment) -> str:
@@ -42,7 +42,7 @@ async def _database(env: Environment) -> str:
 
 
 async def _vhost(env: Environment) -> str:
-    """Make a virtual host with the product's exchange and one quorum queue that hears all."""
+    """Create a virtual host with a quorum queue bound to all messages. Return its AMQP URL."""
     topic = {"type": "topic", "durable": True}
     quorum = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
     async with await env.servers.rabbitmq() as admin:
@@ -54,6 +54,6 @@ async def _vhost(env: Environment) -> str:
             (await admin.put(path, json=body)).raise_for_status()
         binding = f"bindings/{VHOST}/e/eventonight/q/{QUEUE}"
         (await admin.post(binding, json={"routing_key": "#"})).raise_for_status()
-    keys = env.servers.setup.site.secret("rabbitmq-admin")
-    login = f"{keys['username']}:{keys['password']}"
+    credentials = env.servers.setup.paths.secret("rabbitmq-admin")
+    login = f"{credentials['username']}:{credentials['password']}"
     return f"amqp://{login}@127.0.0.1:{env.port('rabbitmq')}/{VHOST}"

@@ -1,4 +1,4 @@
-"""An event read with a verified token, beside the same find without framework or token."""
+"""Cost of an authenticated event read, relative to a minimal ASGI app with the same query."""
 
 import json
 import uuid
@@ -6,44 +6,54 @@ from functools import partial
 
 from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.http_client import WrongAnswerError
+from benchmarks.measuring.http_client import UnexpectedResultError
 from benchmarks.measuring.results import Figure, Ratio
 from local import ports
 
 REQUESTS = 2_500
-LINES = 8
-CALM_ROUNDS = 3
+CONCURRENCY = 8
+LOW_LOAD_ROUNDS = 3
 
-Place = tuple[int, int]
+PortAndPid = tuple[int, int]
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return processor time per request, and how long single requests take when it is calm."""
+    """Measure the CPU time per event read and the latency under low load."""
     event = await env.client.create_event(env.organizer)
-    asked = http_client.request("GET", f"/{event}", await env.sign_in())
+    request = http_client.request("GET", f"/{event}", await env.sign_in())
     port = ports.free_ports()["events"]
-    settings = {"PORT": str(port), "MONGO_URL": env.url("events", "MONGO_URL")}
-    async with processes.program("benchmarks.floors.bare_server", settings) as bare:
+    settings = {"PORT": str(port), "MONGO_URL": env.setting("events", "MONGO_URL")}
+    async with processes.program("benchmarks.baselines.event_server", settings) as baseline:
         await http_client.until_open(port)
         processes.pin(env.pid("events"), processes.SERVER_CORE)
-        places = {"product": (env.port("events"), env.pid("events")), "reference": (port, bare.pid)}
-        await _check_same_answer(asked, *(place[0] for place in places.values()))
-        cold = await _cold(places, event, (await env.client.register()).auth)
-        return [*await _costs(places, asked), cold, *await _waits(places, asked)]
+        servers = {
+            "product": (env.port("events"), env.pid("events")),
+            "reference": (port, baseline.pid),
+        }
+        await _check_same_response(request, *(server[0] for server in servers.values()))
+        cache_miss = await _cache_miss(servers, event, (await env.client.register()).auth)
+        return [*await _costs(servers, request), cache_miss, *await _latencies(servers, request)]
 
 
-async def _check_same_answer(asked: bytes, *listeners: int) -> None:
-    answers = [json.loads(await http_client.once(port, asked, 200)) for port in listeners]
-    if answers[0] != answers[1]:
-        raise WrongAnswerError(f"the responses differ: {answers}")
+async def _check_same_response(request: bytes, *server_ports: int) -> None:
+    responses = [json.loads(await http_client.once(port, request, 200)) for port in server_ports]
+    if responses[0] != responses[1]:
+        raise UnexpectedResultError(f"the responses differ: {responses}")
 
 
-async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
-    sides = {
-        name: partial(http_client.processor_time, port, asked, [pid], count=REQUESTS, lines=LINES)
-        for name, (port, pid) in places.items()
+async def _costs(servers: dict[str, PortAndPid], request: bytes) -> list[Figure]:
+    variants = {
+        name: partial(
+            http_client.cpu_time_per_request,
+            port,
+            request,
+            [pid],
+            count=REQUESTS,
+            concurrency=CONCURRENCY,
+        )
+        for name, (port, pid) in servers.items()
     }
-    costs = await interleave.interleaved(sides)
+    costs = await interleave.interleaved(variants)
     ratios = results.ratios(costs["product"], costs["reference"])
     return [
         Ratio("GET event as its organizer, CPU time, product / reference", ratios, key="organizer"),
@@ -54,33 +64,36 @@ async def _costs(places: dict[str, Place], asked: bytes) -> list[Figure]:
     ]
 
 
-async def _cold(places: dict[str, Place], event_id: str, auth: dict[str, str]) -> Figure:
-    """Return what a member's read costs that is not kept yet: each has an address of its own."""
+async def _cache_miss(
+    servers: dict[str, PortAndPid], event_id: str, auth: dict[str, str]
+) -> Figure:
+    """Measure the CPU time of event reads that miss the response cache, using unique URLs."""
 
     async def cost(port: int, pid: int) -> float:
         paths = (f"/{event_id}?n={uuid.uuid4().hex}" for _ in range(REQUESTS))
         requests = [http_client.request("GET", path, auth) for path in paths]
-        async with http_client.connections(port, LINES) as lines:
+        async with http_client.connections(port, CONCURRENCY) as pool:
             before = processes.cpu_seconds(pid)
-            await http_client.as_fast_as_it_goes(lines, requests, 200)
+            await http_client.send_all(pool, requests, 200)
             return processes.cpu_seconds(pid) - before
 
-    sides = {name: partial(cost, *place) for name, place in places.items()}
-    ratios = results.ratios(*(await interleave.interleaved(sides)).values())
+    variants = {name: partial(cost, *server) for name, server in servers.items()}
+    ratios = results.ratios(*(await interleave.interleaved(variants)).values())
     return Ratio("GET event, cache miss, CPU time, product / reference", ratios, key="cache-miss")
 
 
-async def _waits(places: dict[str, Place], asked: bytes) -> list[Figure]:
-    sides = {
-        name: partial(http_client.calm_waits, port, asked) for name, (port, _) in places.items()
+async def _latencies(servers: dict[str, PortAndPid], request: bytes) -> list[Figure]:
+    variants = {
+        name: partial(http_client.low_load_latencies, port, request)
+        for name, (port, _) in servers.items()
     }
-    waits = await interleave.interleaved(sides, CALM_ROUNDS)
+    latencies = await interleave.interleaved(variants, LOW_LOAD_ROUNDS)
     return [
         Figure(
-            f"GET event, p{percent} at {http_client.CALM_PER_SECOND:g}/s, {name}",
-            [results.quantile(one, percent / 100) * 1000 for one in found],
+            f"GET event, p{percent} at {http_client.LOW_LOAD_RATE:g}/s, {name}",
+            [results.quantile(samples, percent / 100) * 1000 for samples in rounds],
             "ms",
         )
-        for name, found in waits.items()
+        for name, rounds in latencies.items()
         for percent in (50, 99)
     ]

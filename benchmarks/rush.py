@@ -24,114 +24,148 @@ from benchmarks.sales import OTHER_SERVICES, Sale
 from services.kit.identity.session_check import ALIVE_SECONDS
 
 BUYERS = 1_000
-PLACES = 100
-LOOKS_PER_SECOND = 50
-LOOKING_SECONDS = 1
-LATE = 0.95
+TICKETS = 100
+BROWSE_REQUESTS_PER_SECOND = 50
+BROWSE_SECONDS = 1
+P95 = 0.95
 ROUNDS = 5
 BOUGHT = 201
 SOLD_OUT = 409
 
 
-class Kind(NamedTuple):
-    """A kind of rush; the web app sends idempotency keys, older clients do not."""
+class Scenario(NamedTuple):
+    """A ticket rush scenario. The web app sends idempotency keys, but older clients do not."""
 
     key: str
     label: str
     price: int
-    keyed: bool
-    held: Sequence[str] = OTHER_SERVICES
+    idempotent: bool
+    suspended: Sequence[str] = OTHER_SERVICES
     own_sessions: bool = False
 
 
 KINDS = (
-    Kind("free", "free tickets", 0, keyed=False),
-    Kind("paid", "paid tickets, idempotency keys", 15, keyed=True),
-    Kind("all-services", "free tickets, all services running", 0, keyed=False, held=()),
-    Kind("sessions", "paid tickets, unverified sessions", 15, keyed=True, own_sessions=True),
+    Scenario("free", "free tickets", 0, idempotent=False),
+    Scenario("paid", "paid tickets, idempotency keys", 15, idempotent=True),
+    Scenario(
+        "all-services", "free tickets, all services running", 0, idempotent=False, suspended=()
+    ),
+    Scenario(
+        "sessions", "paid tickets, unverified sessions", 15, idempotent=True, own_sessions=True
+    ),
 )
 
 
-class Rush(NamedTuple):
-    """How many answers of one rush were wrong, and how long 95 % waited, in milliseconds."""
+class RoundResult(NamedTuple):
+    """The number of incorrect responses in one round, and its p95 latencies in milliseconds."""
 
-    wrong: int
-    losers: float
-    browsing: float
+    incorrect: int
+    sold_out_p95: float
+    browsing_p95: float
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return how buyers fare who get no ticket, and those who only look."""
-    processes.pin(env.pid("ticketing"), processes.SERVER_CORE, processes.other_core())
-    async with AsyncExitStack() as running:
-        more = [await running.enter_async_context(env.replica("ticketing")) for _ in range(2)]
-        ports = [env.port("ticketing"), *more]
-        plain = [await _refuser(running) for _ in ports]
-        return [figure for kind in KINDS for figure in await _figures(env, ports, plain, kind)]
+    """Measure the latency of sold-out responses and of concurrent browsing in each scenario."""
+    processes.pin(env.pid("ticketing"), processes.SERVER_CORE, processes.load_core())
+    async with AsyncExitStack() as stack:
+        extra_ports = [await stack.enter_async_context(env.replica("ticketing")) for _ in range(2)]
+        ports = [env.port("ticketing"), *extra_ports]
+        baseline_ports = [await _start_baseline(stack) for _ in ports]
+        return [
+            figure
+            for scenario in KINDS
+            for figure in await _figures(env, ports, baseline_ports, scenario)
+        ]
 
 
-async def _refuser(running: AsyncExitStack) -> int:
-    """Start a floor on both cores, which ends with the stack, and return its port."""
-    port, pid = await running.enter_async_context(plain_app())
-    processes.pin(pid, processes.SERVER_CORE, processes.other_core())
+async def _start_baseline(stack: AsyncExitStack) -> int:
+    """Start a baseline server on both CPU cores and return its port."""
+    port, pid = await stack.enter_async_context(plain_app())
+    processes.pin(pid, processes.SERVER_CORE, processes.load_core())
     return port
 
 
 async def _figures(
-    env: Environment, ports: Sequence[int], plain: Sequence[int], kind: Kind
+    env: Environment, ports: Sequence[int], baseline_ports: Sequence[int], scenario: Scenario
 ) -> list[Figure]:
     sale = Sale(env, await env.client.create_event(env.organizer))
-    await (sale.invite(BUYERS) if kind.own_sessions else sale.invite())
-    rushes: list[Rush] = []
-    floors = []
+    await (sale.register_buyers(BUYERS) if scenario.own_sessions else sale.register_buyers())
+    rushes: list[RoundResult] = []
+    baseline_p95 = []
     for _ in range(ROUNDS + 1):
-        if kind.own_sessions:
-            # Each comes to the next replica, and to the same again when that has forgotten them.
+        if scenario.own_sessions:
+            # Rotate the replicas, so that a buyer returns to a replica only after its cached
+            # session check has expired.
             ports = [*ports[1:], ports[0]]
             await asyncio.sleep(ALIVE_SECONDS / (len(ports) if rushes else 1))
         # The buyer limit reads a buyer's orders for the event, so rounds must not share one.
-        type_id = await sale.sell_at_new_event(kind.price, PLACES)
-        purchases = sale.purchases(type_id, BUYERS, keyed=kind.keyed)
-        look = http_client.request("GET", f"/events/{sale.event_id}/ticket-types", {})
-        async with env.without_consumers(*kind.held):
-            floors.append((await _rush(plain, purchases, look)).losers)
-            rushes.append(await _rush(ports, purchases, look))
-    # In the first one, the replicas open their connections to the database.
-    _, losers, browsing = zip(*rushes[1:], strict=True)
-    label = f"{kind.label}, sold-out response, p95"
-    wrong = sum(rush.wrong for rush in rushes)
+        type_id = await sale.sell_at_new_event(scenario.price, TICKETS)
+        purchases = sale.purchases(type_id, BUYERS, idempotent=scenario.idempotent)
+        browse_request = http_client.request("GET", f"/events/{sale.event_id}/ticket-types", {})
+        async with env.without_consumers(*scenario.suspended):
+            baseline_p95.append(
+                (await _rush(baseline_ports, purchases, browse_request)).sold_out_p95
+            )
+            rushes.append(await _rush(ports, purchases, browse_request))
+    # Skip the warm-up round, in which the replicas open their database connections.
+    _, sold_out_p95, browsing_p95 = zip(*rushes[1:], strict=True)
+    label = f"{scenario.label}, sold-out response, p95"
+    incorrect = sum(rush.incorrect for rush in rushes)
     return [
-        Check(f"{kind.label}, incorrect responses", [wrong], at_most=0),
-        Ratio(f"{label}, product / plain route", results.ratios(losers, floors[1:]), key=kind.key),
-        Figure(f"{label}, product", losers, "ms"),
-        Figure(f"{label}, plain route", floors[1:], "ms"),
-        Figure(f"{kind.label}, concurrent browsing, p95", browsing, "ms"),
+        Check(f"{scenario.label}, incorrect responses", [incorrect], at_most=0),
+        Ratio(
+            f"{label}, product / plain route",
+            results.ratios(sold_out_p95, baseline_p95[1:]),
+            key=scenario.key,
+        ),
+        Figure(f"{label}, product", sold_out_p95, "ms"),
+        Figure(f"{label}, plain route", baseline_p95[1:], "ms"),
+        Figure(f"{scenario.label}, concurrent browsing, p95", browsing_p95, "ms"),
     ]
 
 
-async def _rush(ports: Sequence[int], purchases: Sequence[bytes], look: bytes) -> Rush:
-    waits: defaultdict[int, list[float]] = defaultdict(list)
+async def _rush(
+    ports: Sequence[int], purchases: Sequence[bytes], browse_request: bytes
+) -> RoundResult:
+    latencies: defaultdict[int, list[float]] = defaultdict(list)
 
-    async def buy(line: Connection, asked: bytes) -> None:
+    async def buy(connection: Connection, request: bytes) -> None:
         started = time.perf_counter()
-        status = await line.status(asked)
-        waits[status].append(time.perf_counter() - started)
+        status = await connection.status(request)
+        latencies[status].append(time.perf_counter() - started)
 
-    async with AsyncExitStack() as opened:
-        buyers = await _connect(opened, ports, BUYERS)
-        # One for each look, so that none waits for the one before.
-        lookers = await _connect(opened, ports, LOOKS_PER_SECOND * LOOKING_SECONDS)
-        looks = http_client.at_a_rate(
-            lookers, look, 200, per_second=LOOKS_PER_SECOND, seconds=LOOKING_SECONDS
+    async with AsyncExitStack() as stack:
+        buyers = await _connect(stack, ports, BUYERS)
+        # Each browsing request has its own connection, so that requests do not queue.
+        browsers = await _connect(stack, ports, BROWSE_REQUESTS_PER_SECOND * BROWSE_SECONDS)
+        browse_load = http_client.send_at_rate(
+            browsers,
+            browse_request,
+            200,
+            per_second=BROWSE_REQUESTS_PER_SECOND,
+            seconds=BROWSE_SECONDS,
         )
-        seen, _ = await asyncio.gather(looks, asyncio.gather(*map(buy, buyers, purchases)))
-    wrong = abs(len(waits[BOUGHT]) - PLACES) + BUYERS - len(waits[BOUGHT]) - len(waits[SOLD_OUT])
-    return Rush(wrong, *(1_000 * results.quantile(one, LATE) for one in (waits[SOLD_OUT], seen)))
+        browse_latencies, _ = await asyncio.gather(
+            browse_load, asyncio.gather(*map(buy, buyers, purchases))
+        )
+    incorrect = (
+        abs(len(latencies[BOUGHT]) - TICKETS)
+        + BUYERS
+        - len(latencies[BOUGHT])
+        - len(latencies[SOLD_OUT])
+    )
+    return RoundResult(
+        incorrect,
+        *(
+            1_000 * results.quantile(samples, P95)
+            for samples in (latencies[SOLD_OUT], browse_latencies)
+        ),
+    )
 
 
-async def _connect(opened: AsyncExitStack, ports: Sequence[int], count: int) -> list[Connection]:
-    """Return connections to the replicas in turn, which are closed with the stack."""
-    lines: list[Connection] = []
+async def _connect(stack: AsyncExitStack, ports: Sequence[int], count: int) -> list[Connection]:
+    """Open ``count`` connections, distributed round-robin across the replicas."""
+    pool: list[Connection] = []
     for port in itertools.islice(itertools.cycle(ports), count):
-        lines += await opened.enter_async_context(http_client.connections(port, 1))
-    return lines
+        pool += await stack.enter_async_context(http_client.connections(port, 1))
+    return pool

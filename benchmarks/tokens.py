@@ -1,4 +1,4 @@
-"""A token whose verdict is remembered, beside one whose signature and claims are checked anew."""
+"""CPU time of token verification with and without the verification cache."""
 
 import time
 from collections.abc import Iterator, Sequence
@@ -9,7 +9,7 @@ import httpx
 
 from benchmarks.measuring import interleave, results
 from benchmarks.measuring.environment import Environment
-from benchmarks.measuring.http_client import WrongAnswerError
+from benchmarks.measuring.http_client import UnexpectedResultError
 from benchmarks.measuring.results import Figure, Ratio
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.signing_keys import SigningKeys
@@ -18,8 +18,8 @@ from services.kit.identity.verifier import TokenVerifier
 CALLS = 2_000
 
 
-class Desk:
-    """Makes verifiers that know the realm's keys and nobody's verdict yet."""
+class VerifierFactory:
+    """Creates token verifiers that share the realm's signing keys."""
 
     def __init__(self, keys: SigningKeys, issuer: str, audience: str) -> None:
         self._keys = keys
@@ -27,21 +27,26 @@ class Desk:
         self._audience = audience
 
     def verifier(self) -> TokenVerifier:
-        """Return a verifier without verdicts."""
+        """Return a token verifier with an empty cache."""
         return TokenVerifier(self._keys, issuer=self._issuer, audience=self._audience)
 
 
 async def measure(env: Environment) -> list[Figure]:
     """Measure the CPU time of a token verification with and without the cache."""
     token = (await env.sign_in())["Authorization"].removeprefix("Bearer ")
-    realm = f"{env.url('events', 'KEYCLOAK_URL')}/realms/eventonight"
+    realm = f"{env.setting('events', 'KEYCLOAK_URL')}/realms/eventonight"
     names = ("TOKEN_ISSUER", "TOKEN_AUDIENCE")
     async with httpx.AsyncClient() as client:
-        desk = Desk(SigningKeys(realm, client), *(env.url("events", name) for name in names))
-        known = desk.verifier()
-        await _check_same_verdict(desk, known, token, env.organizer.id)
-        sides = {"cached": partial(_again, known, token), "uncached": partial(_anew, desk, token)}
-        costs = await interleave.interleaved(sides)
+        factory = VerifierFactory(
+            SigningKeys(realm, client), *(env.setting("events", name) for name in names)
+        )
+        warm_verifier = factory.verifier()
+        await _check_same_identity(factory, warm_verifier, token, env.organizer.id)
+        variants = {
+            "cached": partial(_cached_cost, warm_verifier, token),
+            "uncached": partial(_uncached_cost, factory, token),
+        }
+        costs = await interleave.interleaved(variants)
     ratios = results.ratios(costs["uncached"], costs["cached"])
     return [
         Ratio(
@@ -57,44 +62,48 @@ async def measure(env: Environment) -> list[Figure]:
     ]
 
 
-async def _again(known: TokenVerifier, token: str) -> float:
-    return await _cost([known] * CALLS, token)
+async def _cached_cost(warm_verifier: TokenVerifier, token: str) -> float:
+    return await _cost([warm_verifier] * CALLS, token)
 
 
-async def _anew(desk: Desk, token: str) -> float:
-    return await _cost([desk.verifier() for _ in range(CALLS)], token)
+async def _uncached_cost(factory: VerifierFactory, token: str) -> float:
+    return await _cost([factory.verifier() for _ in range(CALLS)], token)
 
 
 async def _cost(verifiers: Sequence[TokenVerifier], token: str) -> float:
-    """Return the microseconds of processor time that a verification takes."""
+    """Return the CPU time per token verification in microseconds."""
     before = time.process_time()
-    for one in verifiers:
-        await one.verify(token)
+    for verifier in verifiers:
+        await verifier.verify(token)
     return (time.process_time() - before) / len(verifiers) * 1e6
 
 
-async def _check_same_verdict(desk: Desk, known: TokenVerifier, token: str, user: str) -> None:
-    """Check that both ways tell the same person, and both refuse a token that was tampered with.
+async def _check_same_identity(
+    factory: VerifierFactory, warm_verifier: TokenVerifier, token: str, user: str
+) -> None:
+    """Check that cached and uncached verification return the same user and reject forged tokens.
 
     Raises:
-        WrongAnswerError: one of them does not.
+        UnexpectedResultError: The results differ, caching does not work, or a forgery is accepted.
     """
-    first = await known.verify(token)
-    again = await known.verify(token)
-    anew = await desk.verifier().verify(token)
-    # The very same object comes back only from what was remembered.
-    if again is not first or anew is first:
-        raise WrongAnswerError("the result is not cached, or verifiers share a cache")
-    if {again, anew} != {first} or first.user_id != user:
-        raise WrongAnswerError(f"the verdicts differ: {first}, {again}, {anew}, expected {user}")
+    first = await warm_verifier.verify(token)
+    cached = await warm_verifier.verify(token)
+    uncached = await factory.verifier().verify(token)
+    # Only a cache hit returns the identical object.
+    if cached is not first or uncached is first:
+        raise UnexpectedResultError("the result is not cached, or verifiers share a cache")
+    if {cached, uncached} != {first} or first.user_id != user:
+        raise UnexpectedResultError(
+            f"identities differ: {first}, {cached}, {uncached}, expected {user}"
+        )
     for forged in _forgeries(token):
-        for verifier in (known, known, desk.verifier()):
-            with _refused():
+        for verifier in (warm_verifier, warm_verifier, factory.verifier()):
+            with _expect_rejection():
                 await verifier.verify(forged)
 
 
 def _forgeries(token: str) -> Iterator[str]:
-    """Yield the token with another signature, and with other claims."""
+    """Yield two forged tokens: one with an altered signature and one with altered claims."""
     head, claims, signature = token.split(".")
     yield f"{head}.{claims}.{_changed(signature)}"
     yield f"{head}.{_changed(claims)}.{signature}"
@@ -106,9 +115,9 @@ def _changed(text: str) -> str:
 
 
 @contextmanager
-def _refused() -> Iterator[None]:
+def _expect_rejection() -> Iterator[None]:
     try:
         yield
     except UnauthenticatedError:
         return
-    raise WrongAnswerError("a forged token was accepted")
+    raise UnexpectedResultError("a forged token was accepted")

@@ -1,1 +1,1 @@
-"""Made-up nights, the true cities that they happen in, and how they get into a database."""
+"""Generated events for benchmarks and search tests, and a bulk loader for MongoDB."""

@@ -1,4 +1,4 @@
-"""Cities of Italy and Europe as they are; what a made-up night happens in."""
+"""Real European cities used as the locations of generated events."""
 
 from dataclasses import dataclass
 from typing import Final
@@ -6,7 +6,7 @@ from typing import Final
 
 @dataclass(frozen=True)
 class City:
-    """A city; ``weight`` is how many nights it has compared with others, coordinates in degrees."""
+    """A city with coordinates in degrees. ``weight`` is its relative share of the events."""
 
     name: str
     code: str

@@ -1,7 +1,6 @@
-"""Made-up nights, always the same ones for the same day: titles in two languages, true cities.
+"""Generator of fictional events with Italian and English titles, located in real cities.
 
-They are written as the product writes events, through its own document functions, so that what is
-measured on them is what is stored.
+The output is deterministic for a given time and seed.
 """
 
 import uuid
@@ -14,27 +13,27 @@ from typing import Final
 from benchmarks.data.cities import CITIES, City
 from services.events.domain.event import Event, Location, Status, first_popularity, with_vote
 
-SPACE: Final = uuid.UUID("6f2f7c6e-5d0e-4a55-9d0c-0d6a3f6f2b11")
+ID_NAMESPACE: Final = uuid.UUID("6f2f7c6e-5d0e-4a55-9d0c-0d6a3f6f2b11")
 ORGANIZATIONS: Final = 800
 ARTISTS: Final = 12_000
 DAYS_PAST = 240
 DAYS_AHEAD = 300
-DRAFTS = 0.03
-CANCELLED = 0.04
-UNPLACED = 0.02
-FREE = 0.4
+DRAFT_SHARE = 0.03
+CANCELLED_SHARE = 0.04
+NO_COORDINATES_SHARE = 0.02
+FREE_SHARE = 0.4
 
 
 def _split(text: str) -> tuple[str, ...]:
     return tuple(text.split())
 
 
-FIRST: Final = _split(
+FIRST_NAMES: Final = _split(
     "Luna Marco Giulia Ada Nina Leo Bruno Elsa Ivo Dora Pino Carla Otto Vera Milo Rita Sandro Gaia "
     "Tullio Irma Nico Berta Remo Silvia Aldo Fanny Ugo Lia Dario Emma Jonas Clara Felix Greta Hugo "
     "Ines Karl Louise Mateo Noor Oscar Paula Quentin Rosa Sven Tess Ulla Victor Wanda Yara"
 )
-LAST: Final = _split(
+LAST_NAMES: Final = _split(
     "Marchetti Bellini Fontana Rinaldi Caruso De Santis Moretti Galli Conti Ferrara Villa Serra "
     "Lombardi Greco Parisi Valente Orsini Fabbri Neri Bassi Keller Novak Dubois Navarro Lindqvist "
     "Okafor Brennan Castillo Hartmann Petit Sørensen Weiss Almeida Duarte Kowalski Jansen Visser "
@@ -76,7 +75,7 @@ STYLES: Final = (
     ("Folk", ("Live Music", "Outdoor")),
     ("Funk", ("Live Music", "Club")),
 )
-ITALIAN: Final = (
+ITALIAN_TITLES: Final = (
     "{artist} in concerto",
     "{artist} dal vivo",
     "Serata {style} con {artist}",
@@ -88,7 +87,7 @@ ITALIAN: Final = (
     "Le notti del {style}",
     "Mercoledì {style}",
 )
-ENGLISH: Final = (
+ENGLISH_TITLES: Final = (
     "{artist} live",
     "{style} Night",
     "{artist} w/ {other}",
@@ -139,7 +138,7 @@ VENUE_NAMES: Final = _split(
     "Porto Mercato Ponte Torre Castello Rocca Pineta Spiaggia Bosco Collina Fiume Lago Ghetto "
     "Kristall Mond Sonne Rouge Bleu Lumière Sol Luna Plaza Anchor Crown Lion Arms Bridge Mill"
 )
-TEXTS: Final = (
+DESCRIPTION_SENTENCES: Final = (
     "Porte aperte dalle 21, ingresso fino a esaurimento posti.",
     "Doors at nine, first act at ten, curfew when the neighbours say so.",
     "Due sale, un cortile e un bar che non chiude presto.",
@@ -151,7 +150,7 @@ TEXTS: Final = (
 
 @dataclass(frozen=True)
 class Venue:
-    """A place of our invention in a true city."""
+    """A fictional venue in a real city."""
 
     name: str
     city: City
@@ -160,8 +159,8 @@ class Venue:
 
 
 @dataclass(frozen=True)
-class Night:
-    """An event with what others tell of it."""
+class GeneratedEvent:
+    """A generated event with its popularity score and ticket prices."""
 
     event: Event
     popularity: float
@@ -169,108 +168,108 @@ class Night:
 
 
 class Corpus:
-    """Made-up nights around a day.
+    """Generates events with dates before and after a reference time.
 
     Args:
-        now: naive UTC.
-        seed: another one gives other nights.
+        now: The reference time, as naive UTC.
+        seed: The seed of the random number generator.
     """
 
     def __init__(self, now: datetime, seed: int = 1) -> None:
         self._now = now.replace(minute=0, second=0, microsecond=0)
-        self._dice = Random(seed)  # noqa: S311 - not a secret
+        self._rng = Random(seed)  # noqa: S311 - not a secret
         self._artists = [self._artist() for _ in range(ARTISTS)]
         self._venues = {city.name: self._venues_of(city) for city in CITIES}
         self._weights = [city.weight for city in CITIES]
 
-    def nights(self, count: int) -> Iterator[Night]:
-        """Yield so many nights, in no order of time."""
+    def events(self, count: int) -> Iterator[GeneratedEvent]:
+        """Yield ``count`` generated events, not sorted by date."""
         for number in range(count):
-            yield self._night(number)
+            yield self._event(number)
 
     def _artist(self) -> str:
-        dice = self._dice
-        form = dice.randrange(5)
+        rng = self._rng
+        form = rng.randrange(5)
         if form == 0:
-            return f"The {dice.choice(ADJECTIVES)} {dice.choice(NOUNS)}"
+            return f"The {rng.choice(ADJECTIVES)} {rng.choice(NOUNS)}"
         if form == 1:
-            return f"DJ {''.join(dice.choices(SYLLABLES, k=3)).title()}"
+            return f"DJ {''.join(rng.choices(SYLLABLES, k=3)).title()}"
         if form == 2:  # noqa: PLR2004 - one of five forms
-            return "".join(dice.choices(SYLLABLES, k=dice.randint(3, 4))).title()
+            return "".join(rng.choices(SYLLABLES, k=rng.randint(3, 4))).title()
         if form == 3:  # noqa: PLR2004 - one of five forms
-            return f"{dice.choice(ADJECTIVES)} {''.join(dice.choices(SYLLABLES, k=3)).title()}"
-        return f"{dice.choice(FIRST)} {dice.choice(LAST)}"
+            return f"{rng.choice(ADJECTIVES)} {''.join(rng.choices(SYLLABLES, k=3)).title()}"
+        return f"{rng.choice(FIRST_NAMES)} {rng.choice(LAST_NAMES)}"
 
     def _venues_of(self, city: City) -> list[Venue]:
-        dice = self._dice
+        rng = self._rng
         kinds = VENUE_KINDS.get(city.code, OTHER_KINDS)
         return [
             Venue(
-                f"{dice.choice(kinds)} {dice.choice(VENUE_NAMES)}",
+                f"{rng.choice(kinds)} {rng.choice(VENUE_NAMES)}",
                 city,
-                round(city.lat + dice.uniform(-0.04, 0.04), 5),
-                round(city.lon + dice.uniform(-0.05, 0.05), 5),
+                round(city.lat + rng.uniform(-0.04, 0.04), 5),
+                round(city.lon + rng.uniform(-0.05, 0.05), 5),
             )
             for _ in range(3 + 2 * city.weight)
         ]
 
-    def _night(self, number: int) -> Night:
-        dice = self._dice
-        (city,) = dice.choices(CITIES, self._weights)
-        venue = dice.choice(self._venues[city.name])
+    def _event(self, number: int) -> GeneratedEvent:
+        rng = self._rng
+        (city,) = rng.choices(CITIES, self._weights)
+        venue = rng.choice(self._venues[city.name])
         title, tags = self._title(city)
         date = self._date()
-        made = min(date, self._now) - timedelta(days=dice.uniform(1, 60))
-        creator = dice.randrange(ORGANIZATIONS)
+        created_at = min(date, self._now) - timedelta(days=rng.uniform(1, 60))
+        creator = rng.randrange(ORGANIZATIONS)
         event = Event(
-            id=str(uuid.uuid5(SPACE, str(number))),
+            id=str(uuid.uuid5(ID_NAMESPACE, str(number))),
             creator_id=f"organization-{creator}",
             status=self._status(date),
-            created_at=made.replace(tzinfo=UTC),
+            created_at=created_at.replace(tzinfo=UTC),
             title=title,
-            description=f"{title}. {' '.join(dice.sample(TEXTS, 3))}",
+            description=f"{title}. {' '.join(rng.sample(DESCRIPTION_SENTENCES, 3))}",
             tags=tags,
-            location=_location(venue, placed=dice.random() >= UNPLACED),
+            location=_location(venue, has_coordinates=rng.random() >= NO_COORDINATES_SHARE),
             date=date,
             collaborator_ids=(f"organization-{(creator + 1) % ORGANIZATIONS}",)
-            if dice.random() < 0.1  # noqa: PLR2004 - one in ten
+            if rng.random() < 0.1  # noqa: PLR2004 - one in ten
             else (),
         )
-        return Night(event, self._popularity(event), self._prices())
+        return GeneratedEvent(event, self._popularity(event), self._prices())
 
     def _title(self, city: City) -> tuple[str, tuple[str, ...]]:
-        dice = self._dice
-        if dice.random() < 0.3:  # noqa: PLR2004 - three in ten have a theme instead of a style
-            theme, tags = dice.choice(THEMES)
-            return (f"{theme} {city.name}" if dice.random() < 0.5 else theme), tags  # noqa: PLR2004
-        style, tags = dice.choice(STYLES)
-        forms = ITALIAN if city.code == "it" and dice.random() < 0.65 else ENGLISH  # noqa: PLR2004
-        title = dice.choice(forms).format(
-            artist=dice.choice(self._artists),
-            other=dice.choice(self._artists),
+        rng = self._rng
+        if rng.random() < 0.3:  # noqa: PLR2004 - 30% of the titles use a theme
+            theme, tags = rng.choice(THEMES)
+            return (f"{theme} {city.name}" if rng.random() < 0.5 else theme), tags  # noqa: PLR2004
+        style, tags = rng.choice(STYLES)
+        forms = ITALIAN_TITLES if city.code == "it" and rng.random() < 0.65 else ENGLISH_TITLES  # noqa: PLR2004
+        title = rng.choice(forms).format(
+            artist=rng.choice(self._artists),
+            other=rng.choice(self._artists),
             style=style,
             city=city.name,
-            adjective=dice.choice(ADJECTIVES),
-            number=dice.randint(1, 40),
+            adjective=rng.choice(ADJECTIVES),
+            number=rng.randint(1, 40),
         )
         return title, tags
 
     def _date(self) -> datetime:
-        day = self._dice.triangular(-DAYS_PAST, DAYS_AHEAD, 20)
-        whole = (self._now + timedelta(days=int(day))).replace(hour=0)
-        return whole + timedelta(hours=self._dice.choice((18, 19, 20, 21, 22, 23)), minutes=30)
+        day = self._rng.triangular(-DAYS_PAST, DAYS_AHEAD, 20)
+        midnight = (self._now + timedelta(days=int(day))).replace(hour=0)
+        return midnight + timedelta(hours=self._rng.choice((18, 19, 20, 21, 22, 23)), minutes=30)
 
     def _status(self, date: datetime) -> Status:
-        chance = self._dice.random()
-        if chance < CANCELLED:
+        chance = self._rng.random()
+        if chance < CANCELLED_SHARE:
             return Status.CANCELLED
         if date <= self._now:
             return Status.COMPLETED
-        return Status.DRAFT if chance < CANCELLED + DRAFTS else Status.PUBLISHED
+        return Status.DRAFT if chance < CANCELLED_SHARE + DRAFT_SHARE else Status.PUBLISHED
 
     def _popularity(self, event: Event) -> float:
         popularity = first_popularity(event.created_at)
-        votes = int(self._dice.expovariate(0.2))
+        votes = int(self._rng.expovariate(0.2))
         return (
             with_vote(popularity, event.created_at + timedelta(days=1), votes)
             if votes
@@ -278,18 +277,18 @@ class Corpus:
         )
 
     def _prices(self) -> tuple[float, ...]:
-        dice = self._dice
-        if dice.random() < FREE:
+        rng = self._rng
+        if rng.random() < FREE_SHARE:
             return ()
-        price = dice.choice((5, 8, 10, 12, 15, 18, 20, 25, 30, 40, 55, 80, 120))
-        return (float(price), price * 2.5) if dice.random() < 0.3 else (float(price),)  # noqa: PLR2004
+        price = rng.choice((5, 8, 10, 12, 15, 18, 20, 25, 30, 40, 55, 80, 120))
+        return (float(price), price * 2.5) if rng.random() < 0.3 else (float(price),)  # noqa: PLR2004
 
 
-def _location(venue: Venue, *, placed: bool) -> Location:
+def _location(venue: Venue, *, has_coordinates: bool) -> Location:
     return Location(
         name=venue.name,
         city=venue.city.name,
         country_code=venue.city.code.upper(),
-        lat=venue.lat if placed else None,
-        lon=venue.lon if placed else None,
+        lat=venue.lat if has_coordinates else None,
+        lon=venue.lon if has_coordinates else None,
     )

@@ -13,7 +13,7 @@ from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 
 ROWS = 100_000
-CLUB = "club"
+ORGANIZATION_ID = "club"
 FILL_SECONDS = 300.0
 REFERENCE_ROWS = 1_000
 ROUNDS = 5
@@ -26,13 +26,13 @@ async def measure(env: Environment) -> list[Figure]:
     follows = relations.MongoRelation(database, "follows", of="users", counter="followers")
 
     async def erase() -> None:
-        await follows.forget_target(CLUB)
-        await reviews.MongoReviews(database).clear_maker(CLUB)
+        await follows.forget_target(ORGANIZATION_ID)
+        await reviews.MongoReviews(database).anonymize_organizer(ORGANIZATION_ID)
 
     await _fill(database)
-    await env.calm()
+    await env.wait_until_idle()
     seconds, reference = await _passes(database, erase)
-    rows_left = await _left(database)
+    rows_left = await _count_remaining(database)
     await database.close()
     # Passes over follows and over reviews differ in cost, so each round samples both.
     ratios = [sum(seconds[n::ROUNDS]) / sum(reference[n::ROUNDS]) for n in range(ROUNDS)]
@@ -49,7 +49,7 @@ async def _passes(
 ) -> tuple[list[float], list[float]]:
     """Return the seconds of each erasure pass, and of the reference update that follows it."""
 
-    async def one() -> bool:
+    async def run_pass() -> bool:
         with write_budget.limited() as budget:
             await erase()
         return budget.is_exceeded
@@ -59,7 +59,7 @@ async def _passes(
     has_more = True
     while has_more:
         started = time.perf_counter()
-        has_more = await database.transaction(one)
+        has_more = await database.transaction(run_pass)
         seconds.append(time.perf_counter() - started)
         started = time.perf_counter()
         await database["reference"].update_many({}, {"$inc": {"version": 1}})
@@ -70,14 +70,21 @@ async def _passes(
 async def _fill(database: Mongo) -> None:
     await database.ensure_indexes({**relations.INDEXES, **reviews.INDEXES})
     rows = [{"_id": f"r{n}", "userId": f"u{n}", "createdAt": utc_now()} for n in range(ROWS)]
-    review = {"creatorId": CLUB, "organizations": [CLUB], "rating": 5, "comment": "Bella " * 30}
+    review = {
+        "creatorId": ORGANIZATION_ID,
+        "organizations": [ORGANIZATION_ID],
+        "rating": 5,
+        "comment": "Bella " * 30,
+    }
     with pymongo.timeout(FILL_SECONDS):
-        await database["follows"].insert_many({**row, "target": CLUB} for row in rows)
+        await database["follows"].insert_many({**row, "target": ORGANIZATION_ID} for row in rows)
         await database["reviews"].insert_many({**row, **review} for row in rows)
         await database["reference"].insert_many(rows[:REFERENCE_ROWS])
 
 
-async def _left(database: Mongo) -> int:
+async def _count_remaining(database: Mongo) -> int:
     with pymongo.timeout(FILL_SECONDS):
-        follows = await database["follows"].count_documents({"target": CLUB})
-        return follows + await database["reviews"].count_documents({"organizations": CLUB})
+        follows = await database["follows"].count_documents({"target": ORGANIZATION_ID})
+        return follows + await database["reviews"].count_documents(
+            {"organizations": ORGANIZATION_ID}
+        )

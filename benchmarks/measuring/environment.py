@@ -1,4 +1,4 @@
-"""The product and its servers, running for the length of the benchmarks."""
+"""The running stack of services and backing servers that the benchmarks share."""
 
 import asyncio
 import gc
@@ -15,61 +15,61 @@ from services import catalogue
 from services.catalogue import SERVICES
 
 STORES = ("mongod", "rabbitmq")
-# Of one core, for all services together.
-CALM_SHARE = 0.15
-CALM_SECONDS = 600
+# The services count as idle when together they use less than this fraction of one CPU core.
+IDLE_CPU_SHARE = 0.15
+IDLE_TIMEOUT_SECONDS = 600
 
 
 @dataclass(frozen=True)
 class Environment:
-    """Real servers, and somebody who may write."""
+    """The running servers, an API client and a registered organizer account."""
 
     servers: Servers
     client: Client
     organizer: Person
 
     async def sign_in(self) -> dict[str, str]:
-        """Return the header of a fresh token; tokens live for minutes only."""
+        """Sign in as the organizer and return an Authorization header, valid for a few minutes."""
         login = {"username": self.organizer.username, "password": PASSWORD}
-        answer = await self.client.users("POST", "/login", json=login)
-        return {"Authorization": f"Bearer {answer.json()['accessToken']}"}
+        response = await self.client.users("POST", "/login", json=login)
+        return {"Authorization": f"Bearer {response.json()['accessToken']}"}
 
     def port(self, name: str) -> int:
-        """Return the port of a part."""
-        return self.servers.setup.site.ports[name]
+        """Return the port of a component."""
+        return self.servers.setup.paths.ports[name]
 
     def pid(self, name: str) -> int:
-        """Return the process of a part."""
+        """Return the process ID of a component."""
         return self.servers.supervisor.states[name].pid
 
-    def url(self, service: str, setting: str) -> str:
-        """Return an address that a service is told, like its ``MONGO_URL``."""
+    def setting(self, service: str, setting: str) -> str:
+        """Return the value of a service's environment variable, such as ``MONGO_URL``."""
         return self.servers.environment(service)[setting]
 
     @asynccontextmanager
     async def replica(self, service: str, port: int = 0) -> AsyncIterator[int]:
-        """Run one more replica of a service on both cores for a block's length; yield its port."""
-        async with self.process(service, port) as (opened, _):
-            yield opened
+        """Run an extra replica of a service on both CPU cores and yield its port."""
+        async with self.process(service, port) as (replica_port, _):
+            yield replica_port
 
     @asynccontextmanager
     async def process(
         self, service: str, port: int, **settings: str
     ) -> AsyncIterator[tuple[int, int]]:
         """Run an extra replica with overridden settings. Yield its port and process ID."""
-        part = self.servers.supervisor.parts[service]
+        component = self.servers.supervisor.components[service]
         port = port or free_port()
-        with (self.servers.setup.site.folder("logs") / f"{service}-{port}.log").open("ab") as log:
-            environment = {**os.environ, **part.environment, **settings, "PORT": str(port)}
+        with (self.servers.setup.paths.folder("logs") / f"{service}-{port}.log").open("ab") as log:
+            environment = {**os.environ, **component.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
-                *part.command, cwd=ROOT, env=environment, stdout=log
+                *component.command, cwd=ROOT, env=environment, stdout=log
             )
         try:
-            processes.pin(process.pid, processes.SERVER_CORE, processes.other_core())
+            processes.pin(process.pid, processes.SERVER_CORE, processes.load_core())
             await http_client.until_ready(port)
             yield port, process.pid
         finally:
-            await processes.end(process)
+            await processes.terminate(process)
 
     @asynccontextmanager
     async def without_consumers(self, *services: str) -> AsyncIterator[None]:
@@ -77,12 +77,12 @@ class Environment:
 
         Consuming that backlog would take many times as long as the measurement.
         """
-        await self.calm()
+        await self.wait_until_idle()
         vhost = self.servers.setup.resource.spec.messaging.vhost
         queues = [queue for queue in catalogue.queues() if queue.owner in services]
-        with processes.held(*map(self.pid, services)):
+        with processes.suspended(*map(self.pid, services)):
             yield
-            await self.calm()
+            await self.wait_until_idle()
             async with await self.servers.rabbitmq() as broker:
                 for name in (name for queue in queues for name in queue.physical_names):
                     (await broker.delete(f"queues/{vhost}/{name}/contents")).raise_for_status()
@@ -90,33 +90,33 @@ class Environment:
     async def reset(self) -> None:
         """Undo the CPU pinning of the previous benchmark and wait for its backlog to drain."""
         for service in SERVICES:
-            processes.pin(self.pid(service), processes.SERVER_CORE, processes.other_core())
-        await self.calm()
+            processes.pin(self.pid(service), processes.SERVER_CORE, processes.load_core())
+        await self.wait_until_idle()
 
-    async def calm(self, *others: int) -> None:
-        """Wait until the services, and other processes, have done what earlier load left."""
-        pids = [*map(self.pid, SERVICES), *others]
+    async def wait_until_idle(self, *extra_pids: int) -> None:
+        """Wait until the services and the given extra processes use almost no CPU."""
+        pids = [*map(self.pid, SERVICES), *extra_pids]
 
-        async def is_calm() -> bool:
+        async def is_idle() -> bool:
             before = sum(map(processes.cpu_seconds, pids))
             await asyncio.sleep(1)
-            return sum(map(processes.cpu_seconds, pids)) - before < CALM_SHARE
+            return sum(map(processes.cpu_seconds, pids)) - before < IDLE_CPU_SHARE
 
-        await eventually(is_calm, seconds=CALM_SECONDS)
+        await eventually(is_idle, seconds=IDLE_TIMEOUT_SECONDS)
 
 
 @asynccontextmanager
 async def running_environment() -> AsyncIterator[Environment]:
-    """Run the product: stores and load on one core, the service that is measured on the other."""
+    """Start the stack, and pin MongoDB, RabbitMQ and the load generator to one CPU core."""
     servers = Servers()
     cores = os.sched_getaffinity(0)
     try:
         await servers.everything()
-        # A pause of the collector in the load would count as a wait for the product.
+        # Garbage collection pauses in the load generator would be measured as service latency.
         gc.freeze()
-        os.sched_setaffinity(0, {processes.other_core()})
+        os.sched_setaffinity(0, {processes.load_core()})
         for name in STORES:
-            processes.pin(servers.supervisor.states[name].pid, processes.other_core())
+            processes.pin(servers.supervisor.states[name].pid, processes.load_core())
         async with Client(servers) as client:
             yield Environment(servers, client, await client.register("organization"))
     finally:

@@ -1,4 +1,4 @@
-"""What the database does for the commands that the product really sends."""
+"""Records the MongoDB commands that a service sends and fetches their query plans."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -13,10 +13,10 @@ from pymongo.monitoring import (
 
 from services.kit.storage.mongo import Document, Mongo
 
-EXPLAINED: Final = frozenset(
+EXPLAINABLE_COMMANDS: Final = frozenset(
     ("find", "aggregate", "count", "distinct", "update", "delete", "findAndModify")
 )
-OF_THE_SESSION: Final = frozenset(
+SESSION_FIELDS: Final = frozenset(
     (
         "lsid",
         "$clusterTime",
@@ -35,32 +35,32 @@ OF_THE_SESSION: Final = frozenset(
 
 @dataclass
 class CommandRecorder(CommandListener):
-    """Keeps the commands of every client made after it was registered, while it is on."""
+    """Records MongoDB commands while ``on`` is True. Register it before creating the client."""
 
     on: bool = False
     commands: list[Document] = field(default_factory=list)
 
     def started(self, event: CommandStartedEvent) -> None:
-        """Keep a command."""
-        if self.on and event.command_name in EXPLAINED:
+        """Record the command if recording is on and MongoDB can explain the command."""
+        if self.on and event.command_name in EXPLAINABLE_COMMANDS:
             self.commands.append(dict(event.command))
 
     def succeeded(self, event: CommandSucceededEvent) -> None:
-        """Do nothing: what a command asked for is enough."""
+        """Ignore command success events."""
 
     def failed(self, event: CommandFailedEvent) -> None:
-        """Do nothing."""
+        """Ignore command failure events."""
 
 
 @dataclass(frozen=True)
 class Plan:
-    """How a command was carried out.
+    """A summary of MongoDB's ``explain`` output for one command.
 
     Args:
-        command: what was asked.
-        stages: names of all its stages.
-        keys: index keys looked at.
-        returned: documents given back.
+        command: The explained command.
+        stages: The names of all plan stages.
+        keys: The number of index keys examined.
+        returned: The number of documents returned.
     """
 
     command: Document
@@ -70,38 +70,38 @@ class Plan:
 
 
 async def explained(database: Mongo, command: Document) -> list[Plan]:
-    """Return the plans of a command, one for each of its writes."""
-    plain = {name: value for name, value in command.items() if name not in OF_THE_SESSION}
-    return [await _explained(database, one) for one in _single(plain)]
+    """Return the query plans of a MongoDB command. A bulk write has one plan per statement."""
+    plain = {name: value for name, value in command.items() if name not in SESSION_FIELDS}
+    return [await _explain_statement(database, statement) for statement in _split_statements(plain)]
 
 
-def _single(command: Document) -> Iterator[Document]:
+def _split_statements(command: Document) -> Iterator[Document]:
     for name in ("updates", "deletes"):
         if name in command:
-            yield from ({**command, name: [one]} for one in command[name])
+            yield from ({**command, name: [statement]} for statement in command[name])
             return
     yield command
 
 
-async def _explained(database: Mongo, command: Document) -> Plan:
-    asked: Document = {"explain": command, "verbosity": "executionStats"}
-    found = await database.database.command(asked)
-    executed = [one["executionStats"] for one in _having(found, "executionStats")]
+async def _explain_statement(database: Mongo, command: Document) -> Plan:
+    explain_command: Document = {"explain": command, "verbosity": "executionStats"}
+    output = await database.database.command(explain_command)
+    executed = [node["executionStats"] for node in _documents_with_field(output, "executionStats")]
     return Plan(
         command,
-        frozenset(str(one["stage"]) for one in _having(found, "stage")),
-        sum(one["totalKeysExamined"] for one in executed),
-        sum(one["nReturned"] for one in executed[:1]),
+        frozenset(str(node["stage"]) for node in _documents_with_field(output, "stage")),
+        sum(node["totalKeysExamined"] for node in executed),
+        sum(node["nReturned"] for node in executed[:1]),
     )
 
 
-def _having(value: Any, name: str) -> Iterator[Document]:
-    """Yield every document inside a value that has a field."""
+def _documents_with_field(value: Any, name: str) -> Iterator[Document]:
+    """Recursively yield every nested document that has the field ``name``."""
     if isinstance(value, dict):
         if name in value:
             yield value
         for inner in value.values():
-            yield from _having(inner, name)
+            yield from _documents_with_field(inner, name)
     elif isinstance(value, list):
         for inner in value:
-            yield from _having(inner, name)
+            yield from _documents_with_field(inner, name)

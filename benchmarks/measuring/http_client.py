@@ -1,4 +1,4 @@
-"""HTTP as cheap as it gets, so that the client is not what is measured."""
+"""A minimal HTTP client for load generation, so that client overhead does not distort results."""
 
 import asyncio
 import time
@@ -10,20 +10,20 @@ from typing import Self
 from benchmarks.measuring.processes import cpu_seconds
 from client import eventually
 
-ANSWER_SECONDS = 60.0
-CALM_LINES = 8
-CALM_PER_SECOND = 100.0
-CALM_SECONDS = 3.0
-# A timer of an idle process is 1 to 2.5 ms late: more than half of what a calm request may take.
+RESPONSE_TIMEOUT_SECONDS = 60.0
+LOW_LOAD_CONNECTIONS = 8
+LOW_LOAD_RATE = 100.0
+LOW_LOAD_SECONDS = 3.0
+# Timers in an idle process fire 1 to 2.5 ms late, which would distort low-load latencies.
 TIMER_SLACK_SECONDS = 0.003
 
 
-class WrongAnswerError(Exception):
-    """An answer that makes the measurement worthless."""
+class UnexpectedResultError(Exception):
+    """An unexpected result that invalidates the measurement."""
 
 
 class Connection:
-    """One kept-alive connection."""
+    """An HTTP keep-alive connection."""
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self._reader = reader
@@ -31,46 +31,46 @@ class Connection:
 
     @classmethod
     async def open(cls, port: int) -> Self:
-        """Connect to a port of this machine."""
+        """Connect to a port on localhost."""
         return cls(*await asyncio.open_connection("127.0.0.1", port))
 
-    async def ask(self, request: bytes, expected: int) -> bytes:
-        """Send a request's bytes and return the body.
+    async def send(self, request: bytes, expected: int) -> bytes:
+        """Send an encoded request and return the response body.
 
         Raises:
-            WrongAnswerError: another status than the expected.
+            UnexpectedResultError: The response status differs from ``expected``.
         """
-        status, body = await self._answer(request)
+        status, body = await self._exchange(request)
         if status != expected:
-            raise WrongAnswerError(f"{status} instead of {expected}: {body[:300]!r}")
+            raise UnexpectedResultError(f"{status} instead of {expected}: {body[:300]!r}")
         return body
 
     async def status(self, request: bytes) -> int:
-        """Send a request's bytes and return the status, whatever it is."""
-        return (await self._answer(request))[0]
+        """Send an encoded request and return the response status."""
+        return (await self._exchange(request))[0]
 
-    async def _answer(self, request: bytes) -> tuple[int, bytes]:
-        async with asyncio.timeout(ANSWER_SECONDS):
+    async def _exchange(self, request: bytes) -> tuple[int, bytes]:
+        async with asyncio.timeout(RESPONSE_TIMEOUT_SECONDS):
             self._writer.write(request)
             head = await self._reader.readuntil(b"\r\n\r\n")
             length = head.lower().partition(b"content-length:")[2].partition(b"\r\n")[0]
             return int(head[9:12]), await self._reader.readexactly(int(length or 0))
 
     def close(self) -> None:
-        """Hang up."""
+        """Close the connection."""
         self._writer.close()
 
 
 def request(method: str, path: str, headers: dict[str, str], body: bytes = b"") -> bytes:
-    """Return the bytes of a request."""
-    lines = [f"{method} {path} HTTP/1.1", "Host: localhost"]
-    lines += [f"{name}: {value}" for name, value in headers.items()]
-    lines += [f"Content-Length: {len(body)}"] if body else []
-    return "\r\n".join([*lines, "", ""]).encode() + body
+    """Encode an HTTP/1.1 request."""
+    head = [f"{method} {path} HTTP/1.1", "Host: localhost"]
+    head += [f"{name}: {value}" for name, value in headers.items()]
+    head += [f"Content-Length: {len(body)}"] if body else []
+    return "\r\n".join([*head, "", ""]).encode() + body
 
 
 async def until_open(port: int, seconds: float = 30) -> None:
-    """Wait until something listens on a port."""
+    """Wait until a local port accepts connections."""
 
     async def opens() -> bool:
         try:
@@ -83,93 +83,93 @@ async def until_open(port: int, seconds: float = 30) -> None:
 
 
 async def until_ready(port: int) -> None:
-    """Wait until a service listens on a port and reaches all that it needs."""
+    """Wait until the readiness probe of the service on ``port`` succeeds."""
     await until_open(port)
 
     async def is_ready() -> bool:
-        async with connections(port, 1) as (line,):
-            return await line.status(request("GET", "/health/ready", {})) == HTTPStatus.OK
+        async with connections(port, 1) as (connection,):
+            return await connection.status(request("GET", "/health/ready", {})) == HTTPStatus.OK
 
     await eventually(is_ready)
 
 
 @asynccontextmanager
 async def connections(port: int, count: int) -> AsyncIterator[list[Connection]]:
-    """Keep so many connections open for the length of a block."""
+    """Open ``count`` connections and close them when the context exits."""
     opened = [await Connection.open(port) for _ in range(count)]
     try:
         yield opened
     finally:
-        for one in opened:
-            one.close()
+        for connection in opened:
+            connection.close()
 
 
-async def once(port: int, one: bytes, expected: int) -> bytes:
-    """Send one request and return the body of its answer."""
-    async with connections(port, 1) as (line,):
-        return await line.ask(one, expected)
+async def once(port: int, raw_request: bytes, expected: int) -> bytes:
+    """Send one request on a new connection and return the response body."""
+    async with connections(port, 1) as (connection,):
+        return await connection.send(raw_request, expected)
 
 
-async def as_fast_as_it_goes(
-    lines: Sequence[Connection], requests: Sequence[bytes], expected: int
-) -> float:
-    """Send requests over connections, each when its line is free; return the seconds it took."""
-    left = iter(requests)
+async def send_all(pool: Sequence[Connection], requests: Sequence[bytes], expected: int) -> float:
+    """Send the requests as fast as the connections allow and return the elapsed seconds."""
+    remaining = iter(requests)
 
-    async def work(line: Connection) -> None:
-        for one in left:
-            await line.ask(one, expected)
+    async def work(connection: Connection) -> None:
+        for raw_request in remaining:
+            await connection.send(raw_request, expected)
 
     started = time.perf_counter()
-    await asyncio.gather(*(work(line) for line in lines))
+    await asyncio.gather(*(work(connection) for connection in pool))
     return time.perf_counter() - started
 
 
-async def at_a_rate(
-    lines: Sequence[Connection],
-    one: bytes,
+async def send_at_rate(
+    pool: Sequence[Connection],
+    raw_request: bytes,
     expected: int,
     *,
     per_second: float,
     seconds: float,
     spin_seconds: float = 0,
 ) -> list[float]:
-    """Ask at fixed moments, whatever the answers do, and return each one's seconds.
+    """Send a request at a fixed rate and return each latency in seconds.
 
-    The time runs from the moment that was planned, so that a slow answer does not hide the wait of
-    the next one. For the last `spin_seconds` before it, the clock is polled instead of a timer set.
+    Latency is measured from the scheduled send time to avoid coordinated omission. For the last
+    ``spin_seconds`` before each send, the clock is polled because timers are imprecise.
     """
     loop = asyncio.get_running_loop()
     first = loop.time() + 0.05
     planned = [first + n / per_second for n in range(int(per_second * seconds))]
 
-    async def work(line: Connection, moments: list[float]) -> list[float]:
-        found = []
+    async def work(connection: Connection, moments: list[float]) -> list[float]:
+        latencies = []
         for moment in moments:
             await asyncio.sleep(max(moment - spin_seconds - loop.time(), 0))
-            while loop.time() < moment:  # noqa: ASYNC110 - it waits for the clock
+            while loop.time() < moment:  # noqa: ASYNC110 - deliberate busy wait
                 await asyncio.sleep(0)
-            await line.ask(one, expected)
-            found.append(loop.time() - moment)
-        return found
+            await connection.send(raw_request, expected)
+            latencies.append(loop.time() - moment)
+        return latencies
 
-    shares = [planned[n :: len(lines)] for n in range(len(lines))]
-    found = await asyncio.gather(*(work(*pair) for pair in zip(lines, shares, strict=True)))
-    return [seconds for share in found for seconds in share]
+    shares = [planned[n :: len(pool)] for n in range(len(pool))]
+    latencies = await asyncio.gather(*(work(*pair) for pair in zip(pool, shares, strict=True)))
+    return [seconds for share in latencies for seconds in share]
 
 
-async def processor_time(
-    port: int, one: bytes, pids: Sequence[int], *, count: int, lines: int
+async def cpu_time_per_request(
+    port: int, raw_request: bytes, pids: Sequence[int], *, count: int, concurrency: int
 ) -> float:
-    """Return the microseconds of processor time that a request takes of some processes."""
-    async with connections(port, lines) as opened:
+    """Return the CPU time that the given processes use per request, in microseconds."""
+    async with connections(port, concurrency) as opened:
         before = sum(map(cpu_seconds, pids))
-        await as_fast_as_it_goes(opened, [one] * count, 200)
+        await send_all(opened, [raw_request] * count, 200)
         return (sum(map(cpu_seconds, pids)) - before) / count * 1e6
 
 
-async def calm_waits(port: int, one: bytes) -> list[float]:
-    """Return the seconds that single requests take while there is little to do."""
-    async with connections(port, CALM_LINES) as opened:
-        rate = {"per_second": CALM_PER_SECOND, "seconds": CALM_SECONDS}
-        return await at_a_rate(opened, one, 200, **rate, spin_seconds=TIMER_SLACK_SECONDS)
+async def low_load_latencies(port: int, raw_request: bytes) -> list[float]:
+    """Return request latencies in seconds at a low request rate."""
+    async with connections(port, LOW_LOAD_CONNECTIONS) as opened:
+        rate = {"per_second": LOW_LOAD_RATE, "seconds": LOW_LOAD_SECONDS}
+        return await send_at_rate(
+            opened, raw_request, 200, **rate, spin_seconds=TIMER_SLACK_SECONDS
+        )

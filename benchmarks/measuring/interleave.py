@@ -1,4 +1,4 @@
-"""Turns between things to compare, so that what the machine does meanwhile falls on all alike."""
+"""Alternates between the variants of a benchmark, so that machine noise affects all equally."""
 
 from collections.abc import Awaitable, Callable, Mapping
 from typing import TypeVar
@@ -9,17 +9,17 @@ ROUNDS = 7
 
 
 async def interleaved(
-    sides: Mapping[str, Callable[[], Awaitable[T]]], rounds: int = ROUNDS
+    variants: Mapping[str, Callable[[], Awaitable[T]]], rounds: int = ROUNDS
 ) -> dict[str, list[T]]:
-    """Measure each side in turn, so many rounds after one that does not count.
+    """Measure each variant once per round, after one warm-up round.
 
     Returns:
-        per side what it measured in each round, in order.
+        The results of all rounds, in order, by variant name.
     """
-    found: dict[str, list[T]] = {name: [] for name in sides}
-    for turn in range(rounds + 1):
-        for name, side in sides.items():
-            measured = await side()
-            if turn:
-                found[name].append(measured)
-    return found
+    measurements: dict[str, list[T]] = {name: [] for name in variants}
+    for round_number in range(rounds + 1):
+        for name, variant in variants.items():
+            measured = await variant()
+            if round_number:
+                measurements[name].append(measured)
+    return measurements

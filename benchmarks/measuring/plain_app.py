@@ -11,8 +11,10 @@ PLAIN_REQUEST = http_client.request("GET", "/events/any/ticket-types", {})
 
 @asynccontextmanager
 async def plain_app() -> AsyncIterator[tuple[int, int]]:
-    """Run `bare_refuser` on the server core. Yield its port and process ID."""
+    """Run `sold_out_server` on the server core. Yield its port and process ID."""
     port = free_port()
-    async with processes.program("benchmarks.floors.bare_refuser", {"PORT": str(port)}) as program:
+    async with processes.program(
+        "benchmarks.baselines.sold_out_server", {"PORT": str(port)}
+    ) as program:
         await http_client.until_open(port)
         yield port, program.pid

@@ -1,4 +1,4 @@
-"""Processor time of whole process trees, and which core they may use."""
+"""Process helpers for benchmarks: CPU time, CPU pinning and baseline subprocesses."""
 
 import asyncio
 import os
@@ -13,42 +13,42 @@ from benchmarks import ROOT
 TICKS = os.sysconf("SC_CLK_TCK")
 SERVER_CORE = 0
 STOP_SECONDS = 10
-ANSWER_SECONDS = 120
+RESPONSE_TIMEOUT_SECONDS = 120
 
 
-def other_core() -> int:
-    """Return the core of the load and of the stores: the last one."""
+def load_core() -> int:
+    """Return the CPU core for the load generator, MongoDB and RabbitMQ: the last available one."""
     return max(os.sched_getaffinity(0) | {SERVER_CORE})
 
 
 def tree(root: int) -> list[int]:
-    """Return a process and all its descendants."""
+    """Return the IDs of a process and all its descendants."""
     parents: dict[int, list[int]] = {}
     for entry in Path("/proc").iterdir():
         with suppress(OSError, ValueError):
             parents.setdefault(int(_stat(int(entry.name))[1]), []).append(int(entry.name))
-    found = [root]
-    for pid in found:
-        found += parents.get(pid, [])
-    return found
+    pids = [root]
+    for pid in pids:
+        pids += parents.get(pid, [])
+    return pids
 
 
 def cpu_seconds(root: int) -> float:
-    """Return the time that a process, its descendants and its ended children took so far."""
+    """Return the CPU seconds used by a process tree, including children that have exited."""
     total = 0
     for pid in tree(root):
         with suppress(OSError):
-            total += sum(int(word) for word in _stat(pid)[11:15])
+            total += sum(int(ticks) for ticks in _stat(pid)[11:15])
     return total / TICKS
 
 
 def exists(pid: int) -> bool:
-    """Tell whether there is a process."""
+    """Return whether a process with this ID exists."""
     return Path(f"/proc/{pid}").exists()
 
 
 def pin(root: int, *cores: int) -> None:
-    """Keep every thread of a process tree on some cores."""
+    """Pin every thread of a process tree to the given CPU cores."""
     for pid in tree(root):
         with suppress(OSError):
             for thread in Path(f"/proc/{pid}/task").iterdir():
@@ -56,8 +56,8 @@ def pin(root: int, *cores: int) -> None:
 
 
 @contextmanager
-def held(*roots: int) -> Iterator[None]:
-    """Keep processes from running for a block's length."""
+def suspended(*roots: int) -> Iterator[None]:
+    """Suspend processes with SIGSTOP and resume them when the context exits."""
     for root in roots:
         os.kill(root, signal.SIGSTOP)
     try:
@@ -68,34 +68,34 @@ def held(*roots: int) -> Iterator[None]:
 
 
 class Program:
-    """A module of this folder, running on the servers' core."""
+    """A baseline subprocess that is controlled through its standard input and output."""
 
     def __init__(self, process: asyncio.subprocess.Process) -> None:
         self._process = process
         self.pid = process.pid
 
-    async def ask(self, line: str) -> str:
-        """Send a line and return the line that comes back.
+    async def send(self, line: str) -> str:
+        """Send a command line to the subprocess and return its response line.
 
         Raises:
-            EOFError: the program ended instead.
-            TimeoutError: it does not answer.
+            EOFError: The subprocess has exited.
+            TimeoutError: The subprocess did not respond in time.
         """
         stdin = self._process.stdin
         stdout = self._process.stdout
         if stdin is None or stdout is None:
-            raise EOFError("the program has no pipes")
+            raise EOFError("the subprocess has no stdin or stdout pipe")
         stdin.write(line.encode() + b"\n")
-        async with asyncio.timeout(ANSWER_SECONDS):
-            answer = await stdout.readline()
-        if not answer:
-            raise EOFError("the program ended")
-        return answer.decode().strip()
+        async with asyncio.timeout(RESPONSE_TIMEOUT_SECONDS):
+            response = await stdout.readline()
+        if not response:
+            raise EOFError("the subprocess exited without a response")
+        return response.decode().strip()
 
 
 @asynccontextmanager
 async def program(module: str, settings: Mapping[str, str]) -> AsyncIterator[Program]:
-    """Run a module, with settings as environment, for a block's length."""
+    """Run a Python module on the server CPU core, with ``settings`` as environment variables."""
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",
@@ -109,11 +109,11 @@ async def program(module: str, settings: Mapping[str, str]) -> AsyncIterator[Pro
     try:
         yield Program(process)
     finally:
-        await end(process)
+        await terminate(process)
 
 
-async def end(process: asyncio.subprocess.Process) -> None:
-    """Tell a process to end, and wait until it has."""
+async def terminate(process: asyncio.subprocess.Process) -> None:
+    """Send SIGTERM to a process and wait for it to exit."""
     with suppress(ProcessLookupError):
         process.terminate()
     async with asyncio.timeout(STOP_SECONDS):
@@ -121,5 +121,5 @@ async def end(process: asyncio.subprocess.Process) -> None:
 
 
 def _stat(pid: int) -> list[str]:
-    """Return the fields of ``/proc/PID/stat`` after the name: state, parent ..."""
+    """Return the fields of ``/proc/PID/stat`` that follow the command name."""
     return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()

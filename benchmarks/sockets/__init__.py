@@ -1,4 +1,4 @@
-"""Thousands of sockets: on one replica, and on two that are replaced while people write."""
+"""Message delivery to thousands of sockets, on one replica and during a rolling restart."""
 
 import asyncio
 import itertools
@@ -16,126 +16,144 @@ from typing import NamedTuple
 from benchmarks.measuring import http_client, processes, results
 from benchmarks.measuring.environment import Environment
 from benchmarks.measuring.results import Check, Figure, Ratio
-from benchmarks.sockets.socket_client import AT_ONCE, OLDER, Manners, SocketClient
+from benchmarks.sockets.socket_client import (
+    CURSOR_CLIENT,
+    LEGACY_CLIENT,
+    ReconnectPolicy,
+    SocketClient,
+)
 from client import Person, eventually
 from local.processes import memory
 from services.kit.runtime.cancellation import cancel_and_wait
-from services.notifications.realtime.sockets import ABSENCE_SECONDS, MAX_SOCKETS, SWEEP_SECONDS
+from services.notifications.realtime.sockets import (
+    MAX_SOCKETS,
+    OFFLINE_DELAY_SECONDS,
+    SWEEP_SECONDS,
+)
 
 SERVICE = "notifications"
-PEOPLE = 250
-ROLLED_EACH = 4
+RECIPIENTS = 250
+RESTART_SOCKETS_PER_USER = 4
 MESSAGES_PER_SECOND = 10
-# Five arrive each second: as many as where each of 5,000 stays for a quarter of an hour.
+# Five visitors connect per second, the rate of 5,000 users with 15-minute sessions.
 VISITORS = 15
-VISIT_SECONDS = 1.5 * ABSENCE_SECONDS
-# A sweep looks at every socket: several have to fall into what is measured.
+VISIT_SECONDS = 1.5 * OFFLINE_DELAY_SECONDS
+# The measurement must span several of the server's periodic sweeps over all sockets.
 WRITING_SECONDS = 5 * SWEEP_SECONDS
 CONNECT_SECONDS = 120
 ROUNDS = 5
 
 
-class Reader(NamedTuple):
-    """Somebody whom the organization writes to, and the path at which it does."""
+class Recipient(NamedTuple):
+    """A user who receives chat messages, and the URL path for posting messages to that user."""
 
     person: Person
     path: str
 
 
-class Sent(NamedTuple):
-    """A sent message: its ID, its reader's index, and the start and duration of its POST."""
+class SentMessage(NamedTuple):
+    """A sent message: its ID, its recipient's index, and the start and duration of its POST."""
 
     id: str
-    reader: int
-    at: float
+    recipient: int
+    sent_at: float
     post_seconds: float
 
 
-Crowd = Sequence[Sequence[SocketClient]]
+SocketGroups = Sequence[Sequence[SocketClient]]
 
 
 async def measure(env: Environment) -> list[Figure]:
-    """Return whether everybody hears everything once, and how soon."""
+    """Measure delivery latency and check that each socket receives its messages exactly once."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    readers = [await _reader(env) for _ in range(PEOPLE)]
+    recipients = [await _create_recipient(env) for _ in range(RECIPIENTS)]
     visitors = [await env.client.register() for _ in range(VISITORS)]
-    await env.calm()
+    await env.wait_until_idle()
     return [
-        *await _on_one_replica(env, readers, visitors, AT_ONCE),
-        *await _on_one_replica(env, readers, visitors, OLDER),
-        *await _rolled(env, readers, AT_ONCE),
-        *await _rolled(env, readers, OLDER),
+        *await _on_one_replica(env, recipients, visitors, CURSOR_CLIENT),
+        *await _on_one_replica(env, recipients, visitors, LEGACY_CLIENT),
+        *await _rolling_restart(env, recipients, CURSOR_CLIENT),
+        *await _rolling_restart(env, recipients, LEGACY_CLIENT),
     ]
 
 
-async def _reader(env: Environment) -> Reader:
+async def _create_recipient(env: Environment) -> Recipient:
     person = await env.client.register()
     writer = env.organizer
-    conversation_id = await env.client.converse(person, writer)
-    return Reader(person, f"/users/{writer.id}/conversations/{conversation_id}/messages")
+    conversation_id = await env.client.start_conversation(person, writer)
+    return Recipient(person, f"/users/{writer.id}/conversations/{conversation_id}/messages")
 
 
 @asynccontextmanager
-async def _crowd(
-    readers: Sequence[Reader], ports: Sequence[int], each: int, manners: Manners
-) -> AsyncIterator[Crowd]:
-    """Keep so many sockets of each reader open; the readers prefer the replicas in turn."""
-    crowd = []
-    for place, (person, _) in enumerate(readers):
-        first = place % len(ports)
+async def _open_sockets(
+    recipients: Sequence[Recipient],
+    ports: Sequence[int],
+    sockets_per_user: int,
+    policy: ReconnectPolicy,
+) -> AsyncIterator[SocketGroups]:
+    """Open sockets for each recipient, distributing the recipients across the replicas."""
+    sockets = []
+    for index, (person, _) in enumerate(recipients):
+        first = index % len(ports)
         preferred = [*ports[first:], *ports[:first]]
-        crowd.append([SocketClient(preferred, person.access, manners) for _ in range(each)])
+        sockets.append(
+            [SocketClient(preferred, person.access, policy) for _ in range(sockets_per_user)]
+        )
     async with asyncio.TaskGroup() as group:
         running = []
-        for clients in crowd:
-            running += [group.create_task(one.run()) for one in clients]
-            await _connected([clients])
-        yield crowd
+        for clients in sockets:
+            running += [group.create_task(client.run()) for client in clients]
+            await _wait_until_connected([clients])
+        yield sockets
         await cancel_and_wait(*running)
 
 
-async def _connected(crowd: Crowd) -> None:
+async def _wait_until_connected(sockets: SocketGroups) -> None:
     async with asyncio.timeout(CONNECT_SECONDS):
-        for one in itertools.chain(*crowd):
-            await one.connected.wait()
+        for client in itertools.chain(*sockets):
+            await client.connected.wait()
 
 
 @asynccontextmanager
-async def _visited(visitors: Sequence[Person], port: int) -> AsyncIterator[None]:
-    """Have people come and go for the length of a block, evenly spread."""
+async def _visitor_traffic(visitors: Sequence[Person], port: int) -> AsyncIterator[None]:
+    """Connect and disconnect visitors at a steady rate while the context is active."""
 
-    async def visit(place: int, person: Person) -> None:
-        await asyncio.sleep(2 * VISIT_SECONDS * place / len(visitors))
+    async def visit(index: int, person: Person) -> None:
+        await asyncio.sleep(2 * VISIT_SECONDS * index / len(visitors))
         while True:
-            async with _crowd([Reader(person, "")], [port], 1, AT_ONCE):
+            async with _open_sockets([Recipient(person, "")], [port], 1, CURSOR_CLIENT):
                 await asyncio.sleep(VISIT_SECONDS)
             await asyncio.sleep(VISIT_SECONDS)
 
     async with asyncio.TaskGroup() as group:
-        running = [group.create_task(visit(*one)) for one in enumerate(visitors)]
+        running = [group.create_task(visit(*visitor)) for visitor in enumerate(visitors)]
         yield
         await cancel_and_wait(*running)
 
 
 @asynccontextmanager
-async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator[list[Sent]]:
-    """Write to the readers in turn for a block's length; then wait for what comes late or twice."""
-    sent: list[Sent] = []
+async def _sending_messages(
+    env: Environment, recipients: Sequence[Recipient]
+) -> AsyncIterator[list[SentMessage]]:
+    """Send chat messages in the background. On exit, wait for late or duplicate deliveries."""
+    sent: list[SentMessage] = []
     auth = await env.sign_in()
     done = asyncio.Event()
 
-    async def write(place: int) -> None:
-        at = time.perf_counter()
-        path = readers[place].path
-        answer = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
-        post_seconds = time.perf_counter() - at
-        sent.append(Sent(answer.raise_for_status().json()["id"], place, at, post_seconds))
+    async def write(index: int) -> None:
+        timestamp = time.perf_counter()
+        path = recipients[index].path
+        response = await env.client.chat("POST", path, json={"content": "Ciao"}, headers=auth)
+        post_seconds = time.perf_counter() - timestamp
+        sent.append(
+            SentMessage(response.raise_for_status().json()["id"], index, timestamp, post_seconds)
+        )
 
     async def keep_writing() -> None:
-        places = itertools.cycle(range(len(readers)))
+        indexes = itertools.cycle(range(len(recipients)))
         while not done.is_set():
-            group.create_task(write(next(places)))
+            group.create_task(write(next(indexes)))
             await asyncio.sleep(1 / MESSAGES_PER_SECOND)
 
     async with asyncio.TaskGroup() as group:
@@ -145,64 +163,76 @@ async def _writing(env: Environment, readers: Sequence[Reader]) -> AsyncIterator
     await asyncio.sleep(2 * SWEEP_SECONDS)
 
 
-def _heard(what: str, crowd: Crowd, sent: Sequence[Sent]) -> list[Figure]:
-    """Return how many messages a socket did not hear or heard again, and how late they came."""
+def _delivery_figures(
+    label: str, sockets: SocketGroups, sent: Sequence[SentMessage]
+) -> list[Figure]:
+    """Report lost deliveries, duplicate deliveries and delivery latency."""
     counts: Counter[int] = Counter()
-    waits = []
+    latencies = []
     for message in sent:
-        for client in crowd[message.reader]:
-            times = [at for heard, at in client.heard if heard == message.id]
+        for client in sockets[message.recipient]:
+            times = [
+                timestamp for message_id, timestamp in client.received if message_id == message.id
+            ]
             counts[min(len(times), 2)] += 1
-            waits += [1_000 * (at - message.at) for at in times[:1]]
+            latencies += [1_000 * (timestamp - message.sent_at) for timestamp in times[:1]]
     return [
-        Check(f"{what}, lost deliveries out of {counts.total()}", [counts[0]], at_most=0),
-        Check(f"{what}, duplicate deliveries", [counts[2]], at_most=0),
-        Figure(f"{what}, delivery latency, p95", [results.quantile(waits, 0.95)], "ms"),
+        Check(f"{label}, lost deliveries out of {counts.total()}", [counts[0]], at_most=0),
+        Check(f"{label}, duplicate deliveries", [counts[2]], at_most=0),
+        Figure(f"{label}, delivery latency, p95", [results.quantile(latencies, 0.95)], "ms"),
     ]
 
 
-def _delivery_ratio(label: str, crowd: Crowd, sent: Sequence[Sent], manners: Manners) -> Ratio:
+def _delivery_ratio(
+    label: str, sockets: SocketGroups, sent: Sequence[SentMessage], policy: ReconnectPolicy
+) -> Ratio:
     """Compare the delivery latency of messages with the latency of the POSTs that sent them."""
     ratios = [
-        (received_at - message.at) / message.post_seconds
+        (received_at - message.sent_at) / message.post_seconds
         for message in sent
-        for client in crowd[message.reader]
-        for message_id, received_at in client.heard
+        for client in sockets[message.recipient]
+        for message_id, received_at in client.received
         if message_id == message.id
     ]
     size = len(ratios) // ROUNDS
     medians = [statistics.median(ratios[n * size : (n + 1) * size]) for n in range(ROUNDS)]
-    key = "delivery" if manners.has_cursor else "legacy-delivery"
+    key = "delivery" if policy.has_cursor else "legacy-delivery"
     return Ratio(f"{label}, delivery latency / POST latency", medians, key=key)
 
 
 async def _on_one_replica(
-    env: Environment, readers: Sequence[Reader], visitors: Sequence[Person], manners: Manners
+    env: Environment,
+    recipients: Sequence[Recipient],
+    visitors: Sequence[Person],
+    policy: ReconnectPolicy,
 ) -> list[Figure]:
     port = env.port(SERVICE)
     pid = env.pid(SERVICE)
-    count = len(readers) * MAX_SOCKETS
-    what = f"{count:,} sockets on one replica, {manners.name}"
+    count = len(recipients) * MAX_SOCKETS
+    label = f"{count:,} sockets on one replica, {policy.name}"
     before = memory(pid)
-    async with _crowd(readers, [port], MAX_SOCKETS, manners) as crowd:
-        async with _writing(env, readers) as sent, _visited(visitors, port):
+    async with _open_sockets(recipients, [port], MAX_SOCKETS, policy) as sockets:
+        async with _sending_messages(env, recipients) as sent, _visitor_traffic(visitors, port):
             await asyncio.sleep(WRITING_SECONDS)
-        each = (memory(pid) - before) / 1_024 / count
-        async with http_client.connections(port, 1) as (line,):
-            status = await line.status(http_client.request("GET", "/health/ready", {}))
-        found = [*_heard(what, crowd, sent), _delivery_ratio(what, crowd, sent, manners)]
-        ended = await _end(pid)
-    await _started_anew(env)
+        kib_per_socket = (memory(pid) - before) / 1_024 / count
+        async with http_client.connections(port, 1) as (connection,):
+            status = await connection.status(http_client.request("GET", "/health/ready", {}))
+        figures = [
+            *_delivery_figures(label, sockets, sent),
+            _delivery_ratio(label, sockets, sent, policy),
+        ]
+        shutdown_seconds = await _terminate(pid)
+    await _wait_for_restart(env)
     return [
-        *found,
-        Check(f"{what}, failed readiness probes", [status != HTTPStatus.OK], at_most=0),
-        Figure(f"{what}, memory per socket", [each], "KiB"),
-        Figure(f"{what}, shutdown time", [ended], "s"),
+        *figures,
+        Check(f"{label}, failed readiness probes", [status != HTTPStatus.OK], at_most=0),
+        Figure(f"{label}, memory per socket", [kib_per_socket], "KiB"),
+        Figure(f"{label}, shutdown time", [shutdown_seconds], "s"),
     ]
 
 
-async def _end(pid: int) -> float:
-    """Tell a process to end, and return after how many seconds it is gone."""
+async def _terminate(pid: int) -> float:
+    """Send SIGTERM to a process and return the seconds it takes to exit."""
 
     async def is_gone() -> bool:
         return not processes.exists(pid)
@@ -213,29 +243,35 @@ async def _end(pid: int) -> float:
     return time.perf_counter() - started
 
 
-async def _started_anew(env: Environment) -> None:
+async def _wait_for_restart(env: Environment) -> None:
     await http_client.until_ready(env.port(SERVICE))
-    processes.pin(env.pid(SERVICE), processes.SERVER_CORE, processes.other_core())
+    processes.pin(env.pid(SERVICE), processes.SERVER_CORE, processes.load_core())
 
 
-async def _rolled(env: Environment, readers: Sequence[Reader], manners: Manners) -> list[Figure]:
-    """Replace each of two replicas, the second once the first is ready again and all are back."""
+async def _rolling_restart(
+    env: Environment, recipients: Sequence[Recipient], policy: ReconnectPolicy
+) -> list[Figure]:
+    """Measure message delivery while two replicas are restarted one after the other."""
     async with AsyncExitStack() as second:
         ports = [env.port(SERVICE), await second.enter_async_context(env.replica(SERVICE))]
         async with (
-            _crowd(readers, ports, ROLLED_EACH, manners) as crowd,
-            _writing(env, readers) as sent,
+            _open_sockets(recipients, ports, RESTART_SOCKETS_PER_USER, policy) as sockets,
+            _sending_messages(env, recipients) as sent,
         ):
-            ended = await _end(env.pid(SERVICE))
-            await _started_anew(env)
-            await _connected(crowd)
+            shutdown_seconds = await _terminate(env.pid(SERVICE))
+            await _wait_for_restart(env)
+            await _wait_until_connected(sockets)
             await second.aclose()
             await second.enter_async_context(env.replica(SERVICE, ports[1]))
-            await _connected(crowd)
-    what = f"{len(readers) * ROLLED_EACH:,} sockets, rolling restart, {manners.name}"
-    longest = max(seconds for one in itertools.chain(*crowd) for seconds in one.absences)
+            await _wait_until_connected(sockets)
+    label = (
+        f"{len(recipients) * RESTART_SOCKETS_PER_USER:,} sockets, rolling restart, {policy.name}"
+    )
+    longest = max(
+        seconds for client in itertools.chain(*sockets) for seconds in client.reconnect_seconds
+    )
     return [
-        *_heard(what, crowd, sent),
-        Figure(f"{what}, longest reconnection time", [longest], "s"),
-        Figure(f"{what}, shutdown time of one replica", [ended], "s"),
+        *_delivery_figures(label, sockets, sent),
+        Figure(f"{label}, longest reconnection time", [longest], "s"),
+        Figure(f"{label}, shutdown time of one replica", [shutdown_seconds], "s"),
     ]

@@ -1,6 +1,6 @@
-"""The two ways of getting events to the broker that `outbox` compares, in a process of their own.
+"""Subprocess of the `outbox` benchmark that publishes through the outbox relay or directly.
 
-``MONGO_URL`` and ``AMQP_URL`` locate the servers. Each input line is ``relay N`` or ``bare N``.
+``MONGO_URL`` and ``AMQP_URL`` locate the servers. Each input line is ``relay N`` or ``direct N``.
 The response is the number of seconds it took to publish N events.
 """
 
@@ -24,8 +24,8 @@ from services.kit.storage.mongo import Mongo
 ROWS_PER_KEY = 2
 
 
-class Relays:
-    """The product's way and the bare one, over connections of their own."""
+class Publishers:
+    """Publishes messages through the outbox relay or directly, on separate connections."""
 
     def __init__(self, mongo_url: str, amqp_url: str) -> None:
         self._amqp_url = amqp_url
@@ -35,11 +35,11 @@ class Relays:
         self._relay = Relay(self._database, self._broker.publish, service="bench")
 
     async def relay(self, count: int) -> float:
-        """Return the seconds in which so many stored rows are published."""
+        """Store ``count`` outbox rows and return the seconds the relay takes to publish them."""
         for _ in range(count // ROWS_PER_KEY):
             key = uuid.uuid4().hex
-            news = [EventCancelled(event_id=key)] * ROWS_PER_KEY
-            await self._outbox.append(*news, key=key, version=1)
+            messages = [EventCancelled(event_id=key)] * ROWS_PER_KEY
+            await self._outbox.append(*messages, key=key, version=1)
         await self._broker.ping()
         started = time.perf_counter()
         done = 0
@@ -47,8 +47,8 @@ class Relays:
             done += await self._relay.drain()
         return time.perf_counter() - started
 
-    async def bare(self, count: int) -> float:
-        """Return the seconds of so many messages with the same window of unconfirmed ones."""
+    async def direct(self, count: int) -> float:
+        """Publish messages directly with the relay's in-flight limit. Return elapsed seconds."""
         async with await aio_pika.connect(self._amqp_url) as connection:
             channel = await connection.channel(publisher_confirms=True)
             exchange = await channel.get_exchange(EXCHANGE)
@@ -60,28 +60,28 @@ class Relays:
 
 async def _publish(exchange: AbstractExchange, window: asyncio.Semaphore) -> None:
     key = uuid.uuid4().hex
-    happened = EventCancelled(event_id=key)
-    body = encode(happened, occurred_at="2026-01-01T00:00:00Z", id=key, key=key, version=1)
+    event = EventCancelled(event_id=key)
+    body = encode(event, occurred_at="2026-01-01T00:00:00Z", id=key, key=key, version=1)
     message = aio_pika.Message(
         body,
         message_id=key,
         content_type="application/json",
         delivery_mode=aio_pika.DeliveryMode.PERSISTENT,
-        headers={"key": key, "event-type": happened.routing_key, "schema": "1"},
+        headers={"key": key, "event-type": event.routing_key, "schema": "1"},
         app_id="bench",
     )
     async with window:
-        await exchange.publish(message, happened.routing_key, mandatory=False)
+        await exchange.publish(message, event.routing_key, mandatory=False)
 
 
 async def main() -> None:
-    """Answer commands until the input ends."""
-    relays = Relays(os.environ["MONGO_URL"], os.environ["AMQP_URL"])
+    """Run the commands from standard input and print the duration of each."""
+    publishers = Publishers(os.environ["MONGO_URL"], os.environ["AMQP_URL"])
     loop = asyncio.get_running_loop()
     while line := await loop.run_in_executor(None, sys.stdin.readline):
         command, count = line.split()
-        answer = await getattr(relays, command)(int(count))
-        sys.stdout.write(json.dumps(answer) + "\n")
+        seconds = await getattr(publishers, command)(int(count))
+        sys.stdout.write(json.dumps(seconds) + "\n")
         sys.stdout.flush()
 
 

@@ -1,7 +1,7 @@
-"""The least that could answer ``GET /{event_id}``: no framework, no token, no log, no measures.
+"""Baseline for ``GET /{event_id}`` without a framework, authentication, logging or metrics.
 
-It does the same find with the same driver options and encodes the same answer. Address and port
-come from ``MONGO_URL`` and ``PORT``.
+The query, driver options and response match those of the events service. The server is configured
+with ``MONGO_URL`` and ``PORT``.
 """
 
 import os
@@ -9,28 +9,27 @@ from typing import Any
 
 import msgspec
 
-from benchmarks.floors import listener
-from benchmarks.measuring.raw_driver import raw_driver
+from benchmarks.baselines import listener
 from services.contracts import nights
-from services.events.storage.search.index_scan import DERIVED
+from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.kit.storage.mongo import Document, Mongo
 
 HEADERS = [(b"content-type", b"application/json")]
 
 
-class BareServer:
-    """An ASGI application of one route."""
+class EventServer:
+    """An ASGI application that returns an event by ID."""
 
     def __init__(self, url: str) -> None:
         self._rows = Mongo(url, service="bare")["events"]
         self._encode = msgspec.json.Encoder().encode
 
     async def __call__(self, scope: Any, receive: Any, send: Any) -> None:
-        """Serve one connection."""
+        """Handle an HTTP request or the ASGI lifespan protocol."""
         if scope["type"] == "lifespan":
             await _lifespan(receive, send)
             return
-        row = await self._rows.find_one({"_id": scope["path"][1:]}, DERIVED)
+        row = await self._rows.find_one({"_id": scope["path"][1:]}, EVENT_PROJECTION)
         body = self._encode(_view(row or {}))
         length = (b"content-length", str(len(body)).encode())
         await send({"type": "http.response.start", "status": 200, "headers": [*HEADERS, length]})
@@ -70,9 +69,8 @@ def _instant(moment: Any) -> str:
 
 
 def main() -> None:
-    """Serve until ended."""
-    with raw_driver():
-        listener.run(BareServer(os.environ["MONGO_URL"]))
+    """Run the server until the process is terminated."""
+    listener.run(EventServer(os.environ["MONGO_URL"]))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""Plain Litestar routes on the product's server that answer bytes they have: the floor of a read.
+"""Baseline for cached reads: plain Litestar routes that return fixed response bodies.
 
-``BODIES`` names a file with a JSON object of a text per path; the port comes from ``PORT``.
+``BODIES`` names a JSON file that maps URL paths to bodies. The server listens on ``PORT``.
 """
 
 import json
@@ -10,21 +10,21 @@ from pathlib import Path
 from litestar import Litestar, get
 from litestar.handlers import HTTPRouteHandler
 
-from benchmarks.floors import listener
+from benchmarks.baselines import listener
 
 
 def route(path: str, body: bytes) -> HTTPRouteHandler:
-    """Return a route without parameters."""
+    """Build a GET route that always returns ``body``."""
 
     @get(path, media_type="application/json", name=path)
-    async def answer() -> bytes:
+    async def handler() -> bytes:
         return body
 
-    return answer
+    return handler
 
 
 def main() -> None:
-    """Serve until ended."""
+    """Run the server until the process is terminated."""
     bodies = json.loads(Path(os.environ["BODIES"]).read_bytes())
     routes = [route(path, body.encode()) for path, body in bodies.items()]
     listener.run(Litestar(routes, openapi_config=None, logging_config=None))

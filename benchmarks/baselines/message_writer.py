@@ -1,4 +1,4 @@
-"""The least that could store a chat message with its outbox row; spoken to like `bare_writer`."""
+"""Baseline that stores chat messages with PyMongo only. See `event_writer` for the protocol."""
 
 import itertools
 import uuid
@@ -6,11 +6,11 @@ import uuid
 import uvloop
 from pymongo.asynchronous.client_session import AsyncClientSession
 
-from benchmarks.floors.bare_writer import Document, Writer, main
+from benchmarks.baselines.event_writer import Document, Writer, main
 
 
-class Chatter(Writer):
-    """Writes in the conversations that the database holds, in turn."""
+class MessageWriter(Writer):
+    """Writes messages to the stored conversations in round-robin order."""
 
     def __init__(self, url: str) -> None:
         super().__init__(url)
@@ -19,19 +19,19 @@ class Chatter(Writer):
         self._row: Document = {}
 
     async def prepare(self) -> None:
-        """Read the conversations, and the message and row that are to be copied."""
+        """Load the conversation IDs, and a chat message and an outbox row to use as templates."""
         ids = await self.database["conversations"].distinct("_id")
         self._conversations = itertools.cycle(ids)
         self._message = await self.database["messages"].find_one({}) or {}
         self._row = await self.database["outbox"].find_one({}, {"_id": 0}) or {}
 
-    async def look(self) -> None:
-        """Read the two users, and whether one blocks the other."""
+    async def read_preconditions(self) -> None:
+        """Simulate the user and block lookups that precede storing a chat message."""
         for name in ("users", "blocks"):
             await self.database[name].find_one({"_id": "x"})
 
-    async def once(self, session: AsyncClientSession) -> None:
-        """Count the conversation's revision up, and write the message with its row."""
+    async def write_one(self, session: AsyncClientSession) -> None:
+        """Increment the conversation's revision and insert a message and its outbox row."""
         key = next(self._conversations)
         message_id = uuid.uuid4().hex
         await self.database["conversations"].find_one_and_update(
@@ -44,4 +44,4 @@ class Chatter(Writer):
 
 
 if __name__ == "__main__":
-    uvloop.run(main(Chatter))
+    uvloop.run(main(MessageWriter))

@@ -1,4 +1,4 @@
-"""The least that could store a like, its count and its outbox row; spoken to like `bare_writer`."""
+"""Baseline that stores likes with PyMongo only. See `event_writer` for the protocol."""
 
 import itertools
 import uuid
@@ -6,11 +6,11 @@ import uuid
 import uvloop
 from pymongo.asynchronous.client_session import AsyncClientSession
 
-from benchmarks.floors.bare_writer import Document, Writer, main
+from benchmarks.baselines.event_writer import Document, Writer, main
 
 
-class Liker(Writer):
-    """Likes the events that the database holds, in turn, each time as somebody else."""
+class LikeWriter(Writer):
+    """Likes the stored events in round-robin order, each time as a new user."""
 
     def __init__(self, url: str) -> None:
         super().__init__(url)
@@ -18,19 +18,19 @@ class Liker(Writer):
         self._message: Document = {}
 
     async def prepare(self) -> None:
-        """Read the events, and the message that is to be copied."""
+        """Load the event IDs and an outbox row to use as a template."""
         ids = [row["_id"] async for row in self.database["events"].find({}, {"_id": 1})]
         self._targets = itertools.cycle(ids)
         self._message = await self.database["outbox"].find_one({}) or {}
         del self._message["_id"]
 
-    async def look(self) -> None:
-        """Read the event, the user, and whether one blocks the other."""
+    async def read_preconditions(self) -> None:
+        """Simulate the event, user and block lookups that precede storing a like."""
         for name in ("events", "users", "blocks"):
             await self.database[name].find_one({"_id": "x"})
 
-    async def once(self, session: AsyncClientSession) -> None:
-        """Look for the like, count it, and write it with its message."""
+    async def write_one(self, session: AsyncClientSession) -> None:
+        """Look up the like, increment the like count, and insert the like and its outbox row."""
         target = next(self._targets)
         user_id = uuid.uuid4().hex
         like = {"_id": f"{target}:{user_id}", "target": target, "userId": user_id, "hidden": False}
@@ -44,4 +44,4 @@ class Liker(Writer):
 
 
 if __name__ == "__main__":
-    uvloop.run(main(Liker))
+    uvloop.run(main(LikeWriter))

@@ -1,0 +1,1 @@
+"""Minimal reference implementations that the benchmarks compare the services with."""

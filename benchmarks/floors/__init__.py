@@ -1,1 +1,0 @@
-"""The least that the same work could cost: what the product is compared with."""
