@@ -1,4 +1,4 @@
-"""A client as an independent party would write it: plain HTTP, the contract's words."""
+"""An HTTP client for tests, with shortcuts for common steps such as registering and buying."""
 
 import asyncio
 import io
@@ -12,7 +12,7 @@ from typing import Any, Self
 from urllib.parse import urlsplit
 
 import httpx
-from PIL import Image
+from PIL import Image, ImageChops, ImageStat
 
 from machine_speed import Deadline
 from servers import Servers
@@ -27,7 +27,7 @@ PASSWORD = "correct-horse-7!"
 
 @dataclass
 class Person:
-    """Somebody signed in."""
+    """A registered user with access and refresh tokens."""
 
     id: str
     username: str
@@ -41,18 +41,18 @@ class Person:
         return {"Authorization": f"Bearer {self.access}"}
 
 
-def from_elsewhere() -> dict[str, str]:
-    """Return the header of a visitor whom no limit per address has seen before."""
+def random_ip_header() -> dict[str, str]:
+    """Return an X-Forwarded-For header with a random IP address, to avoid per-IP rate limits."""
     third, fourth = uuid.uuid4().bytes[:2]
     return {"X-Forwarded-For": f"198.18.{third}.{fourth}"}
 
 
 class Client:
-    """Talks to the services directly and to the gateway by host."""
+    """Sends requests to the services, either directly or through the gateway."""
 
     def __init__(self, servers: Servers) -> None:
         self.servers = servers
-        # Cookies are not kept: one that an earlier test was given would change a later answer.
+        # Discard cookies, so that a cookie from one test cannot affect a later test.
         no_cookies = CookieJar(DefaultCookiePolicy(allowed_domains=[]))
         self.http = httpx.AsyncClient(timeout=30, cookies=no_cookies)
 
@@ -78,26 +78,26 @@ class Client:
         return await self.http.request(method, self.servers.url("ticketing") + path, **options)
 
     async def sell(self, organizer: Person, event_id: str, **terms: Any) -> str:
-        """Return the id of a new ticket type, of 100 tickets for 15 USD each."""
+        """Create a ticket type (by default 100 tickets at 15 USD) and return its ID."""
         body = {"type": "STANDARD", "price": 15, "quantity": 100, **terms}
         path = f"/events/{event_id}/ticket-types"
-        answer = await self.ticketing("POST", path, json=body, headers=organizer.auth)
-        assert answer.status_code == 201, answer.text
-        return str(answer.json()["id"])
+        response = await self.ticketing("POST", path, json=body, headers=organizer.auth)
+        assert response.status_code == 201, response.text
+        return str(response.json()["id"])
 
     async def checkout(
         self, buyer: Person, type_id: str, *, count: int = 1, key: str = "", **fields: Any
     ) -> httpx.Response:
-        """Begin a purchase."""
+        """Start a checkout for `count` tickets. `key` is the idempotency key."""
         item = {"ticketTypeId": type_id, "attendeeName": buyer.username}
-        back = f"http://{self.servers.setup.site.host}"
-        urls = {"successUrl": f"{back}/event", "cancelUrl": f"{back}/event/purchase"}
+        base_url = f"http://{self.servers.setup.paths.host}"
+        urls = {"successUrl": f"{base_url}/event", "cancelUrl": f"{base_url}/event/purchase"}
         headers = {**buyer.auth, **({"Idempotency-Key": key} if key else {})}
         body = {"userId": buyer.id, "items": [item] * count, **urls, **fields}
         return await self.ticketing("POST", "/checkout-sessions", json=body, headers=headers)
 
-    async def choose(self, page: str, choice: str) -> httpx.Response:
-        """Do something on a payment page, as its buttons do."""
+    async def submit_payment(self, page: str, choice: str) -> httpx.Response:
+        """Submit the simulated payment page with a button's value, such as "pay"."""
         return await self.payment_page("POST", page, data={"do": choice})
 
     async def payment_page(self, method: str, url: str, **options: Any) -> httpx.Response:
@@ -118,32 +118,32 @@ class Client:
         return Broker(self.servers.environment("events")["AMQP_URL"], service="test")
 
     async def order(self, buyer: Person, order_id: str, status: str) -> dict[str, Any]:
-        """Return an order once it has a status."""
+        """Wait until an order has the given status, and return the order."""
 
-        async def there() -> dict[str, Any]:
-            answer = await self.ticketing("GET", f"/orders/{order_id}", headers=buyer.auth)
-            found: dict[str, Any] = answer.json()
-            return found if found["status"]["value"] == status else {}
+        async def order_with_status() -> dict[str, Any]:
+            response = await self.ticketing("GET", f"/orders/{order_id}", headers=buyer.auth)
+            order: dict[str, Any] = response.json()
+            return order if order["status"]["value"] == status else {}
 
-        found: dict[str, Any] = await eventually(there)
-        return found
+        order: dict[str, Any] = await eventually(order_with_status)
+        return order
 
     async def buy(self, buyer: Person, type_id: str, count: int = 1) -> dict[str, Any]:
-        """Return an order that was paid on the simulated page."""
-        begun = await self.checkout(buyer, type_id, count=count)
-        assert begun.status_code == 201, begun.text
-        paid = await self.choose(begun.json()["redirectUrl"], "pay")
+        """Buy tickets through the simulated payment page, and return the completed order."""
+        checkout = await self.checkout(buyer, type_id, count=count)
+        assert checkout.status_code == 201, checkout.text
+        paid = await self.submit_payment(checkout.json()["redirectUrl"], "pay")
         assert paid.status_code == 303, paid.text
-        return await self.order(buyer, begun.json()["orderId"], "COMPLETED")
+        return await self.order(buyer, checkout.json()["orderId"], "COMPLETED")
 
-    async def sale_ended(self, event_id: str, organizer: Person) -> None:
-        """Wait until ticketing knows that an event is cancelled."""
+    async def wait_for_cancellation(self, event_id: str, organizer: Person) -> None:
+        """Wait until the ticketing service reports the event as cancelled."""
 
-        async def told() -> bool:
-            answer = await self.ticketing("GET", f"/events/{event_id}", headers=organizer.auth)
-            return bool(answer.json()["status"] == "CANCELLED")
+        async def is_cancelled() -> bool:
+            response = await self.ticketing("GET", f"/events/{event_id}", headers=organizer.auth)
+            return bool(response.json()["status"] == "CANCELLED")
 
-        await eventually(told)
+        await eventually(is_cancelled)
 
     async def chat(self, method: str, path: str, **options: Any) -> httpx.Response:
         return await self.http.request(method, self.servers.url("chat") + path, **options)
@@ -152,72 +152,75 @@ class Client:
         return await self.http.request(method, self.servers.url("notifications") + path, **options)
 
     async def service(self) -> dict[str, str]:
-        """Return the headers of a service."""
-        told = self.servers.environment("events")
-        realm = f"{told['KEYCLOAK_URL']}/realms/{told['KEYCLOAK_REALM']}"
-        login = ConfidentialClient(told["CLIENT_ID"], told["CLIENT_SECRET"])
+        """Return an Authorization header with the events service's access token."""
+        environment = self.servers.environment("events")
+        realm = f"{environment['KEYCLOAK_URL']}/realms/{environment['KEYCLOAK_REALM']}"
+        login = ConfidentialClient(environment["CLIENT_ID"], environment["CLIENT_SECRET"])
         return {"Authorization": f"Bearer {await ServiceTokens(realm, login, self.http).get()}"}
 
-    async def known(self, *people: "Person") -> None:
-        """Wait until interactions know these people."""
+    async def wait_for_users(self, *users: "Person") -> None:
+        """Wait until the users have been replicated to the interactions service."""
 
-        async def told() -> bool:
-            paths = [f"/users/{one.id}" for one in people]
+        async def is_replicated() -> bool:
+            paths = [f"/users/{user.id}" for user in users]
             return all([(await self.interactions("GET", path)).is_success for path in paths])
 
-        await eventually(told)
+        await eventually(is_replicated)
 
-    async def reachable(self, one: "Person", other: "Person") -> None:
-        """Wait until chat knows two people, so that one may write to the other."""
-        if other.role == "member":
-            await self.follow(other, one)
-        path = f"/users/{one.id}/conversations/search"
-        query = {"recipientId": other.id}
+    async def allow_chat(self, sender: "Person", recipient: "Person") -> None:
+        """Wait until chat lets the sender write to the recipient.
 
-        async def told() -> bool:
-            answer = await self.chat("GET", path, params=query, headers=one.auth)
-            return bool(answer.json()["items"])
+        A recipient who is a member is first made to follow the sender.
+        """
+        if recipient.role == "member":
+            await self.follow(recipient, sender)
+        path = f"/users/{sender.id}/conversations/search"
+        query = {"recipientId": recipient.id}
 
-        await eventually(told)
+        async def is_replicated() -> bool:
+            response = await self.chat("GET", path, params=query, headers=sender.auth)
+            return bool(response.json()["items"])
 
-    async def converse(self, one: "Person", other: "Person") -> str:
-        """Have somebody write to another for the first time, and return their conversation's id."""
-        await self.reachable(one, other)
-        body = {"recipientId": other.id, "content": "Ciao"}
-        path = f"/users/{one.id}/conversations"
-        answer = await self.chat("POST", path, json=body, headers=one.auth)
-        return str(answer.raise_for_status().json()["conversationId"])
+        await eventually(is_replicated)
+
+    async def start_conversation(self, sender: "Person", recipient: "Person") -> str:
+        """Send a first chat message, and return the ID of the new conversation."""
+        await self.allow_chat(sender, recipient)
+        body = {"recipientId": recipient.id, "content": "Ciao"}
+        path = f"/users/{sender.id}/conversations"
+        response = await self.chat("POST", path, json=body, headers=sender.auth)
+        return str(response.raise_for_status().json()["conversationId"])
 
     async def gateway(
         self, method: str, path: str, *, host: str = "", **options: Any
     ) -> httpx.Response:
-        site = self.servers.setup.site
-        headers = {"Host": f"{host}.{site.host}" if host else site.host}
+        paths = self.servers.setup.paths
+        headers = {"Host": f"{host}.{paths.host}" if host else paths.host}
         headers |= options.pop("headers", {})
-        url = f"http://127.0.0.1:{site.ports['gateway']}{path}"
+        url = f"http://127.0.0.1:{paths.ports['gateway']}{path}"
         return await self.http.request(method, url, headers=headers, **options)
 
     async def mails(self, to: str) -> list[dict[str, str]]:
-        """Return the caught mails to an address, newest first."""
+        """Return the emails that the mail catcher received for a recipient, newest first."""
         url = f"{self.servers.url('portal')}/mail/api"
-        found: list[dict[str, str]] = (await self.http.get(url, params={"to": to})).json()
-        return found
+        emails: list[dict[str, str]] = (await self.http.get(url, params={"to": to})).json()
+        return emails
 
     async def register(self, role: str = "member", username: str | None = None) -> Person:
         name = username or f"u-{uuid.uuid4().hex[:10]}"
         email = f"{uuid.uuid4().hex[:10]}@example.com"
         body = {"username": name, "email": email, "password": PASSWORD, "role": role}
-        answer = await self.users("POST", "/register", json=body, headers=from_elsewhere())
-        assert answer.status_code == 201, answer.text
-        found = answer.json()
-        return Person(found["id"], name, email, role, found["accessToken"], found["refreshToken"])
+        response = await self.users("POST", "/register", json=body, headers=random_ip_header())
+        assert response.status_code == 201, response.text
+        user = response.json()
+        return Person(user["id"], name, email, role, user["accessToken"], user["refreshToken"])
 
     async def create_event(
         self, organizer: Person, *, poster: bytes | None = None, **fields: Any
     ) -> str:
-        answer = await self.post_event(organizer, poster=poster, **fields)
-        assert answer.status_code == 201, answer.text
-        return str(answer.json()["eventId"])
+        response = await self.post_event(organizer, poster=poster, **fields)
+        assert response.status_code == 201, response.text
+        return str(response.json()["eventId"])
 
     async def accept_invitation(self, invitee: Person, event_id: str) -> None:
         response = await self.events("PUT", f"/{event_id}/collaboration", headers=invitee.auth)
@@ -231,7 +234,7 @@ class Client:
         assert response.status_code == 204, response.text
 
     async def follow(self, follower: Person, followed: Person) -> None:
-        await self.known(follower, followed)
+        await self.wait_for_users(follower, followed)
         path = f"/users/{follower.id}/following"
         response = await self.interactions(
             "POST", path, json={"followedId": followed.id}, headers=follower.auth
@@ -266,14 +269,24 @@ class Client:
 
 
 def picture(kind: str = "JPEG", size: tuple[int, int] = (60, 80)) -> bytes:
-    """Return the bytes of a small picture."""
+    """Return a small single-colour image, encoded in the given format."""
     content = io.BytesIO()
     Image.new("RGB", size, (120, 40, 160)).save(content, kind)
     return content.getvalue()
 
 
+def same_picture(stored: bytes, uploaded: bytes) -> bool:
+    """Return whether two image files look the same. The media service re-encodes uploads."""
+    actual = Image.open(io.BytesIO(stored))
+    expected = Image.open(io.BytesIO(uploaded))
+    if (actual.format, actual.size) != (expected.format, expected.size):
+        return False
+    difference = ImageChops.difference(actual.convert("RGB"), expected.convert("RGB"))
+    return max(ImageStat.Stat(difference).mean) < 2
+
+
 def local_date(**ahead: float) -> str:
-    """Return a date-time without zone, so far from now."""
+    """Return the current UTC time plus an offset, in ISO 8601 format without a time zone."""
     moment = datetime.now(UTC) + timedelta(**ahead)
     return moment.replace(tzinfo=None, microsecond=0).isoformat()
 
@@ -281,11 +294,14 @@ def local_date(**ahead: float) -> str:
 async def eventually(
     check: Callable[[], Awaitable[Any]], *, seconds: float = 20.0, every: float = 0.1
 ) -> Any:
-    """Return the first true answer of a check; fail after a deadline, later on a slow machine."""
+    """Poll `check` and return its first truthy result.
+
+    Fails after `seconds`. The timeout is extended on a slow machine.
+    """
     deadline = Deadline(seconds)
     while True:
-        found = await check()
-        if found:
-            return found
+        result = await check()
+        if result:
+            return result
         assert not deadline.is_over(), f"not true within {seconds} s: {check}"
         await asyncio.sleep(every)

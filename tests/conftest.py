@@ -1,4 +1,4 @@
-"""Real servers for every test that asks for them."""
+"""Shared fixtures that start real servers and services on first use."""
 
 import gc
 import os
@@ -20,14 +20,14 @@ from servers import Servers
 from services import catalogue
 from services.kit.storage.mongo import Mongo
 
-# A shell starts what it runs in the background with interrupts ignored, and so would every process
-# that a test starts and interrupts.
+# A shell starts background jobs with SIGINT ignored, and child processes inherit that setting.
+# Restore the handler so that tests can interrupt their subprocesses.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 
-# Keycloak lives for minutes here: Java's second compiler would cost more than it saves.
+# Keycloak runs for only minutes in tests, too briefly for the JVM's C2 compiler to pay off.
 os.environ["JAVA_OPTS_APPEND"] = "-XX:TieredStopAtLevel=1"
 
-# How fast a loaded machine makes up examples says nothing about the product.
+# Hypothesis timing checks are disabled because they would only measure the machine's load.
 # Without the example database, the seed alone decides which examples run.
 settings.register_profile(
     "eventonight",
@@ -43,7 +43,7 @@ MIN_FREE_MEMORY_BYTES = 6 * 2**30
 
 
 def pytest_collection_finish() -> None:
-    """Keep the garbage collector off all modules and tests: looking at them stops a test 0.4 s."""
+    """Exclude collected tests from garbage collection, which would pause a test for 0.4 s."""
     gc.freeze()
 
 
@@ -71,7 +71,7 @@ async def _new_database(servers: Servers) -> AsyncIterator[str]:
     cleaner = Mongo(url, service="cleaner")
 
     async def dropped() -> bool:
-        # A killed process' transaction holds its documents until the server ends it.
+        # A killed process's transaction holds its locks until MongoDB aborts it.
         with suppress(PyMongoError):
             await cleaner.database.client.drop_database(name)
             return True
@@ -83,7 +83,7 @@ async def _new_database(servers: Servers) -> AsyncIterator[str]:
 
 @pytest.fixture(scope="module")
 async def module_mongo_url(request: pytest.FixtureRequest, servers: Servers) -> AsyncIterator[str]:
-    """The one database of a module that is marked `shared_database`, else nothing."""
+    """The database URL of a module marked `shared_database`, or "" for any other module."""
     is_shared = request.node.get_closest_marker("shared_database")
     async with _new_database(servers) if is_shared else nullcontext("") as url:
         yield url
@@ -91,7 +91,7 @@ async def module_mongo_url(request: pytest.FixtureRequest, servers: Servers) -> 
 
 @pytest.fixture
 async def mongo_url(servers: Servers, module_mongo_url: str) -> AsyncIterator[str]:
-    """An empty database: the test's own, or its module's, which has its indexes already."""
+    """The URL of an empty database: a new one, or the module's shared one with its indexes."""
     if not module_mongo_url:
         async with _new_database(servers) as url:
             yield url
@@ -105,24 +105,24 @@ async def mongo_url(servers: Servers, module_mongo_url: str) -> AsyncIterator[st
 
 @pytest.fixture
 async def database(mongo_url: str) -> AsyncIterator[Mongo]:
-    opened = Mongo(mongo_url, service="test")
-    yield opened
-    await opened.close()
+    connection = Mongo(mongo_url, service="test")
+    yield connection
+    await connection.close()
 
 
 @pytest.fixture
 async def vhost(servers: Servers) -> AsyncIterator[str]:
-    """The AMQP address of a broker's virtual host of the test's own, with the exchange."""
+    """The AMQP URL of a new RabbitMQ virtual host that contains the `eventonight` exchange."""
     name = f"t_{uuid.uuid4().hex[:12]}"
     async with await servers.rabbitmq() as admin:
         (await admin.put(f"vhosts/{name}")).raise_for_status()
         body = {"type": "topic", "durable": True}
         (await admin.put(f"exchanges/{name}/eventonight", json=body)).raise_for_status()
-    keys = servers.setup.site.secret("rabbitmq-admin")
-    port = servers.setup.site.ports["rabbitmq"]
-    yield f"amqp://{keys['username']}:{keys['password']}@127.0.0.1:{port}/{name}"
+    credentials = servers.setup.paths.secret("rabbitmq-admin")
+    port = servers.setup.paths.ports["rabbitmq"]
+    yield f"amqp://{credentials['username']}:{credentials['password']}@127.0.0.1:{port}/{name}"
     async with await servers.rabbitmq() as admin:
-        # The broker ends each queue in turn before it answers.
+        # RabbitMQ deletes the queues one by one before it responds, hence the long timeout.
         (await admin.delete(f"vhosts/{name}", timeout=60)).raise_for_status()
 
 
@@ -148,7 +148,7 @@ async def events_api(servers: Servers) -> AsyncIterator[Backend]:
 
 @pytest.fixture(scope="session")
 async def with_realm(servers: Servers) -> Servers:
-    """The servers, once Keycloak has what the resource says."""
+    """The shared servers, with Keycloak running and its realm provisioned."""
     await servers.need("keycloak")
     await servers.provision("keycloak")
     return servers
@@ -156,7 +156,7 @@ async def with_realm(servers: Servers) -> Servers:
 
 @pytest.fixture(scope="session")
 async def product(servers: Servers) -> AsyncIterator[Client]:
-    """The whole product, running, and a client of it."""
+    """A client of the full stack: infrastructure, services and gateway."""
     await servers.everything()
     async with Client(servers) as client:
         yield client
@@ -164,5 +164,5 @@ async def product(servers: Servers) -> AsyncIterator[Client]:
 
 @pytest.fixture(scope="session")
 async def scene(product: Client) -> Scene:
-    """Six kinds of callers, and what they call about."""
+    """The users and events that tests need to call every route as each kind of caller."""
     return await Scene.of(product)

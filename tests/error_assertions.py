@@ -1,4 +1,4 @@
-"""What a refusal tells the client, in one value."""
+"""A helper for asserting on the field and message of a client error."""
 
 from collections.abc import Callable
 
@@ -7,8 +7,8 @@ import pytest
 from services.contracts.errors import RefusedError
 
 
-def refusal(call: Callable[[], object]) -> tuple[str | None, str]:
-    """Return the field and the message of the refusal that a call ends in."""
+def raised_error(call: Callable[[], object]) -> tuple[str | None, str]:
+    """Assert that `call` raises `RefusedError`, and return the error's field and message."""
     with pytest.raises(RefusedError) as caught:
         call()
     return caught.value.field, caught.value.message

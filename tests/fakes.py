@@ -1,8 +1,8 @@
-"""Fakes of what every context needs: time, a database with transactions, outbox, intents, media.
+"""In-memory fakes shared by all services: clock, database, outbox, intents and media.
 
-They are as strict as what they stand for. The work of a transaction runs twice, as after a write
-conflict, and calls no other system. Every durable write is a crash point: `each_crash` ends a use
-case after its first, then after its second, and so on. A context's own are in its `fakes.py`.
+The fakes enforce the rules of the real systems. A transaction callback runs twice, as it would
+after a write conflict, and must not call a remote system. Every durable write is a crash point for
+`each_crash`. Fakes for a single service are in `tests/<service>/fakes.py`.
 """
 
 import asyncio
@@ -26,15 +26,15 @@ T = TypeVar("T", bound=msgspec.Struct)
 R = TypeVar("R")
 PICTURE = b"\x89PNG a picture"
 ANOTHER_PICTURE = b"\x89PNG another picture"
-NO_PICTURE = b"<script>"
+INVALID_PICTURE = b"<script>"
 
 
 class CrashError(Exception):
-    """The process ended here."""
+    """Simulates a process crash after a durable write."""
 
 
 class Clock:
-    """Time that passes only when it is told to."""
+    """A fake clock that moves only when the test advances it."""
 
     def __init__(self) -> None:
         self.now = datetime(2026, 5, 1, 20, tzinfo=UTC)
@@ -47,20 +47,20 @@ class Clock:
 
 
 class Database:
-    """Tables that take part in transactions; what is written outside of one is durable at once."""
+    """An in-memory transactional database. Writes outside a transaction commit immediately."""
 
     def __init__(self) -> None:
         self.tables: list[Table[Any]] = []
         self.in_transaction = False
         self.crash_after = 0
-        # One collection for all copies: whose id is in it is deleted everywhere.
+        # All replicated collections share the tombstones, so an ID is deleted in all of them.
         self.tombstones: Table[bool] = Table(self)
 
     async def transaction(self, work: Callable[[], Awaitable[R]]) -> R:
-        """Run work twice, undo the first run, and undo the second if it fails."""
+        """Run `work` twice, rolling back the first run to simulate a write conflict."""
         if self.in_transaction:
             return await work()
-        # One flag for all tasks is enough: work that calls no other system is never interrupted.
+        # One flag serves all tasks, because a callback without remote calls never yields.
         before = [table.data.copy() for table in self.tables]
         for attempt in ("conflicts", "commits"):
             self.in_transaction = True
@@ -81,7 +81,7 @@ class Database:
             table.data = rows.copy()
 
     def wrote(self) -> None:
-        """Mark a crash point, unless a transaction has yet to make the write durable."""
+        """Count a durable write, and raise `CrashError` if it is the configured crash point."""
         if not self.in_transaction and self.crash_after:
             self.crash_after -= 1
             if self.crash_after == 0:
@@ -89,7 +89,7 @@ class Database:
 
 
 class Table(UserDict[str, R]):
-    """Rows by id; what they hold is never changed in place."""
+    """Rows by ID. Replace a row instead of mutating it, so that rollback works."""
 
     def __init__(self, database: Database) -> None:
         super().__init__()
@@ -106,7 +106,7 @@ class Table(UserDict[str, R]):
 
 
 class Replica(Generic[T]):
-    """Copies by id, with tombstones: later versions win, and what was deleted stays so."""
+    """A fake `MongoReplica`. The highest version wins, and deleted IDs stay deleted."""
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[tuple[T, int]] = Table(database)
@@ -125,23 +125,26 @@ class Replica(Generic[T]):
     async def put(self, key: str, value: T, version: int) -> T | None:
         if key in self._tombstones:
             return None
-        known, known_version = self._rows.get(key, (value, version))
-        told = {
-            name: one
-            for name, one in _told(value).items()
-            if version >= known_version or version > self._versions.get(f"{key}.{name}", -1)
+        stored, stored_version = self._rows.get(key, (value, version))
+        updates = {
+            name: field_value
+            for name, field_value in _serialized_fields(value).items()
+            if version >= stored_version or version > self._versions.get(f"{key}.{name}", -1)
         }
-        for name in told:
+        for name in updates:
             self._versions[f"{key}.{name}"] = version
-        if version >= known_version or value.__struct_config__.omit_defaults:
-            self._rows[key] = msgspec.structs.replace(known, **told), max(version, known_version)
+        if version >= stored_version or value.__struct_config__.omit_defaults:
+            self._rows[key] = (
+                msgspec.structs.replace(stored, **updates),
+                max(version, stored_version),
+            )
         return self._rows[key][0]
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
         return replace_many(self._rows, copies)
 
     def change(self, key: str, **fields: object) -> None:
-        """Change what is kept beside the copied fields."""
+        """Update fields of a replicated row without changing its version."""
         value, version = self._rows[key]
         self._rows[key] = msgspec.structs.replace(value, **fields), version
 
@@ -160,7 +163,7 @@ class Replica(Generic[T]):
 
 
 class Blocks(Replica[Block]):
-    """Who blocks whom."""
+    """An in-memory replica of the blocks between users."""
 
     async def set_block(
         self, blocker_id: str, blocked_id: str, version: int, *, active: bool
@@ -173,12 +176,14 @@ class Blocks(Replica[Block]):
         return await self.among([(one, other)])
 
     async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
-        found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
-        return [block for block in found.values() if block.active]
+        blocks = await self.get_many(
+            [":".join(way) for pair in pairs for way in (pair, pair[::-1])]
+        )
+        return [block for block in blocks.values() if block.active]
 
     async def of(self, user_id: str) -> Sequence[Block]:
-        both = [block for _, block in self.items() if block.active]
-        return [block for block in both if user_id in {block.blocker_id, block.blocked_id}]
+        active_blocks = [block for _, block in self.items() if block.active]
+        return [block for block in active_blocks if user_id in {block.blocker_id, block.blocked_id}]
 
     async def forget_user(self, user_id: str) -> int:
         keys = [key for key, _ in self.items() if user_id in key.split(":")]
@@ -188,7 +193,7 @@ class Blocks(Replica[Block]):
 def replace_many(
     rows: Table[tuple[T, int]], copies: Sequence[tuple[str, T, int]]
 ) -> Sequence[Change[T]]:
-    """Store the newest of copies with their versions, and return what that changed."""
+    """Store each value unless a newer version exists, and return the resulting changes."""
     before = {key: value for key, (value, _) in rows.items()}
     changes = {}
     for key, value, version in copies:
@@ -198,8 +203,8 @@ def replace_many(
     return list(changes.values())
 
 
-def _told(copy: msgspec.Struct) -> dict[str, object]:
-    """Return the fields that a copy tells."""
+def _serialized_fields(copy: msgspec.Struct) -> dict[str, object]:
+    """Return the fields that serializing the struct would include."""
     return {
         field.name: getattr(copy, field.name)
         for field in msgspec.structs.fields(copy)
@@ -208,40 +213,39 @@ def _told(copy: msgspec.Struct) -> dict[str, object]:
 
 
 class Remote:
-    """Another system.
+    """Base class for fakes of remote systems. Calls inside a transaction fail the test.
 
-    Args:
-        database: no call belongs into its transactions.
-
-    While it is ``away`` nothing happens; where it ``answers_too_late`` everything does, but nobody
-    hears of it. ``meanwhile`` is what others do between the next write and its answer.
+    Attributes:
+        unavailable: if true, calls fail without any effect.
+        loses_responses: if true, writes take effect and then fail as if they had timed out.
+        after_next_write: a callback that runs once, between the next write and its response.
     """
 
     def __init__(self, database: Database) -> None:
         self._database = database
-        self.away = False
-        self.answers_too_late = False
-        self.meanwhile: Callable[[], Awaitable[object]] | None = None
+        self.unavailable = False
+        self.loses_responses = False
+        self.after_next_write: Callable[[], Awaitable[object]] | None = None
 
     async def _called(self) -> None:
         assert not self._database.in_transaction, "a network call inside a transaction"
-        # As during a real call, other tasks get their turn.
+        # Yield to the event loop, as a real network call would.
         await asyncio.sleep(0)
-        if self.away:
+        if self.unavailable:
             raise UnavailableError("no answer")
 
     async def _wrote(self) -> None:
         self._database.wrote()
-        meanwhile = self.meanwhile
-        self.meanwhile = None
-        if meanwhile is not None:
-            await meanwhile()
-        if self.answers_too_late:
+        callback = self.after_next_write
+        self.after_next_write = None
+        if callback is not None:
+            await callback()
+        if self.loses_responses:
             raise UnavailableError("no answer in time")
 
 
 async def idle() -> None:
-    """Return once the other tasks had turns enough to do what they can."""
+    """Yield to the event loop often enough for other tasks to run until they block."""
     for _ in range(50):
         await asyncio.sleep(0)
 
@@ -249,7 +253,10 @@ async def idle() -> None:
 async def each_crash(
     database: Database, run: Callable[[], Awaitable[object]]
 ) -> AsyncIterator[int]:
-    """Yield after each crash point of a use case, which is run anew every time, and the number."""
+    """Run a use case repeatedly, crashing it after its first write, its second, and so on.
+
+    Yields the number of the write after each crash.
+    """
     for point in itertools.count(1):
         database.crash_after = point
         try:
@@ -271,14 +278,14 @@ class Sent(NamedTuple):
 
 
 class Outbox:
-    """Appended messages; one that no consumer could read, or without a transaction, is refused."""
+    """A fake outbox that rejects undecodable messages and appends outside a transaction."""
 
     def __init__(self, database: Database) -> None:
         self._database = database
         self._rows: Table[Sent] = Table(database)
 
     async def append(self, *messages: Message, key: str, version: int) -> None:
-        assert self._database.in_transaction, "a message apart from the change that it announces"
+        assert self._database.in_transaction, "outbox append outside a transaction"
         for message in messages:
             decode(encode(message, occurred_at="", id="", key=key, version=version))
             self._rows[str(len(self._rows))] = Sent(key, version, message)
@@ -294,7 +301,7 @@ class Outbox:
 
 
 class Intents:
-    """Open intents, and the sweeper's work on them."""
+    """A fake store of intents, which record unfinished operations for crash recovery."""
 
     def __init__(self, database: Database) -> None:
         self._rows: Table[Mapping[str, object]] = Table(database)
@@ -320,7 +327,7 @@ class Intents:
         return [str(row["kind"]) for row in self._rows.values()]
 
     async def sweep(self, recovery_handlers: Mapping[str, RecoveryHandler]) -> None:
-        """Recover every intent; one that its handler leaves open is recovered again, then gone."""
+        """Run each open intent's recovery handler up to twice, then delete all intents."""
         for _ in range(2):
             for key, row in list(self._rows.items()):
                 self._recovering = key
@@ -330,7 +337,7 @@ class Intents:
 
 
 class Pictures(Remote):
-    """The avatars or posters at media; one without the first byte of a PNG is refused."""
+    """A fake media client that accepts only content starting with the first byte of a PNG."""
 
     def __init__(self, database: Database) -> None:
         super().__init__(database)

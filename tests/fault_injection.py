@@ -1,4 +1,4 @@
-"""What befalls a use case at the worst moment: its process dies, or another one overtakes it."""
+"""Helpers that inject a crash or a concurrent write into a use case."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
@@ -12,40 +12,42 @@ from services.kit.storage.mongo import Mongo
 T = TypeVar("T")
 
 
-class CutOffError(Exception):
-    """The process ended here."""
+class SimulatedCrashError(Exception):
+    """Simulates a process crash at a patched method."""
 
 
 @contextmanager
-def cut_off(target: object, step: str, *, before: bool) -> Iterator[None]:
-    """Let a step happen and end there, or end before it; the block has to get that far."""
+def crash_at(target: object, step: str, *, before: bool) -> Iterator[None]:
+    """Simulate a crash before or after the method `step`. Fail if the block never calls it."""
     original = getattr(target, step)
 
-    async def ended(*words: Any, **named: Any) -> Any:
+    async def crash(*args: Any, **kwargs: Any) -> Any:
         if not before:
-            await original(*words, **named)
-        raise CutOffError(step)
+            await original(*args, **kwargs)
+        raise SimulatedCrashError(step)
 
-    setattr(target, step, ended)
+    setattr(target, step, crash)
     try:
         yield
-    except CutOffError:
+    except SimulatedCrashError:
         return
     finally:
         setattr(target, step, original)
     raise AssertionError(f"{step} was never reached")
 
 
-async def run_overtaken(
+async def run_with_concurrent_write(
     database: Mongo, work: Callable[[], Awaitable[T]], *, by: Coroutine[Any, Any, object]
 ) -> T:
-    """Run work in a transaction whose first snapshot is older than what a rival commits."""
-    rivals = [by]
+    """Run `work` in a transaction, letting `by` commit after the first snapshot is taken."""
+    concurrent_writes = [by]
 
-    async def late() -> T:
-        await database["outbox"].find_one(session=mongo.session())  # which takes the snapshot
-        if rivals:
-            await asyncio.create_task(rivals.pop(), context=Context())
+    async def work_on_stale_snapshot() -> T:
+        await database["outbox"].find_one(
+            session=mongo.session()
+        )  # The first read takes the snapshot.
+        if concurrent_writes:
+            await asyncio.create_task(concurrent_writes.pop(), context=Context())
         return await work()
 
-    return await database.transaction(late)
+    return await database.transaction(work_on_stale_snapshot)

@@ -1,13 +1,13 @@
-"""Schemathesis as a process of its own, against what a service says of itself."""
+"""Runs Schemathesis in a subprocess against a service's OpenAPI document."""
 
 import asyncio
 import sys
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from client import Client, from_elsewhere
+from client import Client, random_ip_header
 from contracts.tables import allowed
-from scene import Asked, Scene, request_of
+from scene import RouteCase, Scene, build_request
 from suites import seed
 
 CHECKS = (
@@ -22,14 +22,14 @@ PHASES = "examples,coverage,fuzzing,stateful"
 EXAMPLES = 30
 # Stops a fuzzer that hangs. It is not a performance threshold.
 TIMEOUT_SECONDS = 20 * 60
-# How often an id in an address is that of something there is, rather than made up.
+# The probability that a path parameter is an existing ID instead of a generated one.
 KNOWN_SHARE = 0.8
 
 
 async def fuzz(product: Client, service: str, folder: Path) -> None:
-    """Fuzz a service as the owner of a new scene, and fail with the fuzzer's findings.
+    """Fuzz a service as a newly registered organization, and fail with the fuzzer's findings.
 
-    The fuzzer learns ids from answers: it may delete the account that it is signed in with.
+    The account is not shared with other tests, because the fuzzer may delete it.
     """
     scene = await Scene.of(product)
     url = product.servers.url(service)
@@ -40,7 +40,7 @@ async def fuzz(product: Client, service: str, folder: Path) -> None:
         "run",
         f"{url}/openapi.json",
         f"--header=Authorization:Bearer {caller.access}",
-        *(f"--header={name}:{value}" for name, value in from_elsewhere().items()),
+        *(f"--header={name}:{value}" for name, value in random_ip_header().items()),
         f"--phases={PHASES}",
         f"--checks={','.join(CHECKS)}",
         f"--max-examples={EXAMPLES}",
@@ -63,14 +63,14 @@ async def fuzz(product: Client, service: str, folder: Path) -> None:
 
 
 async def _known_ids(scene: Scene, service: str) -> str:
-    """Return the fuzzer's settings: for each route, the ids that its registered request has."""
+    """Return a Schemathesis configuration with existing IDs for each route's path parameters."""
     dictionaries = ["[dictionaries]"]
     operations = []
     for route, (caller, case) in allowed().items():
         context, method, path = route.split(" ")
         if (context, caller) != (service, "owner") or "{" not in path:
             continue
-        call = await request_of(route, scene, Asked(path, caller, case, allowed=True))
+        call = await build_request(route, scene, RouteCase(path, caller, case, allowed=True))
         operations += ["[[operations]]", f'include-name = "{method} {path}"']
         for step, value in zip(path.split("/"), urlsplit(call.path).path.split("/"), strict=False):
             if step.startswith("{"):

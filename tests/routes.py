@@ -1,4 +1,4 @@
-"""The product's routes, read from the built applications."""
+"""Lists the HTTP routes of the services by inspecting their Litestar applications."""
 
 import functools
 from collections.abc import Iterator
@@ -28,23 +28,23 @@ class Route(NamedTuple):
 
     @property
     def shape(self) -> tuple[str, str, str]:
-        return self.service, self.method, bare(self.path)
+        return self.service, self.method, path_shape(self.path)
 
 
-def bare(path: str) -> str:
-    """Return a path whose placeholders have no names."""
+def path_shape(path: str) -> str:
+    """Return the path with each parameter replaced by `{}`."""
     return "/".join("{}" if "{" in part else part for part in path.split("/"))
 
 
 def app(service: str) -> Litestar:
     module = catalogue.app_module(service)
-    built: Litestar = module.build(load(module.Settings, catalogue.EXAMPLE_ENVIRONMENT)).app
-    return built
+    application: Litestar = module.build(load(module.Settings, catalogue.EXAMPLE_ENVIRONMENT)).app
+    return application
 
 
-def of(service: str, built: Litestar) -> Iterator[Route]:
-    """Yield an application's routes; `OPTIONS` is answered before any of them."""
-    for route in built.routes:
+def of(service: str, application: Litestar) -> Iterator[Route]:
+    """Yield an application's routes, except for OPTIONS, which middleware handles."""
+    for route in application.routes:
         for handler in route.route_handlers if isinstance(route, HTTPRoute) else ():
             for method in handler.http_methods:
                 if method != "OPTIONS":
@@ -54,13 +54,13 @@ def of(service: str, built: Litestar) -> Iterator[Route]:
 
 
 def _json(handler: HTTPRouteHandler) -> tuple[bool, bool]:
-    """Return whether a body is read as JSON, and whether there has to be one."""
+    """Return whether the handler accepts a JSON body, and whether the body is required."""
     data = handler.parsed_fn_signature.parameters.get("data")
     body = None if data is None else data.kwarg_definition
-    taken = isinstance(body, BodyKwarg) and body.media_type is RequestEncodingType.JSON
-    return taken, taken and data is not None and not data.is_optional
+    takes_json = isinstance(body, BodyKwarg) and body.media_type is RequestEncodingType.JSON
+    return takes_json, takes_json and data is not None and not data.is_optional
 
 
 @functools.cache
-def everything() -> list[Route]:
+def all_routes() -> list[Route]:
     return [route for service in catalogue.CONTEXTS for route in of(service, app(service))]

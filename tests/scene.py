@@ -1,7 +1,7 @@
-"""Six kinds of callers, what they call about, and how each route is called.
+"""Test data and a registry of valid requests, for tests that call every route.
 
-`tests/<context>/requests.py` says how the routes of a context are called. What calls every route
-(the contract, the table of rights, the fuzzer) finds the requests here.
+Each `tests/<service>/requests.py` registers request builders for its service. The contract,
+authorization and fuzz tests get their requests from `build_request`.
 """
 
 import importlib
@@ -17,43 +17,45 @@ CALLERS = ("guest", "member", "organization", "collaborator", "owner", "service"
 
 
 class Scene:
-    """Six callers, and what they call about: all of it is the owner's."""
+    """Credentials for each kind of caller in `CALLERS`, and events that belong to the owner."""
 
-    def __init__(self, client: Client, people: dict[str, Person], service: dict[str, str]) -> None:
+    def __init__(self, client: Client, users: dict[str, Person], service: dict[str, str]) -> None:
         self.client = client
-        self.people = people
-        self.auths = {name: person.auth for name, person in people.items()}
+        self.users = users
+        self.auths = {name: person.auth for name, person in users.items()}
         self.auths |= {"guest": {}, "service": service}
         self.secret_title = f"Bozza {uuid.uuid4().hex}"
-        # Collaborators edit an event, but its date is the creator's.
+        # Updates reuse this date, because collaborators may not change an event's date.
         self.date = local_date(days=9)
-        self.kept: dict[str, str] = {}
+        self.cached_ids: dict[str, str] = {}
         self._events: dict[str, str] = {}
 
     @classmethod
     async def of(cls, client: Client) -> Self:
-        """Return a scene whose people all services know."""
-        people = {
+        """Register the users, and wait until they are replicated to events and interactions."""
+        users = {
             name: await client.register("member" if name == "member" else "organization")
             for name in ("member", "organization", "collaborator", "owner")
         }
-        scene = cls(client, people, await client.service())
+        scene = cls(client, users, await client.service())
 
-        async def known() -> bool:
-            helpers = [people["collaborator"].id]
-            answer = await client.post_event(scene.owner, status="DRAFT", collaboratorIds=helpers)
-            return answer.status_code == 201
+        async def is_replicated() -> bool:
+            collaborator_ids = [users["collaborator"].id]
+            response = await client.post_event(
+                scene.owner, status="DRAFT", collaboratorIds=collaborator_ids
+            )
+            return response.status_code == 201
 
-        await eventually(known)
-        await client.known(*people.values())
+        await eventually(is_replicated)
+        await client.wait_for_users(*users.values())
         return scene
 
     @property
     def owner(self) -> Person:
-        return self.people["owner"]
+        return self.users["owner"]
 
     async def event(self, case: str, *, fresh: bool = False) -> str:
-        """Return an event that is a draft or published; a fresh one may be changed."""
+        """Return the ID of a draft or published event. Pass `fresh` to get one to modify."""
         if fresh:
             return await self._new_event(case, "Notte")
         if case not in self._events:
@@ -62,7 +64,7 @@ class Scene:
         return self._events[case]
 
     async def _new_event(self, case: str, title: str) -> str:
-        collaborator = self.people["collaborator"]
+        collaborator = self.users["collaborator"]
         event_id = await self.client.create_event(
             self.owner,
             title=title,
@@ -81,8 +83,8 @@ class Scene:
         return event_id
 
 
-class Asked(NamedTuple):
-    """Which route is called, by whom, for what of the owner's, and whether they are let in."""
+class RouteCase(NamedTuple):
+    """A route's path, a kind of caller, a case from rights.tsv, and whether access is allowed."""
 
     path: str
     caller: str
@@ -91,9 +93,9 @@ class Asked(NamedTuple):
 
 
 class Call(NamedTuple):
-    """A request; ``caller`` only where it is not the one of the scene.
+    """A prepared request for a route.
 
-    ``headers`` come besides the caller's.
+    ``caller`` overrides the scene's user. ``headers`` are added to the Authorization header.
     """
 
     path: str
@@ -102,40 +104,40 @@ class Call(NamedTuple):
     headers: dict[str, str] = {}  # noqa: RUF012 - never changed
 
 
-Maker = Callable[[Scene, Asked], Awaitable[Call]]
-_makers: dict[str, Maker] = {}
+RequestBuilder = Callable[[Scene, RouteCase], Awaitable[Call]]
+_builders: dict[str, RequestBuilder] = {}
 
 
-def request(route: str) -> Callable[[Maker], Maker]:
-    """Register how a route is called, ``events PUT /{event_id}``, say."""
+def request(route: str) -> Callable[[RequestBuilder], RequestBuilder]:
+    """Register the request builder for a route, such as ``events PUT /{event_id}``."""
 
-    def register(maker: Maker) -> Maker:
-        assert route not in _makers, f"{route} has two requests"
-        _makers[route] = maker
-        return maker
+    def register(builder: RequestBuilder) -> RequestBuilder:
+        assert route not in _builders, f"{route} has two requests"
+        _builders[route] = builder
+        return builder
 
     return register
 
 
 def json_request(route: str, **body: Any) -> None:
-    """Register a route that is always sent the same JSON, about the owner if about anybody."""
+    """Register a fixed JSON body for a route. `{user_id}` in the path is the owner's ID."""
 
     @request(route)
-    async def _(scene: Scene, asked: Asked) -> Call:
-        return Call(asked.path.format(user_id=scene.owner.id), {"json": body})
+    async def _(scene: Scene, route_case: RouteCase) -> Call:
+        return Call(route_case.path.format(user_id=scene.owner.id), {"json": body})
 
 
-async def request_of(route: str, scene: Scene, asked: Asked) -> Call:
-    """Return the request of a route, made by its context's `requests.py`."""
+async def build_request(route: str, scene: Scene, route_case: RouteCase) -> Call:
+    """Build a valid request for a route, using the builder in its service's `requests.py`."""
     for name in catalogue.CONTEXTS:
         importlib.import_module(f"{name}.requests")
-    return await _makers.get(route, _plain)(scene, asked)
+    return await _builders.get(route, _default_request)(scene, route_case)
 
 
-async def _plain(scene: Scene, asked: Asked) -> Call:
-    """Call a route that needs nothing but an address, of the owner's if of anybody's."""
+async def _default_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request without a body, using the owner's IDs as path parameters."""
     values = {"user_id": scene.owner.id, "name": "docs.js"}
-    if "{event_id}" in asked.path:
-        values["event_id"] = await scene.event(asked.case)
-    names = [name for _, name, _, _ in Formatter().parse(asked.path) if name]
-    return Call(asked.path.format(**dict.fromkeys(names, "x") | values))
+    if "{event_id}" in route_case.path:
+        values["event_id"] = await scene.event(route_case.case)
+    names = [name for _, name, _, _ in Formatter().parse(route_case.path) if name]
+    return Call(route_case.path.format(**dict.fromkeys(names, "x") | values))

@@ -1,4 +1,4 @@
-"""The real servers of a test session: started once, when first needed, on free ports."""
+"""Starts the real servers of a test run on free ports, each on first use."""
 
 import dataclasses
 import shutil
@@ -10,23 +10,23 @@ import httpx
 from msgspec.structs import replace
 
 from eventonight_operator.reconcile import reconcile
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from local import configuration, environment, fetch, ports, stack
+from local.components.managed_process import ManagedProcess
 from local.configuration import StackConfig
-from local.parts.managed_process import ManagedProcess
 from local.supervisor import Supervisor
 
 STOP_SECONDS = 2.0
 OPTIONS = {
-    # These data need not outlive a power cut, or a theft.
+    # Test data does not need to survive a power failure.
     "postgres": ("-c", "fsync=off"),
-    # A quarter of a second of processor time for each password otherwise.
+    # With the default Argon2 cost, each password hash takes 0.25 s of CPU time.
     "keycloak": (
         "--spi-password-hashing--argon2--iterations=1",
         "--spi-password-hashing--argon2--memory=64",
     ),
-    # Once a minute it would remove what a test stored by a clock that stands in the past.
-    # Test commands are for fail points.
+    # The TTL monitor would delete documents that tests store with a fake clock set in the past.
+    # Test commands enable fail points.
     "mongod": (
         "--setParameter",
         "ttlMonitorEnabled=false",
@@ -37,7 +37,7 @@ OPTIONS = {
 
 
 def free_port() -> int:
-    """Return a port that nobody listens on."""
+    """Return an unused TCP port."""
     with socket.create_server(("127.0.0.1", 0)) as holder:
         return int(holder.getsockname()[1])
 
@@ -54,86 +54,90 @@ class Servers:
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
         setup = configuration.load(ports=ports.free_ports(), state=self.folder)
         self.setup = _without_chat_limits(setup)
-        site = self.setup.site
-        site.bootstrap_secrets()
+        paths = self.setup.paths
+        paths.bootstrap_secrets()
         self.supervisor = Supervisor(
-            [_for_tests(part) for part in stack.infrastructure(self.setup)],
-            logs=site.folder("logs"),
-            mark=str(site.state),
+            [_for_tests(component) for component in stack.infrastructure(self.setup)],
+            logs=paths.folder("logs"),
+            mark=str(paths.state),
             changed=lambda: None,
         )
         self._provisioned: set[str] = set()
         self._serving = False
 
     async def need(self, *names: str) -> None:
-        """Start parts, and what they need, unless they run."""
-        wanted = list(names)
-        for name in wanted:
-            wanted += [one for one in self.supervisor.parts[name].after if one not in wanted]
-        await self.supervisor.start(wanted)
+        """Start the named components and their dependencies, unless they are already running."""
+        required = list(names)
+        for name in required:
+            required += [
+                dependency
+                for dependency in self.supervisor.components[name].after
+                if dependency not in required
+            ]
+        await self.supervisor.start(required)
 
     async def provision(self, *systems: str) -> None:
-        """Bring systems to what the resource says, once."""
-        fresh = [name for name in systems if name not in self._provisioned]
-        if not fresh:
+        """Reconcile each named system with the custom resource, once per test run."""
+        pending = [name for name in systems if name not in self._provisioned]
+        if not pending:
             return
-        outcomes = await reconcile(self.setup.resource, self.setup.site.secrets, fresh)
-        assert all(one.ready for one in outcomes), outcomes
-        self._provisioned |= set(fresh)
+        outcomes = await reconcile(self.setup.resource, self.setup.paths.secrets, pending)
+        assert all(outcome.ready for outcome in outcomes), outcomes
+        self._provisioned |= set(pending)
 
     async def mongodb(self) -> str:
-        """Return an administrator's address of the database server, without a database."""
+        """Start MongoDB, and return its administrator URL without a database name."""
         await self.need("mongod")
         await self.provision("mongodb")
-        keys = self.setup.site.secret("mongodb-admin")
-        port = self.setup.site.ports["mongod"]
-        return f"mongodb://{keys['username']}:{keys['password']}@127.0.0.1:{port}"
+        credentials = self.setup.paths.secret("mongodb-admin")
+        port = self.setup.paths.ports["mongod"]
+        return f"mongodb://{credentials['username']}:{credentials['password']}@127.0.0.1:{port}"
 
     async def object_store(self) -> None:
         """Start the S3 server and create the bucket, once."""
         if "s3" not in self._provisioned:
             await self.need("s3")
-            await stack.make_bucket(self.setup)
+            await stack.create_bucket(self.setup)
             self._provisioned.add("s3")
 
     async def rabbitmq(self) -> httpx.AsyncClient:
-        """Return an administrator's client of the broker's management API."""
+        """Start RabbitMQ, and return an administrator client for its management API."""
         await self.need("rabbitmq")
-        keys = self.setup.site.secret("rabbitmq-admin")
-        url = f"http://127.0.0.1:{self.setup.site.ports['rabbitmq_management']}/api/"
+        credentials = self.setup.paths.secret("rabbitmq-admin")
+        url = f"http://127.0.0.1:{self.setup.paths.ports['rabbitmq_management']}/api/"
         return httpx.AsyncClient(
             base_url=url,
-            auth=(keys["username"], keys["password"]),
+            auth=(credentials["username"], credentials["password"]),
             timeout=10,
-            verify=authorities.public(),
+            verify=ca_bundles.public(),
         )
 
     async def everything(self) -> "Servers":
-        """Run the whole product: servers, services, gateway."""
+        """Start the full stack: infrastructure, services and gateway."""
         if not self._serving:
-            await self.need(*self.supervisor.parts)
+            await self.need(*self.supervisor.components)
             await self.provision("mongodb", "rabbitmq", "keycloak")
             await self.object_store()
-            made = stack.services(self.setup)
-            for part in made:
-                self.supervisor.add(part)
-            await self.supervisor.start([part.name for part in made])
+            services = stack.services(self.setup)
+            for component in services:
+                self.supervisor.add(component)
+            await self.supervisor.start([component.name for component in services])
             self._serving = True
         return self
 
     def url(self, service: str) -> str:
-        """Return a service's own address, past the gateway."""
-        return f"http://127.0.0.1:{self.setup.site.ports[service]}"
+        """Return a service's direct URL, which bypasses the gateway."""
+        return f"http://127.0.0.1:{self.setup.paths.ports[service]}"
 
     def environment(self, service: str) -> dict[str, str]:
         """Return a service's environment."""
         return environment.of_service(self.setup, service)
 
     async def stop(self) -> None:
-        """Stop everything and forget it."""
+        """Stop all processes and delete their data."""
         await self.supervisor.stop()
         shutil.rmtree(self.folder, ignore_errors=True)
-        shutil.rmtree(self.setup.site.postgres_folder.parent, ignore_errors=True)
+        shutil.rmtree(self.setup.paths.postgres_folder.parent, ignore_errors=True)
 
 
 def _without_chat_limits(setup: StackConfig) -> StackConfig:
@@ -146,13 +150,13 @@ def _without_chat_limits(setup: StackConfig) -> StackConfig:
         unanswered_messages_per_day=1_000_000,
     )
     resource = replace(setup.resource, spec=replace(spec, abuse_protection=limits))
-    return StackConfig(resource, setup.site)
+    return StackConfig(resource, setup.paths)
 
 
-def _for_tests(part: ManagedProcess) -> ManagedProcess:
+def _for_tests(component: ManagedProcess) -> ManagedProcess:
     return dataclasses.replace(
-        part,
-        command=(*part.command, *OPTIONS.get(part.name, ())),
+        component,
+        command=(*component.command, *OPTIONS.get(component.name, ())),
         # The data are deleted afterwards, so a slow graceful shutdown is not worth waiting for.
         stop_timeout=STOP_SECONDS,
     )

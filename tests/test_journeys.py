@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from client import Client, Person, eventually, from_elsewhere, picture
+from client import Client, Person, eventually, picture, random_ip_header, same_picture
 
 pytestmark = pytest.mark.journey
 
@@ -47,7 +47,7 @@ async def test_published_event_is_listed_with_poster_and_price(product: Client, 
     (event,) = await eventually(paid_events)
     assert event["eventId"] == sale.event_id
     poster = await product.gateway("GET", f"/events/{sale.event_id}/poster.jpg", host="media")
-    assert poster.content == picture()
+    assert same_picture(poster.content, picture())
 
 
 async def test_purchased_ticket_is_printed_and_checked_in_once(product: Client, sale: Sale) -> None:
@@ -90,7 +90,7 @@ async def test_password_needs_length_and_must_not_be_common(
         "password": password,
         "role": "member",
     }
-    response = await product.users("POST", "/register", json=body, headers=from_elsewhere())
+    response = await product.users("POST", "/register", json=body, headers=random_ip_header())
     assert response.status_code == status, response.text
 
 
@@ -112,7 +112,7 @@ async def test_refund_removes_buyer_from_participants(product: Client, sale: Sal
 
 async def test_cancelled_event_stops_selling(product: Client, sale: Sale) -> None:
     await product.events("DELETE", f"/{sale.event_id}", headers=sale.organizer.auth)
-    await product.sale_ended(sale.event_id, sale.organizer)
+    await product.wait_for_cancellation(sale.event_id, sale.organizer)
     response = await product.checkout(await product.register(), sale.ticket_type_id)
     assert response.status_code == 400, response.text
 

@@ -1,4 +1,4 @@
-"""What the tables beside say: the contract's endpoints, and who may call which route."""
+"""Loads endpoints.tsv (the API contract) and rights.tsv (the authorization matrix)."""
 
 import csv
 from collections.abc import Iterator
@@ -14,7 +14,7 @@ EVERY_CONTEXT = "*"
 
 
 class Endpoint(NamedTuple):
-    """An endpoint of the contract, as existing clients call it."""
+    """A row of endpoints.tsv: an endpoint that existing clients depend on."""
 
     service: str
     method: str
@@ -34,7 +34,7 @@ class Endpoint(NamedTuple):
 
 
 class Right(NamedTuple):
-    """What each kind of caller is answered by a route."""
+    """A row of rights.tsv: the status code that a route returns to each kind of caller."""
 
     service: str
     method: str
@@ -59,15 +59,15 @@ def endpoints() -> list[Endpoint]:
 def rights() -> Iterator[Right]:
     with RIGHTS.open() as file:
         for line in csv.DictReader(file, delimiter="\t"):
-            place = line["method"], line["path"], line["case"]
+            route_fields = line["method"], line["path"], line["case"]
             cells = {caller: line[caller] for caller in CALLERS}
-            every = line["context"] == EVERY_CONTEXT
-            for service in catalogue.CONTEXTS if every else (line["context"],):
-                yield Right(service, *place, cells)
+            is_wildcard = line["context"] == EVERY_CONTEXT
+            for service in catalogue.CONTEXTS if is_wildcard else (line["context"],):
+                yield Right(service, *route_fields, cells)
 
 
 def allowed() -> dict[str, tuple[str, str]]:
-    """Return by route who may call it, the owner or else a service, and for what of the owner's."""
+    """Map each route to an authorized caller ("owner", or else "service") and its case."""
     return {
         row.route: (caller, row.case)
         for caller in ("service", "owner")

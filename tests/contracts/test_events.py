@@ -1,4 +1,4 @@
-"""The bytes of every event, kept as golden files: a changed one breaks who reads it today."""
+"""Compares every broker message with a golden file, to catch changes that break consumers."""
 
 import json
 import re
@@ -19,9 +19,10 @@ GOLDEN = Path(__file__).parent / "golden"
 
 
 def example(kind: type[Message]) -> Message:
-    """Return an event whose every field is filled, by type alone."""
+    """Return a message whose fields all hold example values of the right type."""
     fields = {
-        one.encode_name: _value(one.encode_name, one.type) for one in msgspec.structs.fields(kind)
+        field.encode_name: _value(field.encode_name, field.type)
+        for field in msgspec.structs.fields(kind)
     }
     return msgspec.convert(fields, kind)
 
@@ -30,7 +31,7 @@ def _value(name: str, kind: Any) -> Any:
     if name == "status":
         return "PUBLISHED"
     examples = {
-        "Kept": [{"kind": f"{name}-kind", "count": 2, "reason": f"{name} à&"}],
+        "RetainedData": [{"kind": f"{name}-kind", "count": 2, "reason": f"{name} à&"}],
         "dict": {f"{name}-kind": 3},
         "list": [f"{name}-1", f"{name}-2"],
         "bool": True,
@@ -44,8 +45,8 @@ def encoded(kind: type[Message]) -> dict[str, Any]:
     body = encode(
         example(kind), occurred_at="2026-05-01T20:00:00.000Z", id="m-1", key="k-1", version=3
     )
-    found: dict[str, Any] = json.loads(body)
-    return found
+    envelope: dict[str, Any] = json.loads(body)
+    return envelope
 
 
 def test_every_message_has_unique_key_and_golden_file() -> None:
@@ -55,7 +56,7 @@ def test_every_message_has_unique_key_and_golden_file() -> None:
 
 
 @pytest.mark.parametrize("kind", MESSAGES, ids=[kind.routing_key for kind in MESSAGES])
-def test_an_event_is_written_and_read_as_its_golden_file(kind: type[Message]) -> None:
+def test_message_encoding_and_decoding_match_golden_file(kind: type[Message]) -> None:
     golden = json.loads((GOLDEN / f"{kind.routing_key}.json").read_text())
     assert encoded(kind) == golden
     read = decode(json.dumps(golden).encode())
@@ -69,39 +70,41 @@ def test_an_event_is_written_and_read_as_its_golden_file(kind: type[Message]) ->
 
 
 @pytest.mark.parametrize("kind", MESSAGES, ids=[kind.routing_key for kind in MESSAGES])
-def test_an_older_publishers_message_is_read_and_more_fields_do_no_harm(
+def test_decode_accepts_missing_envelope_metadata_and_unknown_fields(
     kind: type[Message],
 ) -> None:
     golden = json.loads((GOLDEN / f"{kind.routing_key}.json").read_text())
-    for later in ("id", "key", "version"):
-        golden.pop(later)
+    for optional_field in ("id", "key", "version"):
+        golden.pop(optional_field)
     golden["payload"]["added"] = {"later": True}
     assert decode(json.dumps(golden).encode()).payload == example(kind)
 
 
 @pytest.mark.parametrize("kind", MESSAGES, ids=[kind.routing_key for kind in MESSAGES])
-def test_a_missing_field_is_named(kind: type[Message]) -> None:
+def test_decode_error_names_the_missing_field(kind: type[Message]) -> None:
     golden = json.loads((GOLDEN / f"{kind.routing_key}.json").read_text())
-    wanted = next(one.encode_name for one in msgspec.structs.fields(kind) if one.required)
-    del golden["payload"][wanted]
-    with pytest.raises(msgspec.ValidationError, match=wanted):
+    required_field = next(
+        field.encode_name for field in msgspec.structs.fields(kind) if field.required
+    )
+    del golden["payload"][required_field]
+    with pytest.raises(msgspec.ValidationError, match=required_field):
         decode(json.dumps(golden).encode())
 
 
 @given(st.binary(max_size=200))
 @hypothesis.example(b'{"eventType": "user.deleted", "payload": {"id": "\xff"}}')
 @hypothesis.example(b'{"other": ' + b"[" * 100_000)
-def test_any_bytes_are_refused_as_a_decode_error(body: bytes) -> None:
+def test_arbitrary_bytes_raise_decode_error(body: bytes) -> None:
     with pytest.raises(msgspec.DecodeError):
         decode(body)
 
 
-def test_the_broker_document_names_every_event() -> None:
+def test_asyncapi_document_lists_every_message() -> None:
     document = json.loads(catalogue.asyncapi_document())
     assert set(document["channels"]) == {kind.routing_key for kind in MESSAGES}
 
 
-def test_only_its_owner_has_a_right_on_a_queues_dead_letters_and_not_that_to_read() -> None:
+def test_dead_letter_queue_grants_only_write_permission_to_its_owner() -> None:
     users = yaml.safe_load(catalogue.topology())["users"]
     for queue in catalogue.queues():
         rights = [

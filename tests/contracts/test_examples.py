@@ -1,4 +1,4 @@
-"""What API documents offer to be sent is taken as it stands."""
+"""Checks that the services accept the example requests in their OpenAPI documents."""
 
 import json
 import uuid
@@ -10,8 +10,8 @@ from client import Client
 from services import catalogue
 
 
-def offered(service: str, method: str, path: str) -> dict[str, Any]:
-    """Return a body made of its fields' examples, as the docs page makes it."""
+def example_body(service: str, method: str, path: str) -> dict[str, Any]:
+    """Build a request body from the OpenAPI examples of its fields, as Swagger UI does."""
     document = json.loads(catalogue.openapi(service))
     schemas = document["components"]["schemas"]
 
@@ -22,42 +22,44 @@ def offered(service: str, method: str, path: str) -> dict[str, Any]:
         return {name: example(field) for name, field in fields.items()}
 
     (content,) = document["paths"][path][method]["requestBody"]["content"].values()
-    found: dict[str, Any] = example(content["schema"])
-    return found
+    body: dict[str, Any] = example(content["schema"])
+    return body
 
 
-async def test_offered_bodies_are_taken(product: Client) -> None:
-    # Names are given once only, and other tests take what is offered, too.
+async def test_openapi_example_bodies_are_accepted(product: Client) -> None:
+    # Usernames and email addresses must be unique, and other tests also use the examples.
     new = {"username": f"alba-{uuid.uuid4()}", "email": f"{uuid.uuid4()}@example.com"}
-    body = offered("users", "post", "/register") | new
-    answer = await product.users("POST", "/register", json=body)
-    assert answer.status_code == 201, answer.text
-    user_id = answer.json()["id"]
-    token = answer.json()["accessToken"]
+    body = example_body("users", "post", "/register") | new
+    response = await product.users("POST", "/register", json=body)
+    assert response.status_code == 201, response.text
+    user_id = response.json()["id"]
+    token = response.json()["accessToken"]
     organizer = await product.register("organization")
     event_id = await product.create_event(organizer, status="DRAFT")
     member = {"Authorization": f"Bearer {token}"}
-    for ask, service, path, headers in (
+    for send, service, path, headers in (
         (product.users, "users", "/{user_id}", member),
         (product.interactions, "interactions", "/users/{user_id}/privacy", member),
         (product.events, "events", "/feed/muted", member),
         (product.users, "users", "/{user_id}/password", member),
         (product.events, "events", "/{event_id}", organizer.auth),
     ):
-        place = path.format(user_id=user_id, event_id=event_id)
-        answer = await ask("PUT", place, json=offered(service, "put", path), headers=headers)
-        assert answer.is_success, (path, answer.text)
-    event = json.loads(offered("events", "post", "/")["event"])
-    answer = await product.post_event(organizer, **{**event, "creatorId": organizer.id})
-    assert answer.status_code == 201, answer.text
+        request_path = path.format(user_id=user_id, event_id=event_id)
+        response = await send(
+            "PUT", request_path, json=example_body(service, "put", path), headers=headers
+        )
+        assert response.is_success, (path, response.text)
+    event = json.loads(example_body("events", "post", "/")["event"])
+    response = await product.post_event(organizer, **{**event, "creatorId": organizer.id})
+    assert response.status_code == 201, response.text
     await product.sell(
-        organizer, event_id, **offered("ticketing", "post", "/events/{event_id}/ticket-types")
+        organizer, event_id, **example_body("ticketing", "post", "/events/{event_id}/ticket-types")
     )
 
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-def test_no_document_forbids_the_empty_field_of_a_form(service: str) -> None:
-    """Services read an optional text without a value as one that is not given."""
+def test_openapi_allows_empty_value_for_optional_string_query_parameters(service: str) -> None:
+    """Services treat an empty optional query parameter as absent."""
     forbidding = [
         parameter["name"]
         for operations in json.loads(catalogue.openapi(service))["paths"].values()

@@ -1,7 +1,8 @@
-"""Who may do what: rights.tsv, row by row, as six kinds of callers, against the running product.
+"""Checks the authorization matrix in rights.tsv against the running stack.
 
-A cell is the expected status; `*` behind it says that the answer shows what only insiders see (the
-owner's address, the title of a draft), and its absence that it does not.
+Each cell is the expected status code for one kind of caller. A trailing `*` means that the response
+contains private data (the owner's email address or a draft's title). Without the `*`, the response
+must not contain private data.
 """
 
 import pytest
@@ -9,61 +10,63 @@ from litestar import Litestar, get
 from litestar.params import FromPath
 
 import routes
-from client import from_elsewhere
+from client import random_ip_header
 from contracts.tables import RIGHTS, Right, rights
-from scene import Asked, Scene, request_of
+from scene import RouteCase, Scene, build_request
 from services import catalogue
 
-# Services answer these only to who asks them directly, past the gateway.
-INSIDE = ("/internal/", "/metrics")
+# Services serve these paths only for requests that did not come through the gateway.
+INTERNAL_PREFIXES = ("/internal/", "/metrics")
 ROWS = list(rights())
 
 
-def undecided(service: str, built: Litestar) -> list[str]:
-    """Return the routes of an application that no row of the table speaks of."""
+def unlisted_routes(service: str, app: Litestar) -> list[str]:
+    """Return the application's routes that have no row in rights.tsv."""
     known = {row.route for row in ROWS}
-    return sorted(one.name for one in routes.of(service, built) if one.name not in known)
+    return sorted(route.name for route in routes.of(service, app) if route.name not in known)
 
 
 @pytest.mark.parametrize("service", catalogue.SERVICES)
-def test_every_route_has_its_row(service: str) -> None:
-    assert undecided(service, routes.app(service)) == [], f"say in {RIGHTS.name} who may call these"
+def test_every_route_is_in_authorization_matrix(service: str) -> None:
+    assert unlisted_routes(service, routes.app(service)) == [], f"add these routes to {RIGHTS.name}"
 
 
-def test_a_new_route_without_a_row_is_named() -> None:
+def test_route_missing_from_authorization_matrix_is_reported() -> None:
     @get("/{user_id:str}/secrets")
     async def secrets(user_id: FromPath[str]) -> str:
         return user_id
 
-    built = routes.app("users")
-    built.register(secrets)
-    assert undecided("users", built) == ["users GET /{user_id}/secrets"]
+    app = routes.app("users")
+    app.register(secrets)
+    assert unlisted_routes("users", app) == ["users GET /{user_id}/secrets"]
 
 
-def test_no_row_speaks_of_a_route_that_is_gone() -> None:
-    found = {
+def test_authorization_matrix_lists_only_existing_routes() -> None:
+    route_names = {
         route.name
-        for route in (*routes.everything(), *routes.of("frontend", routes.app("frontend")))
+        for route in (*routes.all_routes(), *routes.of("frontend", routes.app("frontend")))
     }
-    assert [row.name for row in ROWS if row.route not in found] == []
+    assert [row.name for row in ROWS if row.route not in route_names] == []
 
 
-def test_what_says_it_needs_a_token_refuses_guests() -> None:
-    guarded = {route.name for route in routes.everything() if route.needs_token}
+def test_routes_that_require_a_token_expect_401_for_guests() -> None:
+    guarded = {route.name for route in routes.all_routes() if route.needs_token}
     assert guarded
     assert {row.route for row in ROWS if row.cells["guest"] != "401"}.isdisjoint(guarded)
 
 
 @pytest.mark.parametrize("row", ROWS, ids=[row.name for row in ROWS])
-async def test_callers_may_do_what_is_written(scene: Scene, row: Right) -> None:
+async def test_route_response_matches_authorization_matrix_for_each_caller(
+    scene: Scene, row: Right
+) -> None:
     for caller, expected in row.cells.items():
-        asked = Asked(row.path, caller, row.case, expected.startswith("2"))
-        call = await request_of(row.route, scene, asked)
+        route_case = RouteCase(row.path, caller, row.case, expected.startswith("2"))
+        call = await build_request(row.route, scene, route_case)
         auth = call.caller.auth if call.caller else scene.auths[caller]
-        visitor = {} if row.path.startswith(INSIDE) else from_elsewhere()
+        visitor = {} if row.path.startswith(INTERNAL_PREFIXES) else random_ip_header()
         headers = {**visitor, **auth, **call.headers}
         url = scene.client.servers.url(row.service) + call.path
-        answer = await scene.client.http.request(row.method, url, headers=headers, **call.options)
-        insider = scene.owner.email in answer.text or scene.secret_title in answer.text
-        found = f"{answer.status_code}{'*' * insider}"
-        assert found == expected, f"{row.name} as {caller}: {found}, {answer.text[:200]}"
+        response = await scene.client.http.request(row.method, url, headers=headers, **call.options)
+        has_private_data = scene.owner.email in response.text or scene.secret_title in response.text
+        actual = f"{response.status_code}{'*' * has_private_data}"
+        assert actual == expected, f"{row.name} as {caller}: {actual}, {response.text[:200]}"

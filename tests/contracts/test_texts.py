@@ -1,16 +1,16 @@
-"""What counts as a text, a web address and a date of birth."""
+"""Tests the validation of text fields, URLs and birth dates."""
 
 import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.contracts import texts
 from services.contracts.errors import InvalidError
 
 NOW = datetime(2026, 6, 1, 12, tzinfo=UTC)
-NOTHING_TO_SEE = (
+INVISIBLE_TEXTS = (
     "",
     " ",
     "\u200b\u200b\u200b",
@@ -33,70 +33,73 @@ NOTHING_TO_SEE = (
 )
 
 
-@pytest.mark.parametrize("text", NOTHING_TO_SEE)
-def test_what_shows_nothing_is_blank(text: str) -> None:
+@pytest.mark.parametrize("text", INVISIBLE_TEXTS)
+def test_text_with_only_invisible_characters_is_rejected_as_blank(text: str) -> None:
     expected = ("title", "title: must not be blank, expected a visible text")
     for check in (texts.line, texts.paragraphs, texts.plain):
-        assert refusal(lambda check=check: check("title", text, 200)) == expected  # type: ignore[misc]
+        assert raised_error(lambda check=check: check("title", text, 200)) == expected  # type: ignore[misc]
 
 
 @pytest.mark.parametrize(
     "text",
     ["a", "東京", "ปาร์ตี้", "पार्टी", "حفلة", "파티", "👨‍👩‍👧", "🫨", "می‌خواهم", "?", "e\u0301"],
 )
-def test_every_script_is_a_text(text: str) -> None:
+def test_text_in_any_writing_system_is_accepted(text: str) -> None:
     assert texts.line("title", text, 200) == texts.paragraphs("title", text, 200) == text
 
 
-def test_ends_are_trimmed_of_what_is_seen_as_nothing() -> None:
+def test_invisible_characters_are_trimmed_from_single_line_text_only() -> None:
     assert texts.line("name", "\u200b \u3164Anna\ufeff\u2800\n", 4) == "Anna"
     assert texts.paragraphs("bio", " a\n", 3) == " a\n"
 
 
 @pytest.mark.parametrize("sign", ["\u202a", "\u202e", "\u2066", "\u2069"])
-def test_no_text_turns_the_text_around_it(sign: str) -> None:
+def test_unterminated_bidi_control_is_rejected(sign: str) -> None:
     for check in (texts.line, texts.paragraphs):
-        found = refusal(lambda check=check: check("name", f"a{sign}b", 9))  # type: ignore[misc]
-        assert found == ("name", "name: must not turn the direction of text")
+        error = raised_error(lambda check=check: check("name", f"a{sign}b", 9))  # type: ignore[misc]
+        assert error == ("name", "name: must not turn the direction of text")
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x7f", "\x85", "\u2028", "\ud800"])
-def test_no_text_has_control_characters(sign: str) -> None:
+def test_control_characters_are_rejected(sign: str) -> None:
     for check in (texts.line, texts.paragraphs):
-        found = refusal(lambda check=check: check("name", f"a{sign}b", 9))  # type: ignore[misc]
-        assert found == ("name", "name: must not contain control characters")
-    assert refusal(lambda: texts.line("name", "a\nb", 9)) is not None
+        error = raised_error(lambda check=check: check("name", f"a{sign}b", 9))  # type: ignore[misc]
+        assert error == ("name", "name: must not contain control characters")
+    assert raised_error(lambda: texts.line("name", "a\nb", 9)) is not None
     assert texts.paragraphs("bio", "a\n\r\tb", 9) == "a\n\r\tb"
 
 
-def test_lengths_count_what_is_seen_at_least_and_everything_at_most() -> None:
+def test_min_length_counts_visible_characters_and_max_length_counts_all() -> None:
     expected = ("title", "title: expected 3 to 5 characters")
     for text in ("ab", "a\u200bb", "abcdef", "a\u200c\u200cb"):
-        found = refusal(lambda text=text: texts.line("title", text, 5, shortest=3))  # type: ignore[misc]
-        assert found == expected
-    assert texts.line("title", "abcde", 5, shortest=3) == "abcde"
-    assert refusal(lambda: texts.line("name", "abc", 2)) == ("name", "name: at most 2 characters")
-    assert refusal(lambda: texts.paragraphs("bio", "abc", 2)) == (
+        error = raised_error(lambda text=text: texts.line("title", text, 5, min_length=3))  # type: ignore[misc]
+        assert error == expected
+    assert texts.line("title", "abcde", 5, min_length=3) == "abcde"
+    assert raised_error(lambda: texts.line("name", "abc", 2)) == (
+        "name",
+        "name: at most 2 characters",
+    )
+    assert raised_error(lambda: texts.paragraphs("bio", "abc", 2)) == (
         "bio",
         "bio: at most 2 characters",
     )
 
 
-def test_of_a_text_that_is_too_long_no_character_is_looked_at(
+def test_overlong_text_is_rejected_without_scanning_its_characters(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.delattr(texts, "is_invisible")
-    monkeypatch.delattr(texts, "shows")
+    monkeypatch.delattr(texts, "has_visible_content")
     for check in (texts.line, texts.plain, texts.paragraphs):
-        found = refusal(lambda check=check: check("email", "x" * 10, 9))  # type: ignore[misc]
-        assert found == ("email", "email: at most 9 characters")
+        error = raised_error(lambda check=check: check("email", "x" * 10, 9))  # type: ignore[misc]
+        assert error == ("email", "email: at most 9 characters")
 
 
 @pytest.mark.parametrize("sign", ["\u200b", "\u200d", "\u3164", "\ufe0f", "\U000e0041"])
-def test_names_that_tell_apart_show_all_they_have(sign: str) -> None:
+def test_username_with_invisible_character_is_rejected(sign: str) -> None:
     for name in (f"a{sign}b", f" {sign}ab", f"ab{sign} "):
-        found = refusal(lambda name=name: texts.plain("username", name, 9))  # type: ignore[misc]
-        assert found == ("username", "username: must not contain invisible characters")
+        error = raised_error(lambda name=name: texts.plain("username", name, 9))  # type: ignore[misc]
+        assert error == ("username", "username: must not contain invisible characters")
 
 
 @pytest.mark.parametrize(
@@ -116,8 +119,8 @@ def test_names_that_tell_apart_show_all_they_have(sign: str) -> None:
         "https://sub_domain.example.com",
     ],
 )
-def test_web_addresses_are_kept_as_they_are(address: str) -> None:
-    assert texts.web_address("contacts", f" {address} ") == address
+def test_valid_url_is_trimmed_but_not_normalized(address: str) -> None:
+    assert texts.web_url("contacts", f" {address} ") == address
 
 
 @pytest.mark.parametrize(
@@ -171,43 +174,43 @@ def test_web_addresses_are_kept_as_they_are(address: str) -> None:
         "http://host/<b>",
     ],
 )
-def test_what_is_no_web_address_says_what_is_one(address: str) -> None:
+def test_invalid_url_error_describes_expected_format(address: str) -> None:
     expected = "expected a web address like https://example.com, without user or password"
-    found = refusal(lambda: texts.web_address("contacts", address))
-    assert found == ("contacts", f"contacts: {expected}")
+    error = raised_error(lambda: texts.web_url("contacts", address))
+    assert error == ("contacts", f"contacts: {expected}")
 
 
-def test_web_addresses_are_of_at_most_2048_characters() -> None:
-    found = refusal(lambda: texts.web_address("link", "http://x/" + "a" * 2_040))
-    assert found == ("link", "link: at most 2048 characters")
+def test_url_over_2048_characters_is_rejected() -> None:
+    error = raised_error(lambda: texts.web_url("link", "http://x/" + "a" * 2_040))
+    assert error == ("link", "link: at most 2048 characters")
 
 
-def test_nobody_is_born_before_1900_or_tomorrow() -> None:
+def test_birth_date_before_1900_or_in_future_is_rejected() -> None:
     expected = ("birthDate", "birthDate: expected a date from 1900-01-01 to today")
     early = datetime(1899, 12, 31, 23, tzinfo=UTC)
     for born in (early, NOW + timedelta(seconds=1), datetime(3000, 1, 1, tzinfo=UTC)):
-        found = refusal(lambda born=born: texts.birth_date("birthDate", born, NOW))  # type: ignore[misc]
-        assert found == expected
+        error = raised_error(lambda born=born: texts.birth_date("birthDate", born, NOW))  # type: ignore[misc]
+        assert error == expected
     for born in (datetime(1900, 1, 1, tzinfo=UTC), NOW):
         assert texts.birth_date("birthDate", born, NOW) == born
 
 
-def test_what_a_phone_copies_between_closed_marks_of_direction_is_a_text() -> None:
+def test_terminated_bidi_embedding_is_accepted_but_override_is_rejected() -> None:
     pasted = "call \u202a+20 100 123\u202c, @\u2068Ana\u2069"
     assert texts.paragraphs("content", pasted, 100) == pasted
-    for turning in ("a\u202egpj.exe\u202c", "a\u2067\u202eb\u2069", "a\u202a\0\u202c"):
+    for invalid_text in ("a\u202egpj.exe\u202c", "a\u2067\u202eb\u2069", "a\u202a\0\u202c"):
         with pytest.raises(InvalidError):
-            texts.paragraphs("content", turning, 100)
+            texts.paragraphs("content", invalid_text, 100)
 
 
-def test_a_host_may_have_vowel_signs() -> None:
-    assert texts.web_address("link", "https://उदाहरण.भारत")
+def test_url_host_with_devanagari_vowel_signs_is_accepted() -> None:
+    assert texts.web_url("link", "https://उदाहरण.भारत")
 
 
 @pytest.mark.parametrize(
     ("name", "typed"), [("Iş\u0131k", "\u0131şik"), ("Łukasz", "luk"), ("O\u2019Brien", "o'b")]
 )
-def test_a_name_is_found_by_the_letters_of_any_keyboard(name: str, typed: str) -> None:
+def test_name_search_matches_equivalent_letters(name: str, typed: str) -> None:
     assert texts.contains(texts.folded(name), typed)
-    assert re.match(texts.pattern(texts.folded(typed)), texts.folded(name))
-    assert not re.match(texts.pattern(".*"), texts.folded(name))
+    assert re.match(texts.search_pattern(texts.folded(typed)), texts.folded(name))
+    assert not re.match(texts.search_pattern(".*"), texts.folded(name))

@@ -1,4 +1,4 @@
-"""One stack for all fault tests; each starts from, and leaves, a whole one."""
+"""Fixtures for the fault tests, which share one stack and must leave it healthy."""
 
 import random
 from collections.abc import AsyncIterator
@@ -9,7 +9,7 @@ from client import Person
 from faults.harness import report
 from faults.harness.checker import Checker
 from faults.harness.ledger import Ledger
-from faults.harness.load_clients import Crowd
+from faults.harness.load_clients import LoadClients
 from faults.harness.observer import Observer
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
@@ -18,19 +18,19 @@ from suites import seed
 
 @pytest.fixture(scope="session")
 async def observer() -> AsyncIterator[Observer]:
-    running = FaultStack()
+    fault_stack = FaultStack()
     try:
-        await running.start()
-        hearing = Observer(running)
-        await hearing.start()
-        yield hearing
+        await fault_stack.start()
+        message_observer = Observer(fault_stack)
+        await message_observer.start()
+        yield message_observer
     finally:
-        await running.stop()
+        await fault_stack.stop()
 
 
 @pytest.fixture(scope="session")
 def stack(observer: Observer) -> FaultStack:
-    """The stack, observed from the first message on."""
+    """The shared stack, with an observer that records every published message."""
     return observer.stack
 
 
@@ -40,16 +40,16 @@ def ledger() -> Ledger:
 
 
 @pytest.fixture(scope="session")
-async def crowd(stack: FaultStack, ledger: Ledger) -> AsyncIterator[Crowd]:
-    clients = Crowd(stack, ledger)
-    yield clients
-    await clients.http.aclose()
+async def clients(stack: FaultStack, ledger: Ledger) -> AsyncIterator[LoadClients]:
+    load_clients = LoadClients(stack, ledger)
+    yield load_clients
+    await load_clients.http.aclose()
 
 
 @pytest.fixture(scope="session")
-async def canary(crowd: Crowd) -> Person:
-    """An organization whose changes are followed through all services."""
-    return await crowd.register("organization")
+async def canary(clients: LoadClients) -> Person:
+    """An organization that is renamed to check that changes replicate between services."""
+    return await clients.register("organization")
 
 
 @pytest.fixture(scope="session")
@@ -58,9 +58,9 @@ def checker(stack: FaultStack, ledger: Ledger, observer: Observer) -> Checker:
 
 
 @pytest.fixture
-def seeded(request: pytest.FixtureRequest) -> random.Random:
-    """Randomness that depends on the session's seed and the test alone."""
-    return random.Random(f"{seed()} {request.node.name}")  # noqa: S311 - chance, not a secret
+def rng(request: pytest.FixtureRequest) -> random.Random:
+    """A random number generator seeded from the run's seed and the test's name."""
+    return random.Random(f"{seed()} {request.node.name}")  # noqa: S311 - not used for secrets
 
 
 def pytest_report_header() -> str:

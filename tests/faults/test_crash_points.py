@@ -1,6 +1,6 @@
-"""Each use case is cut off by SIGKILL after every one of its outside writes, in every process.
+"""Kills each service with SIGKILL after each external write of a use case.
 
-What is left is the whole state or the untouched one, whether the client asks again or not.
+The use case must be applied completely or not at all, whether or not the client retries.
 """
 
 import asyncio
@@ -16,7 +16,7 @@ import pytest
 from client import eventually
 from faults.harness import report
 from faults.harness.checker import Checker
-from faults.harness.load_clients import Crowd
+from faults.harness.load_clients import LoadClients
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from faults.harness.use_cases import (
@@ -34,12 +34,12 @@ from faults.harness.use_cases import (
 
 MANY = 1_000_000
 CRASH_SECONDS = 15.0
-UNSETTLED = {"INTENT_GRACE_SECONDS": "900"}
+DELAYED_RECOVERY = {"INTENT_GRACE_SECONDS": "900"}
 
 pytestmark = pytest.mark.faults
 
-Walk = tuple[str, Callable[[Crowd], Begin], tuple[str, ...]]
-WALKS: tuple[Walk, ...] = (
+Scenario = tuple[str, Callable[[LoadClients], Begin], tuple[str, ...]]
+SCENARIOS: tuple[Scenario, ...] = (
     ("registration", registering, ("users", "events")),
     ("publication", publishing, ("events", "media")),
     ("another poster", changing_a_poster, ("events", "media")),
@@ -54,7 +54,7 @@ WALKS: tuple[Walk, ...] = (
 
 @dataclass
 class Control:
-    """The file that says after how many writes a process ends."""
+    """The control file that sets the number of writes after which a service crashes."""
 
     path: Path
 
@@ -63,7 +63,7 @@ class Control:
         self.path.write_text(str(writes))
 
     def disarm(self) -> list[str]:
-        """Return the writes that were counted."""
+        """Remove the control file, and return the labels of the counted writes."""
         self.path.unlink(missing_ok=True)
         return self.log.read_text().splitlines() if self.log.exists() else []
 
@@ -72,7 +72,7 @@ class Control:
         return self.path.with_name(f"{self.path.name}.log")
 
     async def fired(self) -> bool:
-        """Tell whether the process has ended itself, or does within a while."""
+        """Return whether the service reaches its crash point within `CRASH_SECONDS`."""
 
         async def gone() -> bool:
             return not self.path.exists()
@@ -84,82 +84,87 @@ class Control:
         return True
 
 
-class Walker:
-    """Walks a use case through all crash points of a process."""
+class CrashRunner:
+    """Runs a use case once for each crash point of a service."""
 
-    def __init__(self, stack: FaultStack, checker: Checker, seeded: random.Random) -> None:
+    def __init__(self, stack: FaultStack, checker: Checker, rng: random.Random) -> None:
         self._stack = stack
         self._checker = checker
-        self._seeded = seeded
+        self._rng = rng
         self.runs: list[tuple[str, Run]] = []
 
-    async def walk(self, name: str, begin: Begin, service: str) -> None:
-        """Count the writes of an undisturbed run, then crash after the first, the second ..."""
+    async def crash_at_each_write(self, name: str, begin: Begin, service: str) -> None:
+        """Count the writes of a normal run, then repeat the run with a crash after each write."""
         control = Control(self._stack.crash_control(service))
-        writes = await self._undisturbed(f"{name}, undisturbed", begin, control)
+        writes = await self._count_writes(f"{name}, undisturbed", begin, control)
         crashes = 0
         for point in range(1, len(writes) + 1, 3 if SHORT else 1):
             label = f"{name}: {service} after {writes[point - 1]}"
-            crashes += await self._cut_off(label, begin, control, point)
-        assert crashes, f"{name} never ended {service}"
+            crashes += await self._run_with_crash(label, begin, control, point)
+        assert crashes, f"{name} never crashed {service}"
         report.note(f"crash points of {name} in {service}: {crashes} of {len(writes)} reached")
 
-    async def _undisturbed(self, label: str, begin: Begin, control: Control) -> list[str]:
-        run = await self._begun(label, begin)
+    async def _count_writes(self, label: str, begin: Begin, control: Control) -> list[str]:
+        run = await self._prepare(label, begin)
         control.arm(MANY)
         await run.attempt()
         assert await self._checker.settle(intents=False) == []
         writes = control.disarm()
-        await run.again()
+        await run.retry()
         return writes
 
-    async def _begun(self, label: str, begin: Begin) -> Run:
+    async def _prepare(self, label: str, begin: Begin) -> Run:
         run = await begin()
         self.runs.append((label, run))
         assert await self._checker.settle(intents=False) == []
         return run
 
-    async def _cut_off(self, label: str, begin: Begin, control: Control, point: int) -> bool:
-        """Tell whether the process crashed: a run may need fewer writes than the counted one."""
-        run = await self._begun(label, begin)
+    async def _run_with_crash(self, label: str, begin: Begin, control: Control, point: int) -> bool:
+        """Run the use case with a crash point set, and return whether the service crashed.
+
+        A run can need fewer writes than the counted run, and then does not crash.
+        """
+        run = await self._prepare(label, begin)
         service = control.path.name
         restarts = self._stack.restarts(service)
         control.arm(point)
         await run.attempt()
         if crashed := await control.fired():
-            await self._stack.returned(service, restarts)
+            await self._stack.wait_for_restart(service, restarts)
         control.disarm()
-        if self._seeded.random() < 0.5:
-            await run.again()
+        if self._rng.random() < 0.5:
+            await run.retry()
         return crashed
 
-    async def left(self) -> list[str]:
-        return [f"{label}: {words}" for label, run in self.runs for words in await run.left()]
+    async def findings(self) -> list[str]:
+        return [
+            f"{label}: {finding}" for label, run in self.runs for finding in await run.findings()
+        ]
 
 
 @asynccontextmanager
-async def alone(stack: FaultStack) -> AsyncIterator[None]:
-    """One replica per service, whose intents nobody settles: every write is the use case's own."""
-    everybody = dict(stack.replicas)
-    for service, (first, *others) in everybody.items():
+async def single_replicas(stack: FaultStack) -> AsyncIterator[None]:
+    """Run one replica per service and delay intent recovery, to avoid background writes."""
+    all_replicas = dict(stack.replicas)
+    for service, (first, *others) in all_replicas.items():
         await asyncio.gather(*map(stack.hold, others))
-        await stack.change(first, environment=UNSETTLED)
+        await stack.change(first, environment=DELAYED_RECOVERY)
         stack.replicas[service] = (first,)
     try:
         yield
     finally:
-        for first, *others in everybody.values():
+        for first, *others in all_replicas.values():
             await asyncio.gather(stack.restore(first), *map(stack.release, others))
-        stack.replicas |= everybody
+        stack.replicas |= all_replicas
 
 
-@pytest.mark.parametrize("walk", WALKS, ids=[name for name, _, _ in WALKS])
-async def test_a_use_case_cut_off_anywhere_ends_whole_or_untouched(
-    stack: FaultStack, crowd: Crowd, checker: Checker, seeded: random.Random, walk: Walk
+@pytest.mark.parametrize("walk", SCENARIOS, ids=[name for name, _, _ in SCENARIOS])
+async def test_use_case_is_atomic_after_crash_at_any_write(
+    stack: FaultStack, clients: LoadClients, checker: Checker, rng: random.Random, walk: Scenario
 ) -> None:
     name, use_case, services = walk
-    walker = Walker(stack, checker, seeded)
-    async with alone(stack):
+    runner = CrashRunner(stack, checker, rng)
+    async with single_replicas(stack):
         for service in services:
-            await walker.walk(name, use_case(crowd), service)
-    assert await checker.findings() + await walker.left() == []
+            await runner.crash_at_each_write(name, use_case(clients), service)
+    assert await checker.findings() + await runner.findings() == []

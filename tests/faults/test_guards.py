@@ -1,4 +1,7 @@
-"""Each guard holds under the fault it is there for, and the checker sees it when it is off."""
+"""Negative controls for the inbox, leases, transactions and intents.
+
+Disabling each mechanism must cause an inconsistency that the checker detects.
+"""
 
 import asyncio
 from contextlib import nullcontext, suppress
@@ -9,9 +12,9 @@ import pytest
 
 from client import Person, eventually
 from faults.harness import report
-from faults.harness.checker import Checker, repeats
-from faults.harness.ledger import Acknowledged, Ledger, Orders
-from faults.harness.load_clients import Crowd, new_name, wish_of
+from faults.harness.checker import Checker, count_duplicates
+from faults.harness.ledger import ExpectedEvent, Ledger, Orders
+from faults.harness.load_clients import LoadClients, new_name, registration_body
 from faults.harness.observer import Observer
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
@@ -24,8 +27,8 @@ pytestmark = pytest.mark.faults
 
 
 @pytest.fixture
-async def organizer(crowd: Crowd) -> Person:
-    return await crowd.organizer()
+async def organizer(clients: LoadClients) -> Person:
+    return await clients.organizer()
 
 
 async def _order(observer: Observer, event_id: str) -> datetime:
@@ -34,19 +37,19 @@ async def _order(observer: Observer, event_id: str) -> datetime:
 
 @pytest.mark.smoke
 @pytest.mark.parametrize("guard", ["on", "off"])
-async def test_a_consumer_that_dies_after_its_commit_counts_an_order_once_only_with_the_inbox(
+async def test_inbox_prevents_double_count_when_consumer_crashes_after_commit(
     stack: FaultStack,
-    crowd: Crowd,
+    clients: LoadClients,
     checker: Checker,
     ledger: Ledger,
     observer: Observer,
     organizer: Person,
     guard: str,
 ) -> None:
-    event_id = await crowd.publish(organizer)
+    event_id = await clients.publish(organizer)
     assert await checker.settle() == []
     async with stack.without("inbox", "events") if guard == "off" else nullcontext():
-        async with stack.dying("events", "mongodb commitTransaction"):
+        async with stack.crash_after("events", "mongodb commitTransaction"):
             first = await _order(observer, event_id)
         last = await _order(observer, event_id)
         counts = {"on": [first, last], "off": [first, first, last]}[guard]
@@ -63,92 +66,97 @@ async def test_a_consumer_that_dies_after_its_commit_counts_an_order_once_only_w
 
 
 @pytest.mark.parametrize("guard", ["on", "off"])
-async def test_two_relays_publish_everything_once_only_with_the_lease(
+async def test_lease_prevents_duplicate_publishing_by_two_outbox_relays(
     stack: FaultStack,
-    crowd: Crowd,
+    clients: LoadClients,
     checker: Checker,
     observer: Observer,
     organizer: Person,
     guard: str,
 ) -> None:
     assert await checker.settle() == []
-    before = repeats(await observer.read())
+    before = count_duplicates(await observer.read())
     async with stack.without("lease", "events") if guard == "off" else nullcontext():
         for _ in range(PUBLISHED // 5):
-            await asyncio.gather(*(crowd.publish(organizer) for _ in range(5)))
+            await asyncio.gather(*(clients.publish(organizer) for _ in range(5)))
         assert await checker.settle() == []
-    again = repeats(await observer.read()) - before
-    report.note(f"lease {guard}: two relays published {again} messages twice")
-    assert (again > 0) is (guard == "off")
+    duplicates = count_duplicates(await observer.read()) - before
+    report.note(f"lease {guard}: two relays published {duplicates} messages twice")
+    assert (duplicates > 0) is (guard == "off")
 
 
-async def test_a_relay_that_hangs_is_replaced_and_does_not_publish_again_when_it_goes_on(
-    stack: FaultStack, crowd: Crowd, checker: Checker, observer: Observer, organizer: Person
+async def test_frozen_outbox_relay_is_replaced_and_publishes_no_duplicates_on_resume(
+    stack: FaultStack, clients: LoadClients, checker: Checker, observer: Observer, organizer: Person
 ) -> None:
     assert await checker.settle() == []
-    before = repeats(await observer.read())
+    before = count_duplicates(await observer.read())
     both = stack.replicas["events"]
     holder = await stack.relay_of("events")
     (other,) = set(both) - {holder}
     with stack.frozen(holder):
         stack.replicas["events"] = (other,)
-        await crowd.publish(organizer)
+        await clients.publish(organizer)
         assert await stack.relay_of("events") == other
     stack.replicas["events"] = both
-    await crowd.publish(organizer)
+    await clients.publish(organizer)
     assert await checker.findings() == []
-    assert repeats(await observer.read()) == before
+    assert count_duplicates(await observer.read()) == before
 
 
-async def _register_and_die(stack: FaultStack, crowd: Crowd, write: str) -> str:
-    """Have the process that registers somebody die after a write; return the username."""
-    wish = wish_of("member", new_name())
-    async with stack.dying("users", write):
+async def _register_and_die(stack: FaultStack, clients: LoadClients, write: str) -> str:
+    """Crash the users service after one write of a registration. Return the username."""
+    body = registration_body("member", new_name())
+    async with stack.crash_after("users", write):
         with suppress(httpx.HTTPError):
-            await crowd.ask("users", "POST", "/register", json=wish)
-    return wish["username"]
+            await clients.request("users", "POST", "/register", json=body)
+    return body["username"]
 
 
-async def test_without_transactions_a_change_is_stored_that_nobody_hears_of(
-    stack: FaultStack, crowd: Crowd, checker: Checker
+async def test_crash_without_transactions_stores_profile_without_outbox_message(
+    stack: FaultStack, clients: LoadClients, checker: Checker
 ) -> None:
     async with stack.without("transaction", "users"):
-        name = await _register_and_die(stack, crowd, "mongodb insert profiles")
+        name = await _register_and_die(stack, clients, "mongodb insert profiles")
     findings = await checker.findings()
-    assert any("has version 1, but told was []" in one for one in findings), findings
-    await crowd.delete(await crowd.register("member", name))
+    assert any("has version 1, but its messages are []" in finding for finding in findings), (
+        findings
+    )
+    await clients.delete(await clients.register("member", name))
     assert await checker.findings() == []
 
 
-async def test_without_intents_half_a_user_is_left_until_it_signs_in(
-    stack: FaultStack, crowd: Crowd, checker: Checker
+async def test_crash_without_intents_leaves_incomplete_user_until_sign_in(
+    stack: FaultStack, clients: LoadClients, checker: Checker
 ) -> None:
     async with stack.without("intents", "users"):
-        name = await _register_and_die(stack, crowd, "http POST /admin/realms/eventonight/users")
+        name = await _register_and_die(stack, clients, "http POST /admin/realms/eventonight/users")
     findings = await checker.findings()
-    assert any("half a user" in one for one in findings), findings
-    await crowd.register("member", name)
+    assert any("incomplete user" in finding for finding in findings), findings
+    await clients.register("member", name)
     assert await checker.findings() == []
 
 
-async def test_without_intents_a_picture_is_left_that_nothing_points_to(
-    stack: FaultStack, crowd: Crowd, checker: Checker
+async def test_crash_without_intents_leaves_orphaned_picture(
+    stack: FaultStack, clients: LoadClients, checker: Checker
 ) -> None:
-    person = await crowd.register("member")
-    async with stack.without("intents", "users"), stack.dying("users", "http POST /users/"):
+    person = await clients.register("member")
+    async with stack.without("intents", "users"), stack.crash_after("users", "http POST /users/"):
         with suppress(httpx.HTTPError):
-            await crowd.send_avatar(person, NEW)
+            await clients.send_avatar(person, NEW)
     findings = await checker.findings()
-    assert any("nothing points to the picture" in one for one in findings), findings
-    await crowd.set_avatar(person, NEW)
+    assert any("orphaned picture" in finding for finding in findings), findings
+    await clients.set_avatar(person, NEW)
     assert await checker.findings() == []
 
 
-async def test_the_checker_misses_what_was_told_and_is_not_there(
+async def test_checker_reports_acknowledged_writes_that_are_missing(
     checker: Checker, ledger: Ledger
 ) -> None:
-    ledger.people["nobody"] = "member"
-    ledger.nights["nowhere"] = Acknowledged("Nulla", "nobody", (0, 0, 0))
+    ledger.users["nobody"] = "member"
+    ledger.events["nowhere"] = ExpectedEvent("Nulla", "nobody", (0, 0, 0))
     findings = await checker.findings()
-    del ledger.people["nobody"], ledger.nights["nowhere"]
-    assert {one.split()[1] for one in findings if one.startswith("lost:")} == {"nobody", "nowhere"}
+    del ledger.users["nobody"], ledger.events["nowhere"]
+    assert {finding.split()[1] for finding in findings if finding.startswith("lost:")} == {
+        "nobody",
+        "nowhere",
+    }

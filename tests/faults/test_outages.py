@@ -1,4 +1,4 @@
-"""Parts that are away for long, hang, are full, or will not be written to."""
+"""Tests long outages, hangs, full disks and failing writes in RabbitMQ and MongoDB."""
 
 import asyncio
 import time
@@ -9,25 +9,25 @@ import pytest
 from client import Person, eventually
 from faults.harness.checker import Checker
 from faults.harness.ledger import Ledger
-from faults.harness.load_clients import Crowd, new_name, wish_of
+from faults.harness.load_clients import LoadClients, new_name, registration_body
 from faults.harness.options import SHORT
-from faults.harness.readiness import told
+from faults.harness.readiness import wait_for_readiness
 from faults.harness.recovery import Recovery
 from faults.harness.stack import FaultStack
 from services.kit.storage.mongo import Document
 
-AWAY_SECONDS = 15.0 if SHORT else 120.0
+OUTAGE_SECONDS = 15.0 if SHORT else 120.0
 FROZEN_SECONDS = 12.0 if SHORT else 60.0
-REFUSING_SECONDS = 6.0
+DISK_FULL_SECONDS = 6.0
 STEPPED_DOWN_SECONDS = 10
-EACH = 8 if SHORT else 20
+REQUESTS_PER_KIND = 8 if SHORT else 20
 NO_DISK = 14031
 WRITES = ["insert", "update", "delete", "findAndModify", "commitTransaction"]
 FAILING: dict[str, Document] = {
-    "refuses": {"failCommands": WRITES, "errorCode": NO_DISK},
-    "hangs up": {"failCommands": WRITES, "closeConnection": True},
-    # A code that says the server shuts down would have drivers wait for another that never comes.
-    "does not say": {
+    "disk full": {"failCommands": WRITES, "errorCode": NO_DISK},
+    "connection closed": {"failCommands": WRITES, "closeConnection": True},
+    # Avoid shutdown error codes, which make the driver wait for a new primary that never appears.
+    "write concern timeout": {
         "failCommands": ["commitTransaction", "insert", "update"],
         "writeConcernError": {
             "code": 64,
@@ -41,112 +41,117 @@ pytestmark = pytest.mark.faults
 
 
 @pytest.fixture(scope="module")
-async def organizer(crowd: Crowd) -> Person:
-    return await crowd.register("organization")
+async def organizer(clients: LoadClients) -> Person:
+    return await clients.register("organization")
 
 
-async def _some(crowd: Crowd, organizer: Person) -> None:
-    """Register and publish, a few at a time."""
-    await crowd.sign_in(organizer)
-    for _ in range(EACH // 4):
-        works: list[Awaitable[object]] = [crowd.register("member"), crowd.register("organization")]
-        await asyncio.gather(*works, crowd.publish(organizer), crowd.publish(organizer))
+async def _generate_load(clients: LoadClients, organizer: Person) -> None:
+    """Register users and publish events, four requests at a time."""
+    await clients.sign_in(organizer)
+    for _ in range(REQUESTS_PER_KIND // 4):
+        registrations: list[Awaitable[object]] = [
+            clients.register("member"),
+            clients.register("organization"),
+        ]
+        await asyncio.gather(*registrations, clients.publish(organizer), clients.publish(organizer))
 
 
-async def test_a_broker_that_is_away_for_long_keeps_nobody_from_anything(
+async def test_long_broker_outage_fails_no_requests(
     stack: FaultStack,
-    crowd: Crowd,
+    clients: LoadClients,
     checker: Checker,
     ledger: Ledger,
     canary: Person,
     organizer: Person,
 ) -> None:
     await stack.hold("rabbitmq")
-    gone = time.monotonic()
+    stopped_at = time.monotonic()
     retries = ledger.retries
-    await _some(crowd, organizer)
+    await _generate_load(clients, organizer)
     assert ledger.retries == retries
-    await asyncio.sleep(max(0.0, gone + AWAY_SECONDS - time.monotonic()))
+    await asyncio.sleep(max(0.0, stopped_at + OUTAGE_SECONDS - time.monotonic()))
     since = await stack.release("rabbitmq")
-    await Recovery(stack, crowd, canary).measured(
-        f"rabbitmq after {AWAY_SECONDS:.0f} s away", since
+    await Recovery(stack, clients, canary).measure(
+        f"rabbitmq after {OUTAGE_SECONDS:.0f} s down", since
     )
     assert await checker.findings() == []
 
 
-async def test_a_broker_that_hangs_keeps_nobody_from_anything(
-    stack: FaultStack, crowd: Crowd, checker: Checker, canary: Person, organizer: Person
+async def test_frozen_broker_blocks_no_requests(
+    stack: FaultStack, clients: LoadClients, checker: Checker, canary: Person, organizer: Person
 ) -> None:
     with stack.frozen("rabbitmq") as since:
-        await told(stack, "rabbitmq", "rabbitmq hangs", since=since, ready=False)
-        await _some(crowd, organizer)
+        await wait_for_readiness(stack, "rabbitmq", "rabbitmq hangs", since=since, ready=False)
+        await _generate_load(clients, organizer)
         await asyncio.sleep(max(0.0, since + FROZEN_SECONDS - time.monotonic()))
     since = time.monotonic()
-    await Recovery(stack, crowd, canary).measured("rabbitmq after hanging", since)
+    await Recovery(stack, clients, canary).measure("rabbitmq after hanging", since)
     assert await checker.findings() == []
 
 
-async def test_a_broker_without_disk_is_not_ready_and_loses_nothing(
-    stack: FaultStack, crowd: Crowd, checker: Checker, canary: Person, organizer: Person
+async def test_broker_disk_alarm_fails_readiness_and_loses_no_messages(
+    stack: FaultStack, clients: LoadClients, checker: Checker, canary: Person, organizer: Person
 ) -> None:
     await stack.broker_command("set_disk_free_limit", "100000GB")
-    await _some(crowd, organizer)
-    await told(
-        stack, "rabbitmq", "rabbitmq full", since=time.monotonic(), ready=False, anybody=True
+    await _generate_load(clients, organizer)
+    await wait_for_readiness(
+        stack, "rabbitmq", "rabbitmq full", since=time.monotonic(), ready=False, any_replica=True
     )
     await stack.broker_command("set_disk_free_limit", "200MB")
     since = time.monotonic()
-    await Recovery(stack, crowd, canary).measured("rabbitmq after a full disk", since)
+    await Recovery(stack, clients, canary).measure("rabbitmq after a full disk", since)
     assert await checker.findings() == []
 
 
-async def test_a_database_without_disk_refuses_with_503_and_keeps_answering_reads(
-    stack: FaultStack, crowd: Crowd, checker: Checker, canary: Person, organizer: Person
+async def test_full_database_disk_returns_503_for_writes_and_serves_reads(
+    stack: FaultStack, clients: LoadClients, checker: Checker, canary: Person, organizer: Person
 ) -> None:
-    wish = wish_of("member", new_name())
+    body = registration_body("member", new_name())
     started = time.monotonic()
     async with stack.failing({"failCommands": WRITES, "errorCode": NO_DISK}):
-        for asked in (
-            crowd.ask("users", "POST", "/register", json=wish),
-            crowd.create(organizer, crowd.plan(organizer)),
+        for request in (
+            clients.request("users", "POST", "/register", json=body),
+            clients.create(organizer, clients.plan(organizer)),
         ):
-            refused = await asked
-            assert refused.status_code == 503, refused.text
-            assert refused.headers["Retry-After"]
-        assert (await crowd.ask("events", "GET", "/search")).status_code == 200
-        assert (await crowd.ask("users", "GET", f"/{canary.id}")).status_code == 200
-        await asyncio.sleep(max(0.0, started + REFUSING_SECONDS - time.monotonic()))
+            rejected = await request
+            assert rejected.status_code == 503, rejected.text
+            assert rejected.headers["Retry-After"]
+        assert (await clients.request("events", "GET", "/search")).status_code == 200
+        assert (await clients.request("users", "GET", f"/{canary.id}")).status_code == 200
+        await asyncio.sleep(max(0.0, started + DISK_FULL_SECONDS - time.monotonic()))
     since = time.monotonic()
-    await Recovery(stack, crowd, canary).measured("mongod after a full disk", since)
+    await Recovery(stack, clients, canary).measure("mongod after a full disk", since)
     assert await checker.findings() == []
 
 
 @pytest.mark.parametrize("how", FAILING)
-async def test_writes_that_fail_now_and_then_leave_nothing_half(
-    stack: FaultStack, crowd: Crowd, checker: Checker, organizer: Person, how: str
+async def test_intermittent_write_failures_leave_no_partial_changes(
+    stack: FaultStack, clients: LoadClients, checker: Checker, organizer: Person, how: str
 ) -> None:
     async with stack.failing(FAILING[how], probability=0.25):
-        await _some(crowd, organizer)
+        await _generate_load(clients, organizer)
     assert await checker.findings() == []
 
 
-async def test_a_database_that_is_read_only_for_a_while_loses_nothing(
-    stack: FaultStack, crowd: Crowd, checker: Checker, canary: Person, organizer: Person
+async def test_primary_step_down_loses_no_writes(
+    stack: FaultStack, clients: LoadClients, checker: Checker, canary: Person, organizer: Person
 ) -> None:
     down = {
         "replSetStepDown": STEPPED_DOWN_SECONDS,
         "secondaryCatchUpPeriodSecs": 0,
         "force": True,
     }
-    running = asyncio.create_task(_some(crowd, organizer))
+    running = asyncio.create_task(_generate_load(clients, organizer))
     await stack.command(down)
-    await told(stack, "mongod", "mongod read-only", since=time.monotonic(), ready=False)
+    await wait_for_readiness(
+        stack, "mongod", "mongod read-only", since=time.monotonic(), ready=False
+    )
 
     async def primary() -> bool:
         return bool((await stack.command({"hello": 1}))["isWritablePrimary"])
 
     await eventually(primary, seconds=60)
     since = time.monotonic()
-    await Recovery(stack, crowd, canary).measured("mongod after being read-only", since)
+    await Recovery(stack, clients, canary).measure("mongod after being read-only", since)
     await running
     assert await checker.findings() == []

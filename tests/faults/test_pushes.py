@@ -1,4 +1,4 @@
-"""People write to each other while parts die: each socket hears what is stored, in order, once."""
+"""Tests that sockets receive every notification once and in order while components are killed."""
 
 import asyncio
 import os
@@ -17,16 +17,16 @@ from redis.asyncio import Redis
 from client import Person, eventually
 from faults.harness import report
 from faults.harness.checker import SETTLED_SECONDS, Checker
-from faults.harness.load_clients import Crowd
+from faults.harness.load_clients import LoadClients
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
-from phone import Phone, phone
+from realtime_client import RealtimeClient, connected_client
 from services.notifications.application.announcements import BATCH
 
 SERVICE = "notifications"
-# Each message is pushed to both who write.
+# Each chat message is pushed to both its sender and its recipient.
 MESSAGES, PAIRS = (200, 2) if SHORT else (5_000, 8)
-PARTS = (SERVICE, "redis", *(() if SHORT else (f"{SERVICE}-2", "chat", "rabbitmq", "mongod")))
+COMPONENTS = (SERVICE, "redis", *(() if SHORT else (f"{SERVICE}-2", "chat", "rabbitmq", "mongod")))
 WITHOUT_REDIS_SECONDS = 4.0 if SHORT else 30.0
 # Chat accepts messages faster than notifications consumes them, so a backlog remains at the end.
 SECONDS_PER_MESSAGE = 0.1
@@ -34,7 +34,7 @@ BACKLOG_SECONDS = SETTLED_SECONDS + SECONDS_PER_MESSAGE * MESSAGES
 FAN_OUT_BATCHES = 12
 FAN_OUT_WRITES = (
     "mongodb insert notifications",
-    "mongodb update readers",
+    "mongodb update recipients",
     "mongodb update announcements",
 )
 
@@ -43,133 +43,140 @@ pytestmark = pytest.mark.faults
 
 @dataclass
 class Pair:
-    """Two who write, each with a socket on each replica and one of an older client."""
+    """The two users of a conversation.
+
+    Each user has one socket with a cursor per replica, and one legacy socket without a cursor.
+    """
 
     member: Person
     organization: Person
-    phones: list[tuple[Person, Phone]] = field(default_factory=list)
+    sockets: list[tuple[Person, RealtimeClient]] = field(default_factory=list)
     path: str = ""
     sent: list[str] = field(default_factory=list)
 
-    async def begin(self, crowd: Crowd) -> None:
-        """Start their conversation."""
+    async def begin(self, clients: LoadClients) -> None:
+        """Start the conversation with a message from the member."""
         path = f"/users/{self.member.id}/conversations"
-        begun = await self._post(crowd, path, {"recipientId": self.organization.id})
-        self.path = f"{path}/{begun['conversationId']}/messages"
-        self.sent.append(begun["id"])
+        message = await self._post(clients, path, {"recipientId": self.organization.id})
+        self.path = f"{path}/{message['conversationId']}/messages"
+        self.sent.append(message["id"])
 
-    async def write(self, crowd: Crowd) -> None:
-        """Send one more message, again and again until it is acknowledged."""
-        self.sent.append((await self._post(crowd, self.path, {}))["id"])
+    async def write(self, clients: LoadClients) -> None:
+        """Send a chat message, retrying until it is acknowledged."""
+        self.sent.append((await self._post(clients, self.path, {}))["id"])
 
-    async def _post(self, crowd: Crowd, path: str, body: dict[str, str]) -> Any:
+    async def _post(self, clients: LoadClients, path: str, body: dict[str, str]) -> Any:
         headers = {**self.member.auth, "Idempotency-Key": uuid.uuid4().hex}
 
         async def step() -> Any:
             message = {**body, "content": "Ciao"}
-            answer = await crowd.ask("chat", "POST", path, json=message, headers=headers)
-            return answer.json() if answer.status_code == 201 else answer
+            response = await clients.request("chat", "POST", path, json=message, headers=headers)
+            return response.json() if response.status_code == 201 else response
 
-        return await crowd.until_told(step)
+        return await clients.retry(step)
 
-    async def is_heard(self) -> bool:
-        """Tell whether the last message has reached every socket."""
-        return all(self.sent[-1] in dict(_heard(one)).values() for _, one in self.phones)
+    async def is_delivered(self) -> bool:
+        """Return whether the last message has reached every socket."""
+        return all(
+            self.sent[-1] in dict(_received_messages(socket)).values() for _, socket in self.sockets
+        )
 
     async def compare(self, stack: FaultStack) -> int:
-        """Check what was heard against the store and what was acknowledged; count the repeats."""
-        repeats = 0
-        for person, one in self.phones:
+        """Assert that sent, stored and received messages match. Return the duplicate count."""
+        duplicates = 0
+        for person, socket in self.sockets:
             rows = stack.database(SERVICE)["notifications"].find({"userId": person.id})
             stored = [
                 (row["number"], row["metadata"]["messageId"]) async for row in rows.sort("number")
             ]
             assert [message_id for _, message_id in stored] == self.sent
-            heard = _heard(one)
-            # An older client of a replica that is killed gets the last seconds again (ADR 28).
-            assert (heard if "cursor" in one.auth else list(dict.fromkeys(heard))) == stored
-            repeats += len(heard) - len(stored)
-        return repeats
+            received = _received_messages(socket)
+            # After a replica is killed, clients without a cursor get duplicates (ADR 28).
+            assert (
+                received if "cursor" in socket.auth else list(dict.fromkeys(received))
+            ) == stored
+            duplicates += len(received) - len(stored)
+        return duplicates
 
 
-def _heard(one: Phone) -> list[tuple[int, str]]:
-    return [(data["number"], data["metadata"]["messageId"]) for data in one.events("message")]
+def _received_messages(socket: RealtimeClient) -> list[tuple[int, str]]:
+    return [(data["number"], data["metadata"]["messageId"]) for data in socket.events("message")]
 
 
 @pytest.fixture
-async def pairs(stack: FaultStack, crowd: Crowd) -> AsyncIterator[list[Pair]]:
-    found = [
-        Pair(await crowd.register("member"), await crowd.register("organization"))
+async def pairs(stack: FaultStack, clients: LoadClients) -> AsyncIterator[list[Pair]]:
+    user_pairs = [
+        Pair(await clients.register("member"), await clients.register("organization"))
         for _ in range(PAIRS)
     ]
     urls = [stack.address(name) for name in stack.replicas[SERVICE]]
-    async with AsyncExitStack() as opened:
-        for pair in found:
-            for person, older_at in zip((pair.member, pair.organization), urls, strict=True):
-                phones = [phone(url, token=person.access, cursor=0) for url in urls]
-                for one in (*phones, phone(older_at, token=person.access)):
-                    pair.phones.append((person, await opened.enter_async_context(one)))
-            await pair.begin(crowd)
-        yield found
+    async with AsyncExitStack() as exit_stack:
+        for pair in user_pairs:
+            for person, legacy_url in zip((pair.member, pair.organization), urls, strict=True):
+                sockets = [connected_client(url, token=person.access, cursor=0) for url in urls]
+                for socket in (*sockets, connected_client(legacy_url, token=person.access)):
+                    pair.sockets.append((person, await exit_stack.enter_async_context(socket)))
+            await pair.begin(clients)
+        yield user_pairs
 
 
-async def test_sockets_hear_what_is_stored_when_parts_are_killed(
-    stack: FaultStack, crowd: Crowd, checker: Checker, pairs: list[Pair], seeded: random.Random
+async def test_sockets_receive_every_stored_notification_despite_kills(
+    stack: FaultStack, clients: LoadClients, checker: Checker, pairs: list[Pair], rng: random.Random
 ) -> None:
     async def write(pair: Pair, count: int) -> None:
         while len(pair.sent) < count:
-            await pair.write(crowd)
+            await pair.write(clients)
 
-    async def kill(part: str, count: int) -> None:
+    async def kill(component: str, count: int) -> None:
         async def reached() -> bool:
             return len(pairs[0].sent) >= count
 
         await eventually(reached, seconds=120, every=0.01)
-        await stack.kill(part)
+        await stack.kill(component)
 
-    share = MESSAGES / PAIRS / len(PARTS)
-    for place, part in enumerate(seeded.sample(PARTS, len(PARTS))):
-        writing = [write(pair, round(share * (place + 1))) for pair in pairs]
-        await asyncio.gather(kill(part, int(share * (place + seeded.random() / 2))), *writing)
+    share = MESSAGES / PAIRS / len(COMPONENTS)
+    for index, component in enumerate(rng.sample(COMPONENTS, len(COMPONENTS))):
+        writing = [write(pair, round(share * (index + 1))) for pair in pairs]
+        await asyncio.gather(kill(component, int(share * (index + rng.random() / 2))), *writing)
     assert await checker.settle(seconds=BACKLOG_SECONDS) == []
     for pair in pairs:
-        await eventually(pair.is_heard, seconds=SETTLED_SECONDS)
-    repeats = sum([await pair.compare(stack) for pair in pairs])
+        await eventually(pair.is_delivered, seconds=SETTLED_SECONDS)
+    duplicates = sum([await pair.compare(stack) for pair in pairs])
     report.note(
-        f"{2 * MESSAGES} pushes through kills of {', '.join(PARTS)}: none lost; none doubled with "
-        f"a cursor, {repeats} to older clients"
+        f"{2 * MESSAGES} pushes through kills of {', '.join(COMPONENTS)}: none lost, "
+        f"no duplicates with a cursor, {duplicates} without"
     )
 
 
-async def test_a_cut_subscription_and_a_rolling_restart_lose_and_double_nothing(
-    stack: FaultStack, crowd: Crowd, pairs: list[Pair]
+async def test_redis_disconnect_and_rolling_restart_deliver_each_notification_once(
+    stack: FaultStack, clients: LoadClients, pairs: list[Pair]
 ) -> None:
     async def disturb() -> None:
         async with Redis.from_url(stack.environment(SERVICE)["REDIS_URL"]) as cache:
             subscribers = await eventually(lambda: cache.client_list("pubsub"))
             assert await cache.client_kill_filter(subscribers[0]["id"]) == 1
-        # Heard before the restarts, whose new connections would catch up in any case.
-        await pairs[0].write(crowd)
-        await eventually(pairs[0].is_heard, seconds=SETTLED_SECONDS)
+        # Check delivery before the restarts, because reconnecting would hide a lost message.
+        await pairs[0].write(clients)
+        await eventually(pairs[0].is_delivered, seconds=SETTLED_SECONDS)
         for name in stack.replicas[SERVICE]:
             before = stack.restarts(name)
             os.kill(stack.pid(name), signal.SIGTERM)
-            await stack.returned(name, before)
+            await stack.wait_for_restart(name, before)
 
     disturbing = asyncio.create_task(disturb())
     while not disturbing.done():
-        await asyncio.gather(asyncio.sleep(0.1), *(pair.write(crowd) for pair in pairs[1:]))
+        await asyncio.gather(asyncio.sleep(0.1), *(pair.write(clients) for pair in pairs[1:]))
     await disturbing
     for pair in pairs:
-        await eventually(pair.is_heard, seconds=SETTLED_SECONDS)
+        await eventually(pair.is_delivered, seconds=SETTLED_SECONDS)
     assert [await pair.compare(stack) for pair in pairs] == [0] * PAIRS
 
 
 @pytest.mark.parametrize("write", FAN_OUT_WRITES)
-async def test_a_fan_out_that_is_killed_tells_each_follower_once(
-    stack: FaultStack, crowd: Crowd, write: str
+async def test_fan_out_interrupted_by_crash_notifies_each_follower_once(
+    stack: FaultStack, clients: LoadClients, write: str
 ) -> None:
-    organizer = await crowd.register("organization")
+    organizer = await clients.register("organization")
     database = stack.database(SERVICE)
     followers = sorted(uuid.uuid4().hex for _ in range(FAN_OUT_BATCHES * BATCH + 1))
     follow = {"subjectId": organizer.id, "active": True, "version": 1}
@@ -177,10 +184,10 @@ async def test_a_fan_out_that_is_killed_tells_each_follower_once(
         {"_id": f"{user_id}:{organizer.id}", "userId": user_id, **follow} for user_id in followers
     )
     rows = database["notifications"]
-    event_id = await crowd.publish(organizer)
-    # Once a batch is committed, so that there is a position to go on from.
+    event_id = await clients.publish(organizer)
+    # Wait for the first batch to commit, so that the fan-out has a position to resume from.
     await eventually(lambda: rows.find_one({"userId": followers[0]}), every=0.01)
-    async with stack.dying(SERVICE, write):
+    async with stack.crash_after(SERVICE, write):
         assert await rows.find_one({"userId": followers[-1]}) is None
     await eventually(lambda: rows.find_one({"userId": followers[-1]}), seconds=SETTLED_SECONDS)
     stored = [(row["userId"], row["number"]) async for row in rows.find({"about": event_id})]
@@ -188,23 +195,26 @@ async def test_a_fan_out_that_is_killed_tells_each_follower_once(
 
 
 async def test_messages_without_redis_reach_every_socket_once(
-    stack: FaultStack, crowd: Crowd, pairs: list[Pair]
+    stack: FaultStack, clients: LoadClients, pairs: list[Pair]
 ) -> None:
     async def write(pair: Pair, until: float) -> None:
         while (started := time.monotonic()) < until:
-            await pair.write(crowd)
-            await eventually(pair.is_heard, every=0.02)
+            await pair.write(clients)
+            await eventually(pair.is_delivered, every=0.02)
             waits.append(time.monotonic() - started)
 
     waits: list[float] = []
     for pair in pairs:
-        await eventually(pair.is_heard, seconds=SETTLED_SECONDS)
+        await eventually(pair.is_delivered, seconds=SETTLED_SECONDS)
     await stack.hold("redis")
     try:
         until = time.monotonic() + WITHOUT_REDIS_SECONDS
         await asyncio.gather(*(write(pair, until) for pair in pairs))
         for name in stack.replicas[SERVICE]:
-            assert "deaf" in (await crowd.http.get(f"{stack.address(name)}/health/ready")).text
+            assert (
+                "not subscribed"
+                in (await clients.http.get(f"{stack.address(name)}/health/ready")).text
+            )
     finally:
         await stack.release("redis")
     for seconds in waits:

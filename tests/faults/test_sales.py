@@ -1,4 +1,4 @@
-"""Sales while parts die, and a rush: places and money add up, and nobody pays for nothing."""
+"""Tests that ticket stock and payments balance during component kills and demand spikes."""
 
 import asyncio
 import itertools
@@ -17,27 +17,27 @@ from benchmarks.measuring.http_client import request as http_request
 from client import Person, eventually
 from faults.harness import report
 from faults.harness.checker import SETTLED_SECONDS, Checker
-from faults.harness.load_clients import Crowd
+from faults.harness.load_clients import LoadClients
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
-from local.payments.store import Store
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.ticketing.__main__ import statement
 from services.ticketing.application.statement import Statement
 from services.ticketing.storage.orders import MongoOrders
+from simulators.payments.store import Store
 
 SALES = 120 if SHORT else 500
 WORKERS = 8
 BUYERS = 12
-PARTS = ("ticketing", "mongod", "payments", "rabbitmq")
-SHORT_PARTS = ("ticketing", "mongod", "payments")
-RUSH = 1_000
-PLACES = 100
+COMPONENTS = ("ticketing", "mongod", "payments", "rabbitmq")
+SHORT_COMPONENTS = ("ticketing", "mongod", "payments")
+CONCURRENT_CHECKOUTS = 1_000
+CAPACITY = 100
 RUNS = 3 if SHORT else 20
 NOTIFIED_SECONDS = 15
 ABANDONED = 12
-MAX_OVERSTAY = timedelta(seconds=60)
+MAX_RELEASE_DELAY = timedelta(seconds=60)
 DONE = {201, 409}
 
 pytestmark = pytest.mark.faults
@@ -46,13 +46,13 @@ pytestmark = pytest.mark.faults
 class Shop:
     """An organization with an event that it sells tickets for."""
 
-    def __init__(self, crowd: Crowd, organizer: Person, event_id: str) -> None:
-        self._crowd = crowd
+    def __init__(self, clients: LoadClients, organizer: Person, event_id: str) -> None:
+        self._clients = clients
         self._organizer = organizer
         self.event_id = event_id
 
     async def sell(self, price: int, quantity: int) -> str:
-        """Return the id of a new type."""
+        """Create a ticket type and return its ID."""
         terms = {
             "type": uuid.uuid4().hex,
             "price": price,
@@ -61,29 +61,35 @@ class Shop:
         }
         path = f"/events/{self.event_id}/ticket-types"
 
-        async def made() -> Any:
+        async def create_ticket_type() -> Any:
             headers = self._organizer.auth
-            answer = await self._crowd.ask("ticketing", "POST", path, json=terms, headers=headers)
-            return answer.json()["id"] if answer.status_code == 201 else answer
+            response = await self._clients.request(
+                "ticketing", "POST", path, json=terms, headers=headers
+            )
+            return response.json()["id"] if response.status_code == 201 else response
 
-        return str(await self._crowd.until_told(made))
+        return str(await self._clients.retry(create_ticket_type))
 
-    async def accounts(self) -> Statement:
-        """Return what was sold, once nothing is under way."""
-        url = self._crowd.stack.environment("ticketing")["MONGO_URL"]
+    async def final_statement(self) -> Statement:
+        """Return the event's sales statement once no holds or refunds are pending."""
+        url = self._clients.stack.environment("ticketing")["MONGO_URL"]
 
         async def settled() -> Statement | None:
-            found = await statement(url, self.event_id)
-            return None if found.owed or any(one.held for one in found.types) else found
+            totals = await statement(url, self.event_id)
+            return (
+                None
+                if totals.owed or any(ticket_type.held for ticket_type in totals.types)
+                else totals
+            )
 
-        found: Statement = await eventually(settled, seconds=90, every=0.5)
-        return found
+        totals: Statement = await eventually(settled, seconds=90, every=0.5)
+        return totals
 
 
 @pytest.fixture
-async def shop(crowd: Crowd) -> Shop:
-    organizer = await crowd.organizer()
-    return Shop(crowd, organizer, await crowd.publish(organizer))
+async def shop(clients: LoadClients) -> Shop:
+    organizer = await clients.organizer()
+    return Shop(clients, organizer, await clients.publish(organizer))
 
 
 def purchase(buyer: Person, type_id: str) -> dict[str, Any]:
@@ -96,147 +102,151 @@ def purchase(buyer: Person, type_id: str) -> dict[str, Any]:
 
 
 @pytest.mark.smoke
-async def test_every_payment_has_its_ticket_when_parts_are_killed_during_sales(
-    stack: FaultStack, crowd: Crowd, shop: Shop, seeded: random.Random
+async def test_every_payment_gets_a_ticket_when_components_are_killed_during_sales(
+    stack: FaultStack, clients: LoadClients, shop: Shop, rng: random.Random
 ) -> None:
-    buyers = [await crowd.register("member") for _ in range(BUYERS)]
-    turns = itertools.cycle(buyers)
-    left = iter(range(SALES))
+    buyers = [await clients.register("member") for _ in range(BUYERS)]
+    buyer_cycle = itertools.cycle(buyers)
+    sale_numbers = iter(range(SALES))
     type_id = await shop.sell(15, SALES + ABANDONED)
     served = 0
-    taken_before = _taken(stack)
+    charged_before = _total_charged(stack)
     database = stack.database("ticketing")
-    provider = f"http://127.0.0.1:{stack.setup.site.ports['payments']}"
+    provider = f"http://127.0.0.1:{stack.setup.paths.ports['payments']}"
 
     async def hold(buyer: Person) -> Any:
         headers = {**buyer.auth, "Idempotency-Key": uuid.uuid4().hex}
         body = purchase(buyer, type_id)
 
         async def held() -> Any:
-            answer = await crowd.ask(
+            response = await clients.request(
                 "ticketing", "POST", "/checkout-sessions", json=body, headers=headers
             )
-            return answer.json() if answer.status_code == 201 else answer
+            return response.json() if response.status_code == 201 else response
 
-        return await crowd.until_told(held)
+        return await clients.retry(held)
 
     async def buy(buyer: Person) -> None:
-        page = (await hold(buyer))["redirectUrl"]
+        payment_url = (await hold(buyer))["redirectUrl"]
 
         async def paid() -> Any:
-            url = f"{provider}/pay{urlsplit(page).path}"
-            answer = await crowd.http.post(url, data={"do": "pay"})
-            return True if answer.status_code == 303 else answer
+            url = f"{provider}/pay{urlsplit(payment_url).path}"
+            response = await clients.http.post(url, data={"do": "pay"})
+            return True if response.status_code == 303 else response
 
-        await crowd.until_told(paid)
+        await clients.retry(paid)
 
-    parts = list(SHORT_PARTS if SHORT else PARTS)
-    seeded.shuffle(parts)
-    # Each kill has its share of the sales: else they would all be over while one part comes back.
-    begun = [asyncio.Event() for _ in parts]
+    components = list(SHORT_COMPONENTS if SHORT else COMPONENTS)
+    rng.shuffle(components)
+    # Release the sales in shares, or they would all finish while one component restarts.
+    share_released = [asyncio.Event() for _ in components]
 
     async def work() -> None:
         nonlocal served
-        for number in left:
-            await begun[number * len(parts) // SALES].wait()
-            await buy(next(turns))
+        for number in sale_numbers:
+            await share_released[number * len(components) // SALES].wait()
+            await buy(next(buyer_cycle))
             served += 1
 
-    abandoned = [(await hold(next(turns)))["orderId"] for _ in range(ABANDONED)]
-    ends = await _run_out(database, abandoned)
+    abandoned = [(await hold(next(buyer_cycle)))["orderId"] for _ in range(ABANDONED)]
+    expiries = await _expire_holds(database, abandoned)
     running = asyncio.gather(*(work() for _ in range(WORKERS)))
-    for place, part in enumerate(parts):
-        begun[place].set()
-        wanted = 1 + int(SALES * (place + seeded.random() / 2) / len(parts))
+    for index, component in enumerate(components):
+        share_released[index].set()
+        threshold = 1 + int(SALES * (index + rng.random() / 2) / len(components))
 
-        async def reached(wanted: int = wanted) -> bool:
-            return served >= wanted
+        async def reached(threshold: int = threshold) -> bool:
+            return served >= threshold
 
         await eventually(reached, seconds=120, every=0.02)
         assert served < SALES
-        report.note(f"killed {part} after {served} of {SALES} sales")
-        await stack.kill(part)
+        report.note(f"killed {component} after {served} of {SALES} sales")
+        await stack.kill(component)
     await running
-    found = await shop.accounts()
-    assert await _longest_overstay(database, ends) <= MAX_OVERSTAY
-    assert found.problems == []
-    assert (found.types[0].sold, found.received) == (SALES, SALES * 1_500)
-    assert _taken(stack) - taken_before == found.received
-    assert found.types[0].free == ABANDONED
+    totals = await shop.final_statement()
+    assert await _max_release_delay(database, expiries) <= MAX_RELEASE_DELAY
+    assert totals.problems == []
+    assert (totals.types[0].sold, totals.received) == (SALES, SALES * 1_500)
+    assert _total_charged(stack) - charged_before == totals.received
+    assert totals.types[0].free == ABANDONED
     assert await _confirmed(database, shop.event_id) == SALES
 
 
-async def _run_out(database: Mongo, order_ids: list[str]) -> dict[str, datetime]:
-    """Have a hold end each second from now on, amid the kills; return when each does."""
-    ends = {key: utc_now() + timedelta(seconds=place) for place, key in enumerate(order_ids)}
-    for order_id, end in ends.items():
+async def _expire_holds(database: Mongo, order_ids: list[str]) -> dict[str, datetime]:
+    """Make the orders' holds expire one second apart. Return the expiry times by order ID."""
+    expiries = {key: utc_now() + timedelta(seconds=index) for index, key in enumerate(order_ids)}
+    for order_id, end in expiries.items():
         assert await MongoOrders(database).shorten_hold(order_id, end)
-    return ends
+    return expiries
 
 
-async def _longest_overstay(database: Mongo, ends: dict[str, datetime]) -> timedelta:
-    """Return how long after its end the latest of some holds was told of as given up."""
-    rows = database["outbox"].find({"key": {"$in": list(ends)}})
+async def _max_release_delay(database: Mongo, expiries: dict[str, datetime]) -> timedelta:
+    """Return the longest delay between a hold's expiry and the outbox message of its release."""
+    rows = database["outbox"].find({"key": {"$in": list(expiries)}})
     late: dict[str, timedelta] = {
-        row["key"]: row["createdAt"] - ends[row["key"]] async for row in rows
+        row["key"]: row["createdAt"] - expiries[row["key"]] async for row in rows
     }
-    assert late.keys() == ends.keys()
-    report.measure(
-        "from a hold's end to its release, amid kills", max(late.values()).total_seconds()
-    )
+    assert late.keys() == expiries.keys()
+    report.measure("from hold expiry to release, during kills", max(late.values()).total_seconds())
     return max(late.values())
 
 
-def _taken(stack: FaultStack) -> int:
-    """Return what the provider took, in minor units."""
-    store = Store(stack.setup.site.folder("payments-data") / "payments.db")
+def _total_charged(stack: FaultStack) -> int:
+    """Return the total that the payment simulator charged, in minor units."""
+    store = Store(stack.setup.paths.folder("payments-data") / "payments.db")
     try:
-        rows = store._rows.execute("SELECT body FROM objects WHERE id LIKE 'pi_%'").fetchall()
+        rows = store._connection.execute("SELECT body FROM objects WHERE id LIKE 'pi_%'").fetchall()
         return sum(json.loads(body)["amount"] for (body,) in rows)
     finally:
         store.close()
 
 
 async def _confirmed(database: Mongo, event_id: str) -> int:
-    """Return how many orders were told of as paid, each once."""
+    """Return the number of confirmed orders, asserting that each was confirmed only once."""
     ids = [row["_id"] async for row in database["orders"].find({"eventId": event_id}, {"_id": 1})]
-    told = {"key": {"$in": ids}, "routingKey": "payments.order.confirmed"}
-    keys = [row["key"] async for row in database["outbox"].find(told, {"key": 1})]
+    query = {"key": {"$in": ids}, "routingKey": "payments.order.confirmed"}
+    keys = [row["key"] async for row in database["outbox"].find(query, {"key": 1})]
     assert len(keys) == len(set(keys)), "an order was confirmed twice"
     return len(keys)
 
 
 @pytest.mark.smoke
-async def test_a_rush_sells_every_place_once_and_answers_everybody(
-    stack: FaultStack, crowd: Crowd, checker: Checker, shop: Shop
+async def test_concurrent_checkouts_sell_each_ticket_once_and_reject_the_rest(
+    stack: FaultStack, clients: LoadClients, checker: Checker, shop: Shop
 ) -> None:
-    buyers = [await crowd.register("member") for _ in range(BUYERS)]
-    ports = [stack.supervisor.parts[name].port for name in stack.replicas["ticketing"]]
+    buyers = [await clients.register("member") for _ in range(BUYERS)]
+    ports = [stack.supervisor.components[name].port for name in stack.replicas["ticketing"]]
 
     for _ in range(RUNS):
-        type_id = await shop.sell(0, PLACES)
+        type_id = await shop.sell(0, CAPACITY)
         requests = [_checkout(buyer, type_id) for buyer in buyers]
-        turns = zip(range(RUSH), itertools.cycle(ports), itertools.cycle(requests), strict=False)
-        answers = await asyncio.gather(*(_status(port, request) for _, port, request in turns))
-        assert Counter(answers) == {201: PLACES, 409: RUSH - PLACES}
-    assert (await shop.accounts()).problems == []
-    # Places are sold faster than buyers are notified, and the next test begins with empty queues.
+        attempts = zip(
+            range(CONCURRENT_CHECKOUTS),
+            itertools.cycle(ports),
+            itertools.cycle(requests),
+            strict=False,
+        )
+        responses = await asyncio.gather(*(_status(port, request) for _, port, request in attempts))
+        assert Counter(responses) == {201: CAPACITY, 409: CONCURRENT_CHECKOUTS - CAPACITY}
+    assert (await shop.final_statement()).problems == []
+    # Notifications lag behind sales. Wait for them, so that the next test has empty queues.
     assert await checker.settle(seconds=SETTLED_SECONDS + RUNS * NOTIFIED_SECONDS) == []
 
 
 async def _status(port: int, request: bytes) -> int:
-    """Ask over a connection of its own, as a thousand people do; again while there are too many."""
+    """Send a request on a new connection and return its status code. Retry on 429."""
     while True:
-        async with connections(port, 1) as (line,):
-            if (status := await line.status(request)) != 429:
+        async with connections(port, 1) as (connection,):
+            if (status := await connection.status(request)) != 429:
                 return status
         await asyncio.sleep(1)
 
 
 def _checkout(buyer: Person, type_id: str) -> bytes:
-    """Return a purchase as bytes: a client that makes a thousand at once is too slow to send them.
+    """Return a checkout request as raw bytes.
 
-    A service closes a connection on which nothing has come for ten seconds.
+    An ordinary HTTP client is too slow to send 1,000 requests concurrently, because a service
+    closes connections that are idle for ten seconds.
     """
     headers = {**buyer.auth, "Content-Type": "application/json"}
     body = json.dumps(purchase(buyer, type_id)).encode()

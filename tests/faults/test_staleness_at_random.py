@@ -1,4 +1,4 @@
-"""Random reads and writes of events over three replicas, whose change streams come and go."""
+"""Tests random reads and writes of events on three replicas while change streams fail."""
 
 import asyncio
 import json
@@ -13,23 +13,23 @@ import pytest
 
 from client import Person, local_date
 from faults.harness import report
-from faults.harness.load_clients import Crowd, new_name, painted
+from faults.harness.load_clients import LoadClients, new_name, solid_image
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
-from faults.test_staleness import FAULTS, OLDEST
+from faults.test_staleness import FAULTS, MAX_STALENESS_SECONDS
 from services.kit.runtime.cancellation import cancel_and_wait
 
 OPERATIONS = 1_500 if SHORT else 10_000
 WORKERS = 6
-NIGHTS = 8
-WRITES = 0.1
+EVENTS = 8
+WRITE_RATIO = 0.1
 
 pytestmark = pytest.mark.faults
 
 
 @dataclass
-class Night:
-    """An event whose description counts its changes; before `public_from` of them it is a draft."""
+class VersionedEvent:
+    """An event whose description is its version. Versions below `public_from` are drafts."""
 
     owner: Person
     public_from: int
@@ -38,8 +38,8 @@ class Night:
     acknowledged: list[float] = field(default_factory=list)
     writing: asyncio.Lock = field(default_factory=asyncio.Lock)
 
-    async def write(self, crowd: Crowd) -> None:
-        """Make its next version, at whichever replica."""
+    async def write(self, clients: LoadClients) -> None:
+        """Write the next version of the event through any replica."""
         async with self.writing:
             version = len(self.acknowledged)
             auth = self.owner.auth
@@ -53,101 +53,111 @@ class Night:
                 "tags": ["Party"],
             }
             if self.id:
-                answer = await crowd.ask("events", "PUT", f"/{self.id}", json=event, headers=auth)
+                response = await clients.request(
+                    "events", "PUT", f"/{self.id}", json=event, headers=auth
+                )
             else:
-                files = {"event": (None, json.dumps(event)), "poster": painted((0, 0, 0))}
-                answer = await crowd.ask("events", "POST", "/", files=files, headers=auth)
-                self.id = answer.json()["eventId"]
-            assert answer.is_success, answer.text
+                files = {"event": (None, json.dumps(event)), "poster": solid_image((0, 0, 0))}
+                response = await clients.request("events", "POST", "/", files=files, headers=auth)
+                self.id = response.json()["eventId"]
+            assert response.is_success, response.text
             self.acknowledged.append(time.monotonic())
 
-    def age(self, told: Any, asked: float, *, is_private: bool) -> float:
-        """Return for how many seconds something newer had been there than what somebody was told.
+    def age(self, returned: Any, requested_at: float, *, is_private: bool) -> float:
+        """Return how stale a response was, in seconds.
 
         Args:
-            told: the event, or `None`.
-            asked: when, by `time.monotonic`.
-            is_private: whether they may see its drafts.
+            returned: the event in the response, or None if the event was absent.
+            requested_at: the time of the request, from `time.monotonic`.
+            is_private: whether the reader may see drafts.
         """
-        version = self.public_from - 1 if told is None else int(told["description"])
-        assert told is None or is_private or version >= self.public_from, "a draft was shown"
+        version = self.public_from - 1 if returned is None else int(returned["description"])
+        assert returned is None or is_private or version >= self.public_from, "a draft was shown"
         newer = self.acknowledged[version + 1 :]
-        return max(asked - newer[0], 0.0) if newer else 0.0
+        return max(requested_at - newer[0], 0.0) if newer else 0.0
 
 
 @dataclass
 class Model:
-    """Nights, who reads them, and the oldest that others than their owner were told."""
+    """Runs random operations on events and tracks the maximum staleness of the reads."""
 
-    crowd: Crowd
+    clients: LoadClients
     owner: Person
     member: Person
-    nights: list[Night]
-    chance: random.Random
-    oldest: float = 0.0
+    events: list[VersionedEvent]
+    rng: random.Random
+    max_staleness: float = 0.0
 
-    async def work(self, turns: Iterator[int]) -> None:
-        """Do something at random for each turn."""
-        for _ in turns:
-            night = self.chance.choice(self.nights)
-            if self.chance.random() < WRITES:
-                await night.write(self.crowd)
+    async def work(self, operations: Iterator[int]) -> None:
+        """Perform one random read or write for each item of the shared iterator."""
+        for _ in operations:
+            event = self.rng.choice(self.events)
+            if self.rng.random() < WRITE_RATIO:
+                await event.write(self.clients)
             else:
-                await self._read(night, self.chance.choice([self.owner, self.member, None]))
+                await self._read(event, self.rng.choice([self.owner, self.member, None]))
 
-    async def _read(self, night: Night, reader: Person | None) -> None:
+    async def _read(self, event: VersionedEvent, reader: Person | None) -> None:
         auth = reader.auth if reader else {}
-        asked = time.monotonic()
-        if self.chance.random() < 1 / 2:
-            answer = await self.crowd.ask("events", "GET", f"/{night.id}", headers=auth)
-            assert answer.status_code in {200, 403, 404}, answer.text
-            told = answer.json() if answer.is_success else None
+        requested_at = time.monotonic()
+        if self.rng.random() < 1 / 2:
+            response = await self.clients.request("events", "GET", f"/{event.id}", headers=auth)
+            assert response.status_code in {200, 403, 404}, response.text
+            returned = response.json() if response.is_success else None
         else:
-            # The same address has the drafts, too, when their owner asks.
-            theirs = {"organizationId": self.owner.id}
-            answer = await self.crowd.ask("events", "GET", "/search", params=theirs, headers=auth)
-            items = answer.raise_for_status().json()["items"]
-            told = next((one for one in items if one["eventId"] == night.id), None)
-        age = night.age(told, asked, is_private=reader is self.owner)
+            # The same search URL also returns drafts when their owner is the caller.
+            query = {"organizationId": self.owner.id}
+            response = await self.clients.request(
+                "events", "GET", "/search", params=query, headers=auth
+            )
+            items = response.raise_for_status().json()["items"]
+            returned = next((item for item in items if item["eventId"] == event.id), None)
+        age = event.age(returned, requested_at, is_private=reader is self.owner)
         if reader is self.owner:
-            assert told is not None
-            assert age == 0, "who wrote was told something older"
-        self.oldest = max(self.oldest, age)
+            assert returned is not None
+            assert age == 0, "the writer received a stale response"
+        self.max_staleness = max(self.max_staleness, age)
 
 
 @pytest.fixture
-async def three(stack: FaultStack) -> AsyncIterator[None]:
-    async with stack.with_one_more("events"):
+async def three_replicas(stack: FaultStack) -> AsyncIterator[None]:
+    async with stack.extra_replica("events"):
         yield
 
 
-async def _cut_at_random(stack: FaultStack, chance: random.Random) -> None:
-    """Break the streams, hang them or leave them alone, for up to two seconds each time."""
+async def _disrupt_change_streams(stack: FaultStack, rng: random.Random) -> None:
+    """Randomly break, block or restore the change streams, for up to two seconds at a time."""
     while True:
-        fault = chance.choice([None, None, *FAULTS.values()])
+        fault = rng.choice([None, None, *FAULTS.values()])
         async with stack.failing({**fault, "appName": "events"}) if fault else nullcontext():
-            await asyncio.sleep(chance.uniform(0.1, 2))
+            await asyncio.sleep(rng.uniform(0.1, 2))
 
 
-@pytest.mark.usefixtures("three")
-async def test_nobody_is_told_what_is_old_or_private(
-    stack: FaultStack, crowd: Crowd, seeded: random.Random
+@pytest.mark.usefixtures("three_replicas")
+async def test_random_reads_return_no_stale_events_and_leak_no_drafts(
+    stack: FaultStack, clients: LoadClients, rng: random.Random
 ) -> None:
-    owner = await crowd.register("organization")
-    member = await crowd.register("member")
-    each = int(OPERATIONS * WRITES / NIGHTS)
-    nights = [Night(owner, seeded.randrange(each // 2) if n % 2 else 0) for n in range(NIGHTS)]
-    for night in nights:
-        await night.write(crowd)
-    model = Model(crowd, owner, member, nights, seeded)
-    turns = iter(range(OPERATIONS))
-    cutting = asyncio.create_task(_cut_at_random(stack, seeded))
+    owner = await clients.register("organization")
+    member = await clients.register("member")
+    writes_per_event = int(OPERATIONS * WRITE_RATIO / EVENTS)
+    events = [
+        VersionedEvent(owner, rng.randrange(writes_per_event // 2) if n % 2 else 0)
+        for n in range(EVENTS)
+    ]
+    for event in events:
+        await event.write(clients)
+    model = Model(clients, owner, member, events, rng)
+    operations = iter(range(OPERATIONS))
+    disruption = asyncio.create_task(_disrupt_change_streams(stack, rng))
     try:
-        await asyncio.gather(*(model.work(turns) for _ in range(WORKERS)))
+        await asyncio.gather(*(model.work(operations) for _ in range(WORKERS)))
     finally:
-        await cancel_and_wait(cutting)
-    for night in nights:  # the checker of later tests expects each night to be published once
-        while len(night.acknowledged) <= night.public_from:
-            await night.write(crowd)
-    report.measure(f"oldest of {OPERATIONS} random reads and writes, 3 replicas", model.oldest)
-    assert model.oldest <= OLDEST
+        await cancel_and_wait(disruption)
+    for event in events:  # Later consistency checks expect every event to be published.
+        while len(event.acknowledged) <= event.public_from:
+            await event.write(clients)
+    report.measure(
+        f"maximum staleness in {OPERATIONS} random reads and writes, 3 replicas",
+        model.max_staleness,
+    )
+    assert model.max_staleness <= MAX_STALENESS_SECONDS

@@ -1,4 +1,4 @@
-"""Around every module: the services outlive it, and their memory stays within bounds."""
+"""Checks after each attack module that no service crashed or exceeded its memory limit."""
 
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -16,24 +16,26 @@ _measured: list[str] = []
 
 
 def memory(pid: int, name: str) -> int:
-    """Return resident memory in KiB: `VmRSS` now, `VmHWM` at its highest since `forget_peak`."""
+    """Return resident memory in KiB. `name` is `VmRSS` (current) or `VmHWM` (peak)."""
     lines = Path(f"/proc/{pid}/status").read_text().splitlines()
     return next(int(line.split()[1]) for line in lines if line.startswith(f"{name}:"))
 
 
-def forget_peak(pid: int) -> None:
+def reset_peak(pid: int) -> None:
     Path(f"/proc/{pid}/clear_refs").write_text("5")
 
 
 @pytest.fixture(scope="module", autouse=True)
-async def bounded(product: Client, request: pytest.FixtureRequest) -> AsyncIterator[None]:
-    listening = product.servers.supervisor.states
-    pids = {name: listening[name].pid for name in catalogue.CONTEXTS}
+async def check_service_memory(
+    product: Client, request: pytest.FixtureRequest
+) -> AsyncIterator[None]:
+    states = product.servers.supervisor.states
+    pids = {name: states[name].pid for name in catalogue.CONTEXTS}
     before = {name: memory(pid, "VmRSS") for name, pid in pids.items()}
     for pid in pids.values():
-        forget_peak(pid)
+        reset_peak(pid)
     yield
-    assert {name: listening[name].pid for name in catalogue.CONTEXTS} == pids, "a service ended"
+    assert {name: states[name].pid for name in catalogue.CONTEXTS} == pids, "a service restarted"
     for name, pid in pids.items():
         peak = memory(pid, "VmHWM")
         after = memory(pid, "VmRSS")

@@ -1,4 +1,4 @@
-"""Further processes beside the running product: a service told otherwise, a gate to close."""
+"""Runs a reconfigured service process or a TCP proxy alongside the shared stack."""
 
 import asyncio
 import contextlib
@@ -10,7 +10,7 @@ from pathlib import Path
 import httpx
 
 from client import Client, eventually
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from servers import free_port
 
 ROOT = Path(__file__).parents[2]
@@ -18,18 +18,21 @@ ROOT = Path(__file__).parents[2]
 
 @contextlib.asynccontextmanager
 async def service(
-    product: Client, name: str, *, folder: Path = ROOT, told: Mapping[str, str] | None = None
+    product: Client, name: str, *, folder: Path = ROOT, environment: Mapping[str, str] | None = None
 ) -> AsyncIterator[str]:
-    """Run one more process of a service, from another folder or told otherwise; yield its URL."""
+    """Run an extra service process and yield its URL.
+
+    `folder` holds the source code, and `environment` overrides environment variables.
+    """
     port = free_port()
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-OO", "-m", "services", "run", name),
+        *(sys.executable, "-m", "services", "run", name),
         cwd=folder,
         env={
             "PATH": os.environ["PATH"],
             "HOME": str(Path.home()),
             **product.servers.environment(name),
-            **(told or {}),
+            **(environment or {}),
             "PORT": str(port),
         },
         stdout=asyncio.subprocess.DEVNULL,
@@ -46,14 +49,17 @@ async def service(
 
 
 async def _alive(url: str) -> bool:
-    async with httpx.AsyncClient(verify=authorities.public()) as client:
+    async with httpx.AsyncClient(verify=ca_bundles.public()) as client:
         with contextlib.suppress(httpx.TransportError):
             return (await client.get(f"{url}/health/live")).is_success
     return False
 
 
 class TcpGate:
-    """Passes connections on, counts what asks for keys, and can be silent or closed."""
+    """A TCP proxy that counts JWKS requests.
+
+    `mode` is "open" (forward requests), "silent" (drop requests) or "closed" (close connections).
+    """
 
     def __init__(self, target: int) -> None:
         self.port = free_port()
@@ -76,20 +82,20 @@ class TcpGate:
             if self.mode == "closed":
                 self.fetches += 1
             else:
-                await self._pass_on(reader, writer)
+                await self._forward(reader, writer)
         writer.close()
 
-    async def _pass_on(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        beyond, onward = await asyncio.open_connection("127.0.0.1", self._target)
-        back = asyncio.create_task(_copy(beyond, writer))
+    async def _forward(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        upstream_reader, upstream_writer = await asyncio.open_connection("127.0.0.1", self._target)
+        copy_responses = asyncio.create_task(_copy(upstream_reader, writer))
         try:
             while chunk := await reader.read(65_536):
                 self.fetches += chunk.count(b"/certs ")
                 if self.mode == "open":
-                    onward.write(chunk)
+                    upstream_writer.write(chunk)
         finally:
-            back.cancel()
-            onward.close()
+            copy_responses.cancel()
+            upstream_writer.close()
 
 
 async def _copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

@@ -1,4 +1,4 @@
-"""Keycloak as its administrator sees it: strange clients, another realm, keys that change."""
+"""A Keycloak admin client that creates test clients and realms and rotates signing keys."""
 
 import contextlib
 import uuid
@@ -19,43 +19,38 @@ SECRET = "only-for-this-test"
 
 
 class Keycloak:
-    """The server's administrator.
-
-    Args:
-        product: running.
-        http: a client of our own.
-    """
+    """Calls the Admin REST API of the running stack's Keycloak."""
 
     def __init__(self, product: Client, http: httpx.AsyncClient) -> None:
-        site = product.servers.setup.site
-        self.base = f"http://127.0.0.1:{site.ports['keycloak']}"
-        self.public = f"http://auth.{site.host}"
-        self._keys = site.secret("keycloak-admin")
+        paths = product.servers.setup.paths
+        self.base = f"http://127.0.0.1:{paths.ports['keycloak']}"
+        self.public = f"http://auth.{paths.host}"
+        self._credentials = paths.secret("keycloak-admin")
         self._http = http
         self._clients: list[str] = []
 
     async def token(self, realm: str, **form: str) -> dict[str, Any]:
-        """Return what the realm issues for a form."""
+        """Post a form to the realm's token endpoint, and return the response body."""
         url = f"{self.base}/realms/{realm}/protocol/openid-connect/token"
-        answer = await self._http.post(url, data=form)
-        assert answer.is_success, answer.text
-        found: dict[str, Any] = answer.json()
-        return found
+        response = await self._http.post(url, data=form)
+        assert response.is_success, response.text
+        tokens: dict[str, Any] = response.json()
+        return tokens
 
     async def administrator(self) -> str:
-        """Return an administrator's token, of the master realm."""
-        form = {"grant_type": "password", "client_id": "admin-cli", **self._keys}
+        """Return an administrator's access token from the master realm."""
+        form = {"grant_type": "password", "client_id": "admin-cli", **self._credentials}
         return str((await self.token("master", **form))["access_token"])
 
     async def call(self, method: str, path: str, body: object = None) -> Any:
         headers = {"Authorization": f"Bearer {await self.administrator()}"}
         url = f"{self.base}/admin/realms/{path}".rstrip("/")
-        answer = await self._http.request(method, url, json=body, headers=headers)
-        assert answer.is_success, answer.text
-        return answer.json() if answer.content else None
+        response = await self._http.request(method, url, json=body, headers=headers)
+        assert response.is_success, response.text
+        return response.json() if response.content else None
 
     async def add_client(self, realm: str, **fields: Any) -> dict[str, str]:
-        """Add a client with an account of its own, for the right audience; return its login."""
+        """Create a client with a service account, and return the form for its token request."""
         name = f"t-{uuid.uuid4().hex[:8]}"
         key = str(uuid.uuid4())
         body = {
@@ -73,16 +68,16 @@ class Keycloak:
         return {"grant_type": "client_credentials", "client_id": name, "client_secret": SECRET}
 
     async def remove_clients(self) -> None:
-        """Remove the clients that were added: whoever looks at the realm would be told of them."""
+        """Delete the added clients, so that later checks of the realm do not report them."""
         while self._clients:
             await self.call("DELETE", self._clients.pop())
 
     async def replace_signing_key(self, realm: str) -> None:
-        """Make a new signing key and throw the old ones away."""
+        """Generate a new signing key and delete the old keys."""
         components = await self.call(
             "GET", f"{realm}/components?type=org.keycloak.keys.KeyProvider"
         )
-        old = [one for one in components if one["providerId"] == "rsa-generated"]
+        old = [provider for provider in components if provider["providerId"] == "rsa-generated"]
         new = {
             "name": f"k-{uuid.uuid4().hex[:8]}",
             "providerId": "rsa-generated",
@@ -90,14 +85,14 @@ class Keycloak:
             "config": {"priority": ["1000"], "algorithm": ["RS256"], "keyUse": ["SIG"]},
         }
         await self.call("POST", f"{realm}/components", new)
-        for one in old:
-            await self.call("DELETE", f"{realm}/components/{one['id']}")
+        for provider in old:
+            await self.call("DELETE", f"{realm}/components/{provider['id']}")
 
     @contextlib.asynccontextmanager
     async def another_realm(self) -> AsyncIterator[str]:
-        """A realm of its own; forgotten afterwards."""
+        """Create a temporary realm and yield its name."""
         name = f"r-{uuid.uuid4().hex[:8]}"
         await self.call("POST", "", {"realm": name, "enabled": True})
         yield name
         await self.call("DELETE", name)
-        self._clients = [one for one in self._clients if not one.startswith(f"{name}/")]
+        self._clients = [path for path in self._clients if not path.startswith(f"{name}/")]

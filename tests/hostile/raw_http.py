@@ -1,4 +1,4 @@
-"""Requests as no library would send them, byte by byte, and how patient we are with answers."""
+"""A raw TCP client for sending malformed or slow HTTP requests."""
 
 import asyncio
 import contextlib
@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 
 from client import Client
 
-MAX_ANSWER = 1_000_000
+MAX_RESPONSE_BYTES = 1_000_000
 
 
 @dataclass(frozen=True)
-class Answer:
-    """What came back; status 0 where the connection was closed without a word."""
+class RawResponse:
+    """An HTTP response. The status is 0 if the connection closed or timed out without one."""
 
     status: int
     body: bytes
@@ -24,21 +24,23 @@ class Answer:
 
 @dataclass(frozen=True)
 class Endpoint:
-    """An address of a service: its own, or the gateway's; `source` is our address."""
+    """The port and Host header of a service or the gateway. `source` is the client's IP."""
 
     port: int
     host: str
     source: str = "127.0.0.1"
 
     def head(self, line: str, *headers: str) -> bytes:
-        """Return the head of a request up to its empty line."""
+        """Return the request line and headers, including the terminating blank line."""
         lines = [f"{line} HTTP/1.1", f"Host: {self.host}", *headers, "", ""]
         return "\r\n".join(lines).encode("latin-1")
 
     @contextlib.asynccontextmanager
     async def open(self) -> AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]:
-        place = (self.source, 0)
-        reader, writer = await asyncio.open_connection("127.0.0.1", self.port, local_addr=place)
+        local_address = (self.source, 0)
+        reader, writer = await asyncio.open_connection(
+            "127.0.0.1", self.port, local_addr=local_address
+        )
         try:
             yield reader, writer
         finally:
@@ -53,19 +55,20 @@ class Endpoint:
         seconds: float = 5.0,
         repeat: bytes = b"",
         every: float = 0,
-    ) -> Answer:
-        """Send head and parts, numbers being pauses; then, if asked for, `repeat` again and again.
+    ) -> RawResponse:
+        """Send `head` and `parts`, then keep sending `repeat` if it is set.
 
-        Returns what is answered, or status 0 if nothing is within `seconds` of the end.
+        A float in `parts` is a pause in seconds. The returned status is 0 if no response arrives
+        within `seconds` plus the pauses.
         """
         async with self.open() as (reader, writer):
             started = time.monotonic()
             repeating = asyncio.create_task(_write(writer, (head, *parts), repeat, every))
             try:
                 async with asyncio.timeout(seconds + sum(p for p in parts if isinstance(p, float))):
-                    return await _read(reader, started, bare=head[:5] == b"HEAD ")
+                    return await _read(reader, started, headers_only=head[:5] == b"HEAD ")
             except TimeoutError:
-                return Answer(0, b"", time.monotonic() - started)
+                return RawResponse(0, b"", time.monotonic() - started)
             finally:
                 repeating.cancel()
                 await asyncio.gather(repeating, return_exceptions=True)
@@ -86,29 +89,29 @@ async def _write(
         await writer.drain()
 
 
-async def _read(reader: asyncio.StreamReader, started: float, *, bare: bool) -> Answer:
+async def _read(reader: asyncio.StreamReader, started: float, *, headers_only: bool) -> RawResponse:
     try:
         head = await reader.readuntil(b"\r\n\r\n")
         status, *lines = head.decode("latin-1").split("\r\n")
         headers = {
             name.lower(): value for name, _, value in (line.partition(": ") for line in lines)
         }
-        size = 0 if bare else int(headers.get("content-length", "-1"))
-        body = await (reader.readexactly(size) if size >= 0 else reader.read(MAX_ANSWER))
+        size = 0 if headers_only else int(headers.get("content-length", "-1"))
+        body = await (reader.readexactly(size) if size >= 0 else reader.read(MAX_RESPONSE_BYTES))
     except (asyncio.IncompleteReadError, ConnectionError):
-        return Answer(0, b"", time.monotonic() - started)
-    return Answer(int(status.split(" ")[1]), body, time.monotonic() - started, headers)
+        return RawResponse(0, b"", time.monotonic() - started)
+    return RawResponse(int(status.split(" ")[1]), body, time.monotonic() - started, headers)
 
 
 def endpoints(product: Client, service: str) -> dict[str, Endpoint]:
-    """Return a service's own endpoint and the gateway's."""
-    site = product.servers.setup.site
+    """Return a service's direct endpoint and its endpoint on the gateway."""
+    paths = product.servers.setup.paths
     return {
-        "service": Endpoint(site.ports[service], "x"),
-        "gateway": Endpoint(site.ports["gateway"], f"{service}.{site.host}"),
+        "service": Endpoint(paths.ports[service], "x"),
+        "gateway": Endpoint(paths.ports["gateway"], f"{service}.{paths.host}"),
     }
 
 
-def second() -> float:
-    """Return a second, as long as it is on a machine that has more to do than cores to do it."""
+def time_limit() -> float:
+    """Return a time limit of one second, scaled up by the load average per CPU."""
     return max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1))

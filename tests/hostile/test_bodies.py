@@ -1,4 +1,4 @@
-"""Bodies that no honest client sends: JSON and forms, to every endpoint that takes one."""
+"""Sends malformed JSON and multipart bodies to every endpoint that accepts a body."""
 
 import gzip
 import json
@@ -10,8 +10,8 @@ import pytest
 
 import routes
 from client import Client, Person, picture
-from hostile.raw_http import second
-from scene import Asked, Scene, request_of
+from hostile.raw_http import time_limit
+from scene import RouteCase, Scene, build_request
 
 pytestmark = pytest.mark.hostile
 
@@ -40,35 +40,37 @@ BODIES: dict[str, bytes] = {
     "XML": b"<?xml version='1.0'?><!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>",
     "a pickle": b"\x80\x04\x95\x0b\x00\x00\x00\x00\x00\x00\x00",
 }
-STRANGE = [
+MALFORMED_JSON_CASES = [
     pytest.param(kind, route, id=f"{kind}-{route.name}")
-    for route in routes.everything()
+    for route in routes.all_routes()
     for kind in BODIES
     if route.takes_json and (route.needs_json or kind not in {"nothing", "null"})
 ]
 
 
-async def timed(
+async def timed_request(
     product: Client, service: str, method: str, path: str, **options: Any
 ) -> httpx.Response:
-    """Return an answer that came within a second, with a status that its document knows."""
+    """Send a request, and assert that the response arrives within a second and is not a 5xx."""
     url = product.servers.url(service) + path
     started = time.monotonic()
-    answer = await product.http.request(method, url, **options)
-    assert time.monotonic() - started < second(), path
-    assert answer.status_code < 500, answer.text
-    return answer
+    response = await product.http.request(method, url, **options)
+    assert time.monotonic() - started < time_limit(), path
+    assert response.status_code < 500, response.text
+    return response
 
 
-@pytest.mark.parametrize(("kind", "route"), STRANGE)
-async def test_strange_json_is_a_bad_request(scene: Scene, kind: str, route: routes.Route) -> None:
-    call = await request_of(route.name, scene, Asked(route.path, "owner", "draft", allowed=False))
+@pytest.mark.parametrize(("kind", "route"), MALFORMED_JSON_CASES)
+async def test_malformed_json_returns_400(scene: Scene, kind: str, route: routes.Route) -> None:
+    call = await build_request(
+        route.name, scene, RouteCase(route.path, "owner", "draft", allowed=False)
+    )
     headers = {"Content-Type": JSON, **scene.owner.auth, **call.headers}
-    answer = await timed(
+    response = await timed_request(
         scene.client, route.service, route.method, call.path, content=BODIES[kind], headers=headers
     )
-    assert answer.status_code == 400
-    assert 0 < len(answer.text) < 1_000
+    assert response.status_code == 400
+    assert 0 < len(response.text) < 1_000
 
 
 LOGIN: dict[str, Any] = {"username": "x", "password": "y"}
@@ -76,11 +78,11 @@ LOGIN: dict[str, Any] = {"username": "x", "password": "y"}
 
 @pytest.mark.parametrize("value", [None, 1, True, [], {}, {"$ne": None}, {"$gt": ""}, ["a"]])
 @pytest.mark.parametrize("field", LOGIN)
-async def test_an_operator_is_no_name_and_no_password(
+async def test_login_rejects_query_operators_and_other_non_strings(
     product: Client, field: str, value: Any
 ) -> None:
-    answer = await timed(product, "users", "POST", "/login", json={**LOGIN, field: value})
-    assert (answer.status_code, field in answer.text) == (400, True)
+    response = await timed_request(product, "users", "POST", "/login", json={**LOGIN, field: value})
+    assert (response.status_code, field in response.text) == (400, True)
 
 
 @pytest.mark.parametrize("size", [300, 900_000])
@@ -96,26 +98,30 @@ async def test_an_operator_is_no_name_and_no_password(
         ("/password/forgotten", "email"),
     ],
 )
-async def test_a_long_text_does_not_reach_keycloak(
+async def test_overlong_credential_field_returns_400(
     product: Client, path: str, field: str, size: int
 ) -> None:
     body = {"username": "x", "password": "y", "email": "a@b.it", "role": "member"}
-    answer = await timed(product, "users", "POST", path, json={**body, field: "x" * size})
-    assert answer.status_code == 400
-    assert f"{field}: at most 255" in answer.text
+    response = await timed_request(product, "users", "POST", path, json={**body, field: "x" * size})
+    assert response.status_code == 400
+    assert f"{field}: at most 255" in response.text
 
 
 @pytest.mark.parametrize("path", ["/refresh", "/logout"])
-async def test_a_long_refresh_token_does_not_reach_keycloak(product: Client, path: str) -> None:
-    answer = await timed(product, "users", "POST", path, json={"refreshToken": "x" * 900_000})
-    assert (answer.status_code, "refreshToken" in answer.text) == (400, True)
+async def test_overlong_refresh_token_returns_400(product: Client, path: str) -> None:
+    response = await timed_request(
+        product, "users", "POST", path, json={"refreshToken": "x" * 900_000}
+    )
+    assert (response.status_code, "refreshToken" in response.text) == (400, True)
 
 
-async def test_of_a_key_given_twice_the_last_counts(product: Client, organizer: Person) -> None:
+async def test_duplicate_json_key_uses_last_value(product: Client, organizer: Person) -> None:
     event = f'{{"status": "DRAFT", "creatorId": "x", "creatorId": "{organizer.id}"}}'
     files = {"event": (None, event)}
-    answer = await timed(product, "events", "POST", "/", files=files, headers=organizer.auth)
-    assert answer.status_code == 201
+    response = await timed_request(
+        product, "events", "POST", "/", files=files, headers=organizer.auth
+    )
+    assert response.status_code == 201
 
 
 def part(name: str, value: bytes, *headers: str, file: str | None = None) -> bytes:
@@ -142,29 +148,29 @@ FORMS: dict[str, bytes] = {
     "IDNA": part("event", TEXT, PLAIN + "idna") + END,
     "UTF-7": part("event", TEXT, PLAIN + "utf-7") + END,
     "an undefined charset": part("event", b"{}", PLAIN + "undefined") + END,
-    "a codec that is none of text": part("event", b"{}", PLAIN + "zlib") + END,
+    "a non-text codec": part("event", b"{}", PLAIN + "zlib") + END,
     "a deep event": part("event", b'{"x":' * 150_000) + END,
     "an event that is a file": part("event", b"{}", file="event.json") + END,
     "a file where none belongs": part("status", b"x", file="a.jpg") + END,
     "NUL": part("event\x00", b"{}") + END,
 }
-TAKES_FORMS = {"events": "/", "users": "/{id}/avatar", "media": "/users/{id}"}
+UPLOAD_PATHS = {"events": "/", "users": "/{id}/avatar", "media": "/users/{id}"}
 NAMES = {"events": b"event", "users": b"avatar", "media": b"file"}
 
 
-@pytest.mark.parametrize("service", TAKES_FORMS)
+@pytest.mark.parametrize("service", UPLOAD_PATHS)
 @pytest.mark.parametrize("kind", FORMS)
-async def test_a_strange_form_is_a_bad_request(
+async def test_malformed_multipart_form_returns_400(
     product: Client, organizer: Person, kind: str, service: str
 ) -> None:
     body = FORMS[kind].replace(b"event", NAMES[service], 1)
     auth = await product.service() if service == "media" else organizer.auth
     headers = {"Content-Type": "multipart/form-data; boundary=B", **auth}
-    path = TAKES_FORMS[service].format(id=organizer.id)
-    answer = await timed(product, service, "POST", path, content=body, headers=headers)
+    path = UPLOAD_PATHS[service].format(id=organizer.id)
+    response = await timed_request(product, service, "POST", path, content=body, headers=headers)
     fine_without_picture = service == "users" and kind in {"NUL", "a file where none belongs"}
-    assert answer.status_code == (200 if fine_without_picture else 400), answer.text
-    assert len(answer.text) < 1_000
+    assert response.status_code == (200 if fine_without_picture else 400), response.text
+    assert len(response.text) < 1_000
 
 
 @pytest.mark.parametrize(
@@ -180,30 +186,33 @@ async def test_a_strange_form_is_a_bad_request(
         ";;;=,",
     ],
 )
-@pytest.mark.parametrize("service", TAKES_FORMS)
-async def test_a_form_of_another_kind_is_a_bad_request(
+@pytest.mark.parametrize("service", UPLOAD_PATHS)
+async def test_upload_with_invalid_content_type_returns_400(
     product: Client, organizer: Person, service: str, content_type: str
 ) -> None:
     auth = await product.service() if service == "media" else organizer.auth
     headers = {"Content-Type": content_type, **auth}
-    path = TAKES_FORMS[service].format(id=organizer.id)
+    path = UPLOAD_PATHS[service].format(id=organizer.id)
     body = part("event", b"{}") + END
-    answer = await timed(product, service, "POST", path, content=body, headers=headers)
-    assert answer.status_code == 400
+    response = await timed_request(product, service, "POST", path, content=body, headers=headers)
+    assert response.status_code == 400
 
 
-@pytest.mark.parametrize("service", TAKES_FORMS)
-async def test_a_strangers_form_is_not_read(product: Client, service: str) -> None:
-    """A guest is refused as such, whatever is wrong with what they send."""
+@pytest.mark.parametrize("service", UPLOAD_PATHS)
+async def test_unauthenticated_upload_returns_401_before_body_is_parsed(
+    product: Client, service: str
+) -> None:
     for body in (FORMS["punycode"], b"x" * 9_000_000, b""):
         headers = {"Content-Type": "multipart/form-data; boundary=B"}
-        path = TAKES_FORMS[service].format(id="somebody")
-        answer = await timed(product, service, "POST", path, content=body, headers=headers)
-        assert answer.status_code == 401
+        path = UPLOAD_PATHS[service].format(id="somebody")
+        response = await timed_request(
+            product, service, "POST", path, content=body, headers=headers
+        )
+        assert response.status_code == 401
 
 
 FILE_NAMES = ["../../../avatar.jpg", "..\\..\\avatar.gif", "a/b/c/avatar.webp", ".avatar.png"]
-OTHER_NAMES = [
+INVALID_FILE_NAMES = [
     "../../../etc/passwd",
     "..%2f..%2favatar.jpg",
     "avatar.jpg%00",
@@ -221,26 +230,28 @@ OTHER_NAMES = [
 
 
 @pytest.mark.parametrize("name", FILE_NAMES)
-async def test_a_file_name_stays_in_its_folder(product: Client, member: Person, name: str) -> None:
-    body = part("file", picture(), file=name) + END
-    headers = {"Content-Type": "multipart/form-data; boundary=B", **await product.service()}
-    path = f"/users/{member.id}"
-    answer = await timed(product, "media", "POST", path, content=body, headers=headers)
-    assert answer.status_code == 200, answer.text
-    stored = name.replace("\\", "/").rpartition("/")[2].lstrip(".")
-    assert answer.json()["url"] == f"users/{member.id}/{stored}"
-
-
-@pytest.mark.parametrize("name", [*OTHER_NAMES, "x" * 4_096, "...", "/"])
-async def test_a_file_name_that_is_none_is_refused(
+async def test_upload_file_name_is_stripped_of_directories(
     product: Client, member: Person, name: str
 ) -> None:
     body = part("file", picture(), file=name) + END
     headers = {"Content-Type": "multipart/form-data; boundary=B", **await product.service()}
-    answer = await timed(
+    path = f"/users/{member.id}"
+    response = await timed_request(product, "media", "POST", path, content=body, headers=headers)
+    assert response.status_code == 200, response.text
+    stored = name.replace("\\", "/").rpartition("/")[2].lstrip(".")
+    assert response.json()["url"] == f"users/{member.id}/{stored}"
+
+
+@pytest.mark.parametrize("name", [*INVALID_FILE_NAMES, "x" * 4_096, "...", "/"])
+async def test_upload_with_invalid_file_name_returns_400(
+    product: Client, member: Person, name: str
+) -> None:
+    body = part("file", picture(), file=name) + END
+    headers = {"Content-Type": "multipart/form-data; boundary=B", **await product.service()}
+    response = await timed_request(
         product, "media", "POST", f"/users/{member.id}", content=body, headers=headers
     )
-    assert answer.status_code == 400
+    assert response.status_code == 400
 
 
 DRAFT: dict[str, Any] = {"status": "DRAFT", "title": "Notte"}
@@ -258,10 +269,14 @@ EVENTS: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("field", EVENTS)
-async def test_a_wrong_value_is_named(product: Client, organizer: Person, field: str) -> None:
+async def test_invalid_event_field_is_named_in_error(
+    product: Client, organizer: Person, field: str
+) -> None:
     event = {"creatorId": organizer.id, **DRAFT, **EVENTS[field]}
     files = {"event": (None, json.dumps(event))}
-    answer = await timed(product, "events", "POST", "/", files=files, headers=organizer.auth)
-    assert answer.status_code == 400
-    assert field in answer.json()["error"]
-    assert len(answer.text) < 1_000
+    response = await timed_request(
+        product, "events", "POST", "/", files=files, headers=organizer.auth
+    )
+    assert response.status_code == 400
+    assert field in response.json()["error"]
+    assert len(response.text) < 1_000

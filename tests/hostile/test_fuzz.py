@@ -1,4 +1,4 @@
-"""Schemathesis at length, calls that follow from one another among them, and an event's life."""
+"""Fuzzes each service with Schemathesis, and the event lifecycle with a state machine."""
 
 import asyncio
 import json
@@ -28,7 +28,7 @@ pytestmark = pytest.mark.hostile
 
 @pytest.mark.long
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-async def test_a_service_keeps_to_its_document_call_after_call(
+async def test_fuzzed_service_conforms_to_openapi_document(
     product: Client, tmp_path: Path, service: str
 ) -> None:
     await fuzz(product, service, tmp_path)
@@ -56,8 +56,8 @@ drafts = st.fixed_dictionaries(
 )
 
 
-class Life(RuleBasedStateMachine):
-    """What may happen to the events of one organization, in any order."""
+class EventLifecycle(RuleBasedStateMachine):
+    """Creates, updates, deletes and searches one organization's events in random order."""
 
     events = Bundle("events")
     url: str
@@ -81,73 +81,73 @@ class Life(RuleBasedStateMachine):
             "event": (None, json.dumps({**event, "creatorId": self.organizer.id})),
             "poster": ("p.jpg", poster),
         }
-        answer = self.client.post("/", files=files)
-        assert answer.status_code in {201, 400}, answer.text
-        if answer.status_code == 400:
+        response = self.client.post("/", files=files)
+        assert response.status_code in {201, 400}, response.text
+        if response.status_code == 400:
             return None
-        made = str(answer.json()["eventId"])
-        self.statuses[made] = self._read(made)["status"]
-        assert self.statuses[made] in {"DRAFT", "PUBLISHED"}
-        return made
+        event_id = str(response.json()["eventId"])
+        self.statuses[event_id] = self._read(event_id)["status"]
+        assert self.statuses[event_id] in {"DRAFT", "PUBLISHED"}
+        return event_id
 
     @rule(event=events, change=drafts)
     def update(self, event: str, change: dict[str, Any]) -> None:
         if event in self.statuses:
-            answer = self.client.put(f"/{event}", json=change)
-            assert answer.status_code in {200, 400}, answer.text
-            found = self._read(event)["status"]
-            if answer.status_code == 400:
-                assert found == self.statuses[event]
-            assert (self.statuses[event], found) not in {
+            response = self.client.put(f"/{event}", json=change)
+            assert response.status_code in {200, 400}, response.text
+            status = self._read(event)["status"]
+            if response.status_code == 400:
+                assert status == self.statuses[event]
+            assert (self.statuses[event], status) not in {
                 ("PUBLISHED", "DRAFT"),
                 ("CANCELLED", "PUBLISHED"),
                 ("CANCELLED", "DRAFT"),
             }
-            self.statuses[event] = found
+            self.statuses[event] = status
 
     @rule(event=events, content=st.sampled_from([picture(), picture("PNG"), b"x"]))
     def poster(self, event: str, content: bytes) -> None:
         if event in self.statuses:
-            answer = self.client.post(f"/{event}/poster", files={"poster": ("p", content)})
-            assert answer.status_code == (400 if content == b"x" else 200), answer.text
+            response = self.client.post(f"/{event}/poster", files={"poster": ("p", content)})
+            assert response.status_code == (400 if content == b"x" else 200), response.text
 
     @rule(event=consumes(events))
     def remove(self, event: str) -> None:
         if event in self.statuses:
-            answer = self.client.delete(f"/{event}")
-            assert answer.status_code == 200, answer.text
-            kept = self.client.get(f"/{event}").status_code
-            assert kept == (200 if self.statuses.pop(event) == "PUBLISHED" else 404)
+            response = self.client.delete(f"/{event}")
+            assert response.status_code == 200, response.text
+            status_code = self.client.get(f"/{event}").status_code
+            assert status_code == (200 if self.statuses.pop(event) == "PUBLISHED" else 404)
 
     @rule(text=texts)
     def search(self, text: str) -> None:
-        answer = self.client.get("/search", params={"query": text})
-        assert answer.status_code in {200, 400}, answer.text
+        response = self.client.get("/search", params={"query": text})
+        assert response.status_code in {200, 400}, response.text
 
     @invariant()
-    def everything_is_there(self) -> None:
+    def statuses_match_model(self) -> None:
         for event, status in self.statuses.items():
             assert self._read(event)["status"] == status
 
     def _read(self, event: str) -> dict[str, Any]:
-        answer = self.client.get(f"/{event}")
-        assert answer.status_code == 200, answer.text
-        found: dict[str, Any] = answer.json()
-        return found
+        response = self.client.get(f"/{event}")
+        assert response.status_code == 200, response.text
+        body: dict[str, Any] = response.json()
+        return body
 
     def teardown(self) -> None:
         self.client.close()
 
 
 @pytest.mark.parametrize("examples", [8, pytest.param(40, marks=pytest.mark.long)])
-async def test_an_events_life_in_any_order(
+async def test_random_event_operations_keep_status_transitions_valid(
     product: Client, organizer: Person, examples: int
 ) -> None:
-    Life.url = product.servers.url("events")
-    Life.organizer = organizer
+    EventLifecycle.url = product.servers.url("events")
+    EventLifecycle.organizer = organizer
     await asyncio.to_thread(
         run_state_machine_as_test,
-        Life,
+        EventLifecycle,
         settings=settings(
             max_examples=examples,
             stateful_step_count=15,

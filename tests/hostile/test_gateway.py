@@ -1,4 +1,4 @@
-"""What the gateway keeps in, and what it lets nobody make of it."""
+"""Tests that the gateway hides internal routes and ignores spoofed headers."""
 
 import asyncio
 
@@ -38,7 +38,7 @@ SPELLINGS = (
 
 def _spelled(spelling: str, private: str) -> str:
     first, slash, rest = private.partition("/")
-    encoded = "".join(f"%{ord(one):02x}" for one in first)
+    encoded = "".join(f"%{ord(character):02x}" for character in first)
     return spelling.format(
         first=first,
         rest=slash + rest,
@@ -50,34 +50,36 @@ def _spelled(spelling: str, private: str) -> str:
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
 @pytest.mark.parametrize("private", PRIVATE)
-async def test_no_spelling_reaches_what_is_private(
+async def test_obfuscated_paths_do_not_reach_internal_routes(
     product: Client, organizer: Person, service: str, private: str
 ) -> None:
-    site = product.servers.setup.site
+    paths = product.servers.setup.paths
     token = f"Authorization: {organizer.auth['Authorization']}"
     for spelling in SPELLINGS:
         path = _spelled(spelling, private)
         for host, prefix in (
-            (f"{service}.{site.host}", ""),
-            (site.host, f"/api/{service}"),
-            (site.host, f"/api/media/../{service}"),
-            (site.host, f"/api/{service}/..%2f{service}"),
+            (f"{service}.{paths.host}", ""),
+            (paths.host, f"/api/{service}"),
+            (paths.host, f"/api/media/../{service}"),
+            (paths.host, f"/api/{service}/..%2f{service}"),
         ):
-            endpoint = Endpoint(site.ports["gateway"], host)
-            # Whoever has the gateway forget its own header must not look like an insider.
+            endpoint = Endpoint(paths.ports["gateway"], host)
+            # Marking X-Forwarded-For as hop-by-hop must not make the request look internal.
             hide = "Connection: close, X-Forwarded-For, X-Real-Ip"
-            for who in (token, "Accept: */*"):
-                answer = await endpoint.send(endpoint.head(f"GET {prefix}{path}", who, hide))
-                kind = answer.headers.get("content-type", "")
-                # 405: it was read as somebody's id, which only other methods take.
-                assert answer.status in {400, 404, 405} or kind.startswith("image/"), (
-                    f"{host}{prefix}{path}: {answer.status} {answer.body[:80]!r}"
+            for caller_header in (token, "Accept: */*"):
+                response = await endpoint.send(
+                    endpoint.head(f"GET {prefix}{path}", caller_header, hide)
                 )
-                assert b"# HELP" not in answer.body
+                kind = response.headers.get("content-type", "")
+                # 405 means that the path matched an ID parameter of a route without GET.
+                assert response.status in {400, 404, 405} or kind.startswith("image/"), (
+                    f"{host}{prefix}{path}: {response.status} {response.body[:80]!r}"
+                )
+                assert b"# HELP" not in response.body
 
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-async def test_measures_are_for_insiders(product: Client, service: str) -> None:
+async def test_metrics_return_404_for_forwarded_requests(product: Client, service: str) -> None:
     url = f"{product.servers.url(service)}/metrics"
     assert b"# HELP" in (await product.http.get(url)).content
     for headers in ({"X-Forwarded-For": "1.2.3.4"}, {"x-forwarded-for": ""}):
@@ -96,72 +98,74 @@ async def test_measures_are_for_insiders(product: Client, service: str) -> None:
         "a" * 5_000,
     ],
 )
-async def test_a_made_up_host_leads_nowhere(product: Client, host: str) -> None:
-    endpoint = Endpoint(product.servers.setup.site.ports["gateway"], host)
-    answer = await endpoint.send(endpoint.head("GET /health", "Connection: close"))
-    assert answer.status in {400, 404, 431}
-    assert b"OK" not in answer.body
+async def test_unknown_host_header_is_rejected(product: Client, host: str) -> None:
+    endpoint = Endpoint(product.servers.setup.paths.ports["gateway"], host)
+    response = await endpoint.send(endpoint.head("GET /health", "Connection: close"))
+    assert response.status in {400, 404, 431}
+    assert b"OK" not in response.body
 
 
 @pytest.mark.parametrize("path", ["/docs", "/openapi.json"])
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-async def test_no_page_repeats_what_a_request_says_of_itself(
+async def test_api_docs_do_not_reflect_spoofed_headers(
     product: Client, service: str, path: str
 ) -> None:
     endpoint = endpoints(product, service)["gateway"]
-    lies = (
+    spoofed_headers = (
         "X-Forwarded-Host: evil.example",
         "X-Forwarded-Prefix: /evil.example",
         "Origin: http://evil.example",
     )
-    answer = await endpoint.send(endpoint.head(f"GET {path}", "Connection: close", *lies))
-    assert answer.status == 200
-    assert b"evil.example" not in answer.body
-    origin = answer.headers.pop("access-control-allow-origin")
-    # With credentials, browsers want to read their own origin.
-    with_credentials = "access-control-allow-credentials" in answer.headers
+    response = await endpoint.send(
+        endpoint.head(f"GET {path}", "Connection: close", *spoofed_headers)
+    )
+    assert response.status == 200
+    assert b"evil.example" not in response.body
+    origin = response.headers.pop("access-control-allow-origin")
+    # CORS with credentials requires the request's origin instead of a wildcard.
+    with_credentials = "access-control-allow-credentials" in response.headers
     assert origin == ("http://evil.example" if with_credentials else "*")
     assert with_credentials is (service == "notifications")
-    assert "evil" not in str(answer.headers)
+    assert "evil" not in str(response.headers)
 
 
-async def test_a_limit_is_told_with_headers_that_a_browser_reads(product: Client) -> None:
+async def test_rate_limited_response_has_cors_header(product: Client) -> None:
     endpoint = Endpoint(
-        product.servers.setup.site.ports["gateway"],
+        product.servers.setup.paths.ports["gateway"],
         endpoints(product, "users")["gateway"].host,
         source="127.0.0.3",
     )
     burst = product.servers.setup.resource.spec.gateway.burst
     head = endpoint.head("GET /health", "Connection: close")
-    answers = await asyncio.gather(*[endpoint.send(head, seconds=20) for _ in range(2 * burst)])
-    limited = [answer for answer in answers if answer.status == 429]
+    responses = await asyncio.gather(*[endpoint.send(head, seconds=20) for _ in range(2 * burst)])
+    limited = [response for response in responses if response.status == 429]
     assert limited
-    assert {answer.status for answer in answers} == {200, 429}
-    assert all(one.headers["access-control-allow-origin"] == "*" for one in limited)
+    assert {response.status for response in responses} == {200, 429}
+    assert all(rejection.headers["access-control-allow-origin"] == "*" for rejection in limited)
 
 
 @pytest.mark.parametrize("method", ["OPTIONS", "HEAD"])
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-async def test_every_address_answers_preflights_and_heads(
+async def test_every_route_handles_options_and_head(
     product: Client, service: str, method: str
 ) -> None:
     endpoint = endpoints(product, service)["service"]
     for path in sorted({route.path for route in routes.of(service, routes.app(service))}):
         plain = path.replace("{", "").replace("}", "")
-        answer = await endpoint.send(endpoint.head(f"{method} {plain}", "Connection: close"))
+        response = await endpoint.send(endpoint.head(f"{method} {plain}", "Connection: close"))
         expected = {204} if method == "OPTIONS" else {200, 302, 401, 404, 405}
-        assert answer.status in expected, f"{method} {path}: {answer.status}"
-        assert answer.body == b""
-        assert answer.headers["access-control-allow-origin"] == "*"
+        assert response.status in expected, f"{method} {path}: {response.status}"
+        assert response.body == b""
+        assert response.headers["access-control-allow-origin"] == "*"
 
 
 @pytest.mark.parametrize("value", ["a b", "x" * 200, "<script>", "é", "a;b", "%0d%0aX-A:%20b", ""])
-async def test_a_strange_request_id_is_replaced(product: Client, value: str) -> None:
+async def test_invalid_request_id_is_replaced(product: Client, value: str) -> None:
     endpoint = endpoints(product, "users")["service"]
-    answer = await endpoint.send(
+    response = await endpoint.send(
         endpoint.head("GET /health", f"X-Request-Id: {value}", "Connection: close")
     )
-    assert answer.status == 200
-    assert answer.headers["x-request-id"] != value
-    assert answer.headers["x-request-id"].isalnum()
-    assert "x-a" not in answer.headers
+    assert response.status == 200
+    assert response.headers["x-request-id"] != value
+    assert response.headers["x-request-id"].isalnum()
+    assert "x-a" not in response.headers

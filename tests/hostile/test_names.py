@@ -1,4 +1,4 @@
-"""People who want to be taken for others, and addresses that want more than mail."""
+"""Tests lookalike usernames, invalid passwords, and injection through email addresses and URLs."""
 
 import uuid
 from typing import Any
@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, from_elsewhere
+from client import PASSWORD, Client, Person, eventually, random_ip_header
 
 pytestmark = pytest.mark.hostile
 
@@ -26,7 +26,7 @@ async def register(product: Client, **fields: Any) -> httpx.Response:
 
 
 @pytest.mark.parametrize(
-    "strange",
+    "username",
     [
         "ad\u200bmin",
         "ad\u200dmin",
@@ -49,18 +49,16 @@ async def register(product: Client, **fields: Any) -> httpx.Response:
         "",
     ],
 )
-async def test_a_username_that_is_not_what_it_seems_is_refused(
-    product: Client, strange: str
-) -> None:
-    answer = await register(product, username=strange and strange + unique(" "))
-    if not strange.strip():
-        answer = await register(product, username=strange)
-    assert answer.status_code == 400
-    assert answer.text.startswith("username: ")
+async def test_deceptive_or_invalid_username_is_rejected(product: Client, username: str) -> None:
+    response = await register(product, username=username and username + unique(" "))
+    if not username.strip():
+        response = await register(product, username=username)
+    assert response.status_code == 400
+    assert response.text.startswith("username: ")
 
 
 @pytest.mark.parametrize(
-    "honest",
+    "username",
     [
         "Cocoric\u00f2 & Co",
         "\u041a\u043b\u0443\u0431 \u041d\u043e\u0447\u044c",
@@ -71,11 +69,11 @@ async def test_a_username_that_is_not_what_it_seems_is_refused(
         "O'Neil-Stra\u00dfe",
     ],
 )
-async def test_names_of_all_languages_are_fine(product: Client, honest: str) -> None:
-    name = f"{honest} {unique()}"
-    answer = await register(product, username=name)
-    assert answer.status_code == 201, answer.text
-    assert answer.json()["account"]["username"] == name
+async def test_username_in_any_language_is_accepted(product: Client, username: str) -> None:
+    name = f"{username} {unique()}"
+    response = await register(product, username=name)
+    assert response.status_code == 201, response.text
+    assert response.json()["account"]["username"] == name
     signed_in = await product.users("POST", "/login", json={"username": name, "password": PASSWORD})
     assert signed_in.status_code == 200
 
@@ -91,22 +89,22 @@ async def test_names_of_all_languages_are_fine(product: Client, honest: str) -> 
         ("\u212bngstrom", "\u00e5ngstr\u006fm"),
     ],
 )
-async def test_two_names_that_look_the_same_are_one(
+async def test_usernames_with_same_normalized_form_are_one_account(
     product: Client, first: str, second: str
 ) -> None:
     tail = unique()
-    made = await register(product, username=f"{first}{tail}")
-    assert made.status_code == 201, made.text
+    created = await register(product, username=f"{first}{tail}")
+    assert created.status_code == 201, created.text
     taken = await register(product, username=f"{second}{tail}", password=f"other-{PASSWORD}")
     assert taken.status_code == 400, taken.text
     login = {"username": f"{second}{tail}", "password": PASSWORD}
-    found = await product.users("POST", "/login", json=login)
-    assert found.json()["id"] == made.json()["id"]
+    signed_in = await product.users("POST", "/login", json=login)
+    assert signed_in.json()["id"] == created.json()["id"]
 
 
 @pytest.mark.parametrize("end", ["-two", ""])
-async def test_every_character_of_a_password_counts(product: Client, end: str) -> None:
-    """Some hashes look at the first 72 bytes only."""
+async def test_long_password_is_not_truncated(product: Client, end: str) -> None:
+    """Some password hashes, such as bcrypt, use only the first 72 bytes."""
     name = unique()
     start = "Aa1!" + "\u00e8" * 60
     assert (await register(product, username=name, password=f"{start}-one")).status_code == 201
@@ -117,17 +115,17 @@ async def test_every_character_of_a_password_counts(product: Client, end: str) -
 
 
 @pytest.mark.parametrize("password", ["x" * 256, "a\x00b1!cdefgh", " ", "\n" * 20])
-async def test_a_password_that_is_none_is_refused(product: Client, password: str) -> None:
-    answer = await register(product, password=password)
-    assert (answer.status_code, "assword" in answer.text) == (400, True)
+async def test_registration_rejects_invalid_password(product: Client, password: str) -> None:
+    response = await register(product, password=password)
+    assert (response.status_code, "assword" in response.text) == (400, True)
 
 
-async def test_a_new_password_obeys_the_same_rules(product: Client, member: Person) -> None:
+async def test_password_change_rejects_invalid_password(product: Client, member: Person) -> None:
     for new in ("x" * 300, "a\x00b1!cdefgh", "  "):
         body = {"currentPassword": PASSWORD, "newPassword": new, "confirmPassword": new}
         path = f"/{member.id}/password"
-        answer = await product.users("PUT", path, json=body, headers=member.auth)
-        assert (answer.status_code, "newPassword" in answer.text) == (400, True)
+        response = await product.users("PUT", path, json=body, headers=member.auth)
+        assert (response.status_code, "newPassword" in response.text) == (400, True)
 
 
 ADDRESSES = [
@@ -153,23 +151,25 @@ ADDRESSES = [
 
 
 @pytest.mark.parametrize("address", ADDRESSES)
-async def test_an_address_that_is_more_than_one_is_refused(product: Client, address: str) -> None:
-    answer = await register(product, email=address)
-    assert answer.status_code == 400
-    assert answer.text.startswith("email: ")
+async def test_registration_rejects_malformed_email_address(product: Client, address: str) -> None:
+    response = await register(product, email=address)
+    assert response.status_code == 400
+    assert response.text.startswith("email: ")
 
 
 @pytest.mark.parametrize("address", [*ADDRESSES, "*", "%", "a@b.c&exact=false", "../x"])
-async def test_a_forgotten_password_is_mailed_to_nobody_else(product: Client, address: str) -> None:
+async def test_password_reset_for_malformed_address_sends_no_email(
+    product: Client, address: str
+) -> None:
     before = await _resets(product)
-    answer = await product.users(
-        "POST", "/password/forgotten", json={"email": address}, headers=from_elsewhere()
+    response = await product.users(
+        "POST", "/password/forgotten", json={"email": address}, headers=random_ip_header()
     )
-    assert answer.status_code in {202, 400}
+    assert response.status_code in {202, 400}
     assert await _resets(product) == before
 
 
-async def test_a_mailed_link_leads_to_us_whatever_the_request_says(product: Client) -> None:
+async def test_emailed_links_ignore_spoofed_host_headers(product: Client) -> None:
     person = await product.register()
     evil = {
         "X-Forwarded-Host": "evil.example",
@@ -179,16 +179,16 @@ async def test_a_mailed_link_leads_to_us_whatever_the_request_says(product: Clie
         "Referer": "http://evil.example",
     }
     body = {"email": person.email}
-    answer = await product.gateway(
+    response = await product.gateway(
         "POST", "/password/forgotten", host="users", json=body, headers=evil
     )
-    assert answer.status_code == 202
+    assert response.status_code == 202
 
     async def second() -> list[dict[str, str]] | None:
         mails = await _mails(product, person.email)
         return mails if len(mails) >= 2 else None
 
-    host = product.servers.setup.site.host
+    host = product.servers.setup.paths.host
     for mail in await eventually(second):
         assert f"http://auth.{host}/" in mail["text"]
         assert "evil" not in mail["text"]
@@ -199,10 +199,10 @@ async def _resets(product: Client) -> list[dict[str, str]]:
 
 
 async def _mails(product: Client, to: str = "") -> list[dict[str, str]]:
-    port = product.servers.setup.site.ports["portal"]
+    port = product.servers.setup.paths.ports["portal"]
     url = f"http://127.0.0.1:{port}/mail/api"
-    found = await product.http.get(url, params={"to": to} if to else {})
-    mails: list[dict[str, str]] = found.json()
+    response = await product.http.get(url, params={"to": to} if to else {})
+    mails: list[dict[str, str]] = response.json()
     return mails
 
 
@@ -218,17 +218,18 @@ async def _mails(product: Client, to: str = "") -> list[dict[str, str]]:
         "ftp://a",
     ],
 )
-async def test_a_contact_is_a_web_address(product: Client, organizer: Person, link: str) -> None:
+async def test_profile_contact_must_be_http_url(
+    product: Client, organizer: Person, link: str
+) -> None:
     body = {
         "accountDTO": {"darkMode": True, "language": "it"},
         "profileDTO": {"name": "x", "contacts": [link]},
     }
-    answer = await product.users("PUT", f"/{organizer.id}", json=body, headers=organizer.auth)
-    assert (answer.status_code, "contacts" in answer.text) == (400, True)
+    response = await product.users("PUT", f"/{organizer.id}", json=body, headers=organizer.auth)
+    assert (response.status_code, "contacts" in response.text) == (400, True)
 
 
-async def test_what_people_write_is_shown_as_they_wrote_it(product: Client) -> None:
-    """Markup is text here; the docs page and the answers never render it."""
+async def test_markup_in_bio_is_returned_verbatim_as_json(product: Client) -> None:
     person = await product.register("organization")
     text = "<script>alert(1)</script>\n{{7*7}} ${7*7} \U0001f389 \u200ftext"
     body = {

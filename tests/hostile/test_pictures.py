@@ -1,4 +1,4 @@
-"""Pictures that are too much, and files that are pictures and something else as well."""
+"""Uploads decompression bombs, corrupt images and polyglot files."""
 
 import asyncio
 import functools
@@ -13,24 +13,24 @@ import pytest
 from PIL import Image
 
 from client import Client, Person, picture
-from hostile.raw_http import second
+from hostile.raw_http import time_limit
 
 pytestmark = pytest.mark.hostile
 
 SCRIPT = b"<script>alert(document.domain)</script>"
-DOORS = ("media", "avatar", "poster")
-# What the pictures of a picture may say about themselves besides pixels.
+UPLOAD_ENDPOINTS = ("media", "avatar", "poster")
+# The start of a JAR archive, for building polyglot files.
 JAR = b"PK\x03\x04\x14\x00\x00\x00\x08\x00META-INF/MANIFEST.MF" + b"\x00" * 40
 
 
-def saved(image: Image.Image, kind: str, **options: object) -> bytes:
+def encode(image: Image.Image, kind: str, **options: object) -> bytes:
     content = io.BytesIO()
     image.save(content, kind, **options)
     return content.getvalue()
 
 
 def noisy(kind: str, side: int = 400) -> bytes:
-    return saved(Image.effect_noise((side, side), 60).convert("RGB"), kind)
+    return encode(Image.effect_noise((side, side), 60).convert("RGB"), kind)
 
 
 def chunk(kind: bytes, data: bytes) -> bytes:
@@ -44,9 +44,9 @@ def png(width: int, height: int, *middle: bytes, rows: bytes = b"\x00" * 400) ->
 
 
 def gif(width: int, height: int, frame: tuple[int, int], frames: int = 1) -> bytes:
-    one = b",\x00\x00\x00\x00" + struct.pack("<HH", *frame) + b"\x00\x02\x02D\x01\x00"
+    frame_bytes = b",\x00\x00\x00\x00" + struct.pack("<HH", *frame) + b"\x00\x02\x02D\x01\x00"
     head = b"GIF89a" + struct.pack("<HH", width, height) + b"\x80\x00\x00\x00\x00\x00\xff\xff\xff"
-    return head + one * frames + b";"
+    return head + frame_bytes * frames + b";"
 
 
 def webp(width: int, height: int) -> bytes:
@@ -56,13 +56,13 @@ def webp(width: int, height: int) -> bytes:
 
 
 @functools.cache
-def lots() -> bytes:
-    """Return 200 MB that are few when compressed."""
+def zlib_bomb() -> bytes:
+    """Return 200 MB of repeated bytes, compressed with zlib."""
     return zlib.compress(b"x" * 200_000_000)
 
 
 BOMBS: dict[str, Callable[[], bytes]] = {
-    "a PNG of 81 megapixels": lambda: saved(Image.new("1", (9_000, 9_000)), "PNG"),
+    "a PNG of 81 megapixels": lambda: encode(Image.new("1", (9_000, 9_000)), "PNG"),
     "a PNG that says it is endless": lambda: png(2**31 - 1, 2**31 - 1),
     "a PNG of one endless line": lambda: png(2**31 - 1, 1),
     "a GIF that says it is endless": lambda: gif(65_535, 65_535, (65_535, 65_535)),
@@ -97,7 +97,7 @@ BOMBS: dict[str, Callable[[], bytes]] = {
 async def upload(
     product: Client, endpoint: str, owner: Person, event: str, content: bytes
 ) -> httpx.Response:
-    """Send a file to media itself, or as an avatar or poster."""
+    """Upload a file directly to the media service, or as an avatar or poster."""
     if endpoint == "media":
         files = {"file": ("avatar.jpg", content, "image/jpeg")}
         headers = await product.service()
@@ -114,31 +114,31 @@ async def event(product: Client, organizer: Person) -> str:
 
 
 @pytest.mark.parametrize("kind", BOMBS)
-async def test_what_is_no_picture_or_too_much_is_refused_in_time(
+async def test_invalid_or_oversized_image_is_rejected_quickly(
     product: Client, organizer: Person, event: str, kind: str
 ) -> None:
     content = BOMBS[kind]()
-    for endpoint in DOORS:
+    for endpoint in UPLOAD_ENDPOINTS:
         started = time.monotonic()
-        answer = await upload(product, endpoint, organizer, event, content)
-        assert answer.status_code == 400, f"{endpoint}: {answer.text}"
-        assert time.monotonic() - started < second(), endpoint
+        response = await upload(product, endpoint, organizer, event, content)
+        assert response.status_code == 400, f"{endpoint}: {response.text}"
+        assert time.monotonic() - started < time_limit(), endpoint
 
 
-EXTRAS: dict[str, Callable[[], bytes]] = {
+POLYGLOTS: dict[str, Callable[[], bytes]] = {
     "HTML behind a JPEG": lambda: noisy("JPEG") + b"<html>" + SCRIPT,
-    "HTML in a JPEG's comment": lambda: saved(Image.new("RGB", (9, 9)), "JPEG", comment=SCRIPT),
-    "a jar behind a GIF": lambda: saved(Image.new("P", (9, 9)), "GIF") + JAR,
-    "a script in a GIF's comment": lambda: saved(Image.new("P", (9, 9)), "GIF", comment=SCRIPT),
+    "HTML in a JPEG's comment": lambda: encode(Image.new("RGB", (9, 9)), "JPEG", comment=SCRIPT),
+    "a jar behind a GIF": lambda: encode(Image.new("P", (9, 9)), "GIF") + JAR,
+    "a script in a GIF's comment": lambda: encode(Image.new("P", (9, 9)), "GIF", comment=SCRIPT),
     "HTML behind a PNG": lambda: noisy("PNG") + SCRIPT,
     "a script in a PNG's text": lambda: png(
         1, 1, chunk(b"tEXt", b"a\x00" + SCRIPT), rows=b"\x00" * 4
     ),
     "a bomb in a PNG's text": lambda: png(
-        1, 1, chunk(b"zTXt", b"a\x00\x00" + lots()), rows=b"\x00" * 4
+        1, 1, chunk(b"zTXt", b"a\x00\x00" + zlib_bomb()), rows=b"\x00" * 4
     ),
     "a bomb in a PNG's profile": lambda: png(
-        1, 1, chunk(b"iCCP", b"a\x00\x00" + lots()), rows=b"\x00" * 4
+        1, 1, chunk(b"iCCP", b"a\x00\x00" + zlib_bomb()), rows=b"\x00" * 4
     ),
     "more pixels than a PNG has": lambda: png(10, 10, rows=b"\x00" * 300_000_000),
     "HTML behind a WebP": lambda: noisy("WEBP") + SCRIPT,
@@ -146,53 +146,53 @@ EXTRAS: dict[str, Callable[[], bytes]] = {
 }
 
 
-@pytest.mark.parametrize("kind", EXTRAS)
-async def test_of_a_file_that_is_more_than_a_picture_the_picture_is_kept(
+@pytest.mark.parametrize("kind", POLYGLOTS)
+async def test_polyglot_image_is_rejected_or_stripped_of_payload(
     product: Client, organizer: Person, event: str, kind: str
 ) -> None:
-    content = EXTRAS[kind]()
+    content = POLYGLOTS[kind]()
     started = time.monotonic()
-    answer = await upload(product, "media", organizer, event, content)
-    assert time.monotonic() - started < second()
-    if answer.status_code == 400:
+    response = await upload(product, "media", organizer, event, content)
+    assert time.monotonic() - started < time_limit()
+    if response.status_code == 400:
         return
-    assert answer.status_code == 200, answer.text
-    shown = await product.media("GET", f"/{answer.json()['url']}")
+    assert response.status_code == 200, response.text
+    shown = await product.media("GET", f"/{response.json()['url']}")
     assert shown.headers["content-type"] in {
-        f"image/{one}" for one in ("jpeg", "png", "gif", "webp", "avif")
+        f"image/{subtype}" for subtype in ("jpeg", "png", "gif", "webp", "avif")
     }
     assert shown.headers["x-content-type-options"] == "nosniff"
     assert shown.headers["content-security-policy"] == "default-src 'none'"
-    assert not any(word in shown.content for word in (SCRIPT, b"<html>", b"PK\x03\x04"))
+    assert not any(payload in shown.content for payload in (SCRIPT, b"<html>", b"PK\x03\x04"))
 
 
-async def test_a_crowd_of_heavy_pictures_keeps_nobody_waiting(
+async def test_concurrent_large_uploads_do_not_delay_downloads(
     product: Client, organizer: Person, event: str
 ) -> None:
-    heavy = saved(Image.new("RGB", (6_000, 6_000)), "PNG")
-    crowd = [
+    heavy = encode(Image.new("RGB", (6_000, 6_000)), "PNG")
+    uploads = [
         asyncio.create_task(upload(product, "media", organizer, event, heavy)) for _ in range(8)
     ]
     served = 0
-    while not all(task.done() for task in crowd):
+    while not all(task.done() for task in uploads):
         started = time.monotonic()
-        answer = await product.media("GET", "/users/default.png")
-        assert answer.status_code == 200
-        assert time.monotonic() - started < 2 * second()
+        response = await product.media("GET", "/users/default.png")
+        assert response.status_code == 200
+        assert time.monotonic() - started < 2 * time_limit()
         served += 1
         await asyncio.sleep(0.1)
     assert served
-    assert {task.result().status_code for task in crowd} <= {200, 503}
+    assert {task.result().status_code for task in uploads} <= {200, 503}
 
 
-async def test_many_uploads_at_once_stay_within_memory(
+async def test_concurrent_uploads_stay_within_memory_limit(
     product: Client, organizer: Person, event: str
 ) -> None:
-    """Forty posters of almost five megabytes; what has no room is told to come again."""
+    """Upload 40 posters of almost 5 MB. Uploads over capacity get 503 with Retry-After."""
     content = picture() + b"\x00" * 4_900_000
     uploads = [upload(product, "poster", organizer, event, content) for _ in range(40)]
-    answers = await asyncio.gather(*uploads)
-    assert {answer.status_code for answer in answers} <= {200, 400, 503}
-    assert all("retry-after" in one.headers for one in answers if one.status_code == 503)
+    responses = await asyncio.gather(*uploads)
+    assert {response.status_code for response in responses} <= {200, 400, 503}
+    assert all("retry-after" in result.headers for result in responses if result.status_code == 503)
     again = await upload(product, "poster", organizer, event, picture())
     assert again.status_code == 200, again.text

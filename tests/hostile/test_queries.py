@@ -1,4 +1,4 @@
-"""Queries and addresses that want more than to find something."""
+"""Tests regex injection, query operator injection and path traversal in URLs."""
 
 import json
 import random
@@ -10,7 +10,7 @@ from urllib.parse import quote
 import pytest
 
 from client import Client, Person
-from hostile.raw_http import second
+from hostile.raw_http import time_limit
 from services.contracts.folding import fold
 from services.events.domain.search.tokenizer import query_tokens
 
@@ -46,45 +46,51 @@ PATTERNS = [
 ]
 
 
-async def ask(product: Client, service: str, query: str) -> tuple[int, str]:
-    """Return status and body of a search that took less than a second and is no failure."""
+async def search(product: Client, service: str, query: str) -> tuple[int, str]:
+    """Run a search and return its status and body. Fail on a slow response or a server error."""
     started = time.monotonic()
     url = f"{product.servers.url(service)}/search?{query}"
-    answer = await product.http.get(url)
-    assert time.monotonic() - started < second(), query
-    assert answer.status_code in {200, 400, 401, 414}, answer.text
-    return answer.status_code, answer.text
+    response = await product.http.get(url)
+    assert time.monotonic() - started < time_limit(), query
+    assert response.status_code in {200, 400, 401, 414}, response.text
+    return response.status_code, response.text
 
 
 @pytest.mark.parametrize("pattern", PATTERNS, ids=range(len(PATTERNS)))
-async def test_a_pattern_is_no_beginning_of_a_name(product: Client, pattern: str) -> None:
-    status, body = await ask(product, "users", f"prefix={quote(pattern)}")
+async def test_user_search_treats_regex_prefix_as_literal_text(
+    product: Client, pattern: str
+) -> None:
+    status, body = await search(product, "users", f"prefix={quote(pattern)}")
     assert status == 400 or '"data":[]' in body or not fold(pattern), body
 
 
 @pytest.mark.parametrize("pattern", PATTERNS, ids=range(len(PATTERNS)))
 @pytest.mark.parametrize("name", TEXTS)
-async def test_a_pattern_is_searched_for_as_the_words_in_it(
+async def test_event_search_treats_regex_as_plain_words(
     product: Client, organizer: Person, name: str, pattern: str
 ) -> None:
-    """Beside what it finds, an answer tells when it was given and how else to ask."""
+    """Compare only the items, because responses also contain a timestamp and suggestions."""
     await product.create_event(organizer)
     words = " ".join(query_tokens(pattern))
-    found = await ask(product, "events", f"{name}={quote(pattern)}&organizationId={organizer.id}")
+    result = await search(
+        product, "events", f"{name}={quote(pattern)}&organizationId={organizer.id}"
+    )
     if not words and pattern.strip():
-        assert found[0] == 400 or _items(found) == []
+        assert result[0] == 400 or _items(result) == []
         return
-    same = await ask(product, "events", f"{name}={quote(words)}&organizationId={organizer.id}")
-    assert found[0] == 400 or _items(found) == _items(same)
+    plain_result = await search(
+        product, "events", f"{name}={quote(words)}&organizationId={organizer.id}"
+    )
+    assert result[0] == 400 or _items(result) == _items(plain_result)
 
 
-def _items(answer: tuple[int, str]) -> list[dict[str, Any]]:
-    assert answer[0] == 200, answer
-    items: list[dict[str, Any]] = json.loads(answer[1])["items"]
+def _items(response: tuple[int, str]) -> list[dict[str, Any]]:
+    assert response[0] == 200, response
+    items: list[dict[str, Any]] = json.loads(response[1])["items"]
     return items
 
 
-BAD = {
+INVALID_QUERIES = {
     "users": [
         "limit=1&limit=2",
         "limit=%D9%A3",
@@ -134,16 +140,19 @@ BAD = {
 
 
 @pytest.mark.parametrize(
-    ("service", "query"), [(service, one) for service, queries in BAD.items() for one in queries]
+    ("service", "query"),
+    [(service, item) for service, queries in INVALID_QUERIES.items() for item in queries],
 )
-async def test_a_wrong_value_is_named(product: Client, service: str, query: str) -> None:
-    status, body = await ask(product, service, query)
+async def test_invalid_search_parameter_is_named_in_error(
+    product: Client, service: str, query: str
+) -> None:
+    status, body = await search(product, service, query)
     assert status == 400
     assert query.partition("=")[0] in body
     assert len(body) < 500
 
 
-FINE = {
+HARMLESS_QUERIES = {
     "users": [
         "role[$ne]=x",
         "prefix[$regex]=.*",
@@ -172,35 +181,35 @@ FINE = {
 
 
 @pytest.mark.parametrize(
-    ("service", "query"), [(service, one) for service, queries in FINE.items() for one in queries]
+    ("service", "query"),
+    [(service, item) for service, queries in HARMLESS_QUERIES.items() for item in queries],
 )
-async def test_what_means_nothing_finds_nothing_else(
+async def test_unusual_but_harmless_search_parameters_return_200(
     product: Client, service: str, query: str
 ) -> None:
-    assert (await ask(product, service, query))[0] == 200
+    assert (await search(product, service, query))[0] == 200
 
 
 @pytest.mark.parametrize(
     "status", ["DRAFT,PUBLISHED", "draft", " DRAFT ", "PUBLISHED&status=DRAFT"]
 )
-async def test_no_spelling_of_a_status_shows_drafts(
+async def test_guest_search_for_drafts_returns_401_for_any_spelling(
     product: Client, organizer: Person, status: str
 ) -> None:
     await product.create_event(organizer, status="DRAFT")
     query = f"organizationId={organizer.id}&status={quote(status, safe='&=,')}"
-    assert (await ask(product, "events", query))[0] == 401
+    assert (await search(product, "events", query))[0] == 401
 
 
 @pytest.mark.parametrize("letters", [9, 20, 39])
-async def test_the_longest_search_is_answered_in_time(product: Client, letters: int) -> None:
-    drawn = random.Random(letters)  # noqa: S311 - reproducible words, no secret
+async def test_maximum_length_search_responds_quickly(product: Client, letters: int) -> None:
+    rng = random.Random(letters)  # noqa: S311 - reproducible words, no secret
     words = [
-        "".join(drawn.choices(string.ascii_lowercase, k=letters))
-        for _ in range(200 // (letters + 1))
+        "".join(rng.choices(string.ascii_lowercase, k=letters)) for _ in range(200 // (letters + 1))
     ]
     text = quote(" ".join(words))
     query = "&".join(f"{name}={text}" for name in TEXTS)
-    assert (await ask(product, "events", query))[0] == 200
+    assert (await search(product, "events", query))[0] == 200
 
 
 @pytest.mark.parametrize(
@@ -220,20 +229,23 @@ async def test_the_longest_search_is_answered_in_time(product: Client, letters: 
         "//users//x",
     ],
 )
-async def test_no_path_leads_out_of_the_pictures(product: Client, path: str) -> None:
-    """Whatever is asked for, it is a picture or nothing."""
-    answer = await product.http.get(product.servers.url("media") + path)
-    assert answer.status_code in {200, 404, 414}
-    assert "x-a" not in answer.headers
-    if answer.status_code == 200:
-        assert answer.headers["content-type"].startswith("image/")
-        assert answer.headers["x-content-type-options"] == "nosniff"
+async def test_media_path_traversal_returns_only_images_or_errors(
+    product: Client, path: str
+) -> None:
+    response = await product.http.get(product.servers.url("media") + path)
+    assert response.status_code in {200, 404, 414}
+    assert "x-a" not in response.headers
+    if response.status_code == 200:
+        assert response.headers["content-type"].startswith("image/")
+        assert response.headers["x-content-type-options"] == "nosniff"
 
 
 @pytest.mark.parametrize("service", ["users", "events"])
 @pytest.mark.parametrize(
-    "wanted", ["%00", "$ne", "%7B%22$ne%22:null%7D", "x" * 5_000, "%2e%2e%2fhealth", "'\"<>"]
+    "resource_id", ["%00", "$ne", "%7B%22$ne%22:null%7D", "x" * 5_000, "%2e%2e%2fhealth", "'\"<>"]
 )
-async def test_no_id_is_an_operator(product: Client, service: str, wanted: str) -> None:
-    url = f"{product.servers.url(service)}/{wanted}"
+async def test_query_operator_as_id_returns_404(
+    product: Client, service: str, resource_id: str
+) -> None:
+    url = f"{product.servers.url(service)}/{resource_id}"
     assert (await product.http.get(url)).status_code == 404

@@ -40,16 +40,16 @@ class _BackendServers(Servers):
         self._database_prefix = f"t_{uuid.uuid4().hex[:12]}"
 
     def environment(self, service: str) -> dict[str, str]:
-        site = self.setup.site
-        s3_keys = self._shared.setup.site.secret("object-store")
-        payment_keys = site.secret("payments")
+        paths = self.setup.paths
+        s3_keys = self._shared.setup.paths.secret("object-store")
+        payment_keys = paths.secret("payments")
         database = f"{self._database_prefix}_{service}"
         peers = [f"{name}={self.url(name)}" for name in self._names if name != service]
         return {
             **catalogue.EXAMPLE_ENVIRONMENT,
             **{f"{name.upper()}_URL": self.url(name) for name in catalogue.CONTEXTS},
-            "PORT": str(site.ports[service]),
-            "HOST": site.host,
+            "PORT": str(paths.ports[service]),
+            "HOST": paths.host,
             "TRUSTED_HOPS": "1",
             "DRAIN_SECONDS": "1",
             "REQUIRE_VERIFIED_EMAIL": "false",
@@ -163,7 +163,7 @@ async def running(
         if "ticketing" in names:
             await servers.need("payments")
         backend = await cleanup.enter_async_context(Backend(servers))
-        issuer_port = servers.setup.site.ports["keycloak"]
+        issuer_port = servers.setup.paths.ports["keycloak"]
         await cleanup.enter_async_context(backend._issuer.serving(issuer_port))
         stop = asyncio.Event()
         for name in names:

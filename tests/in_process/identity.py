@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from fakes import Database
 from services.contracts.roles import SERVICE
 from services.kit.runtime.clock import utc_now
-from services.users.application.ports import Tokens
+from services.users.application.models import Tokens
 from users.fakes import Accounts, KeycloakAccount
 
 ISSUER = "http://auth.test/realms/eventonight"
@@ -73,13 +73,13 @@ class SignedAccounts(Accounts):
         super().__init__(Database(), utc_now)
         self._issuer = issuer
 
-    def _tokens(self, account: KeycloakAccount, session: str, renewed_since: int = 0) -> Tokens:
-        credential = account.credential
-        roles = [credential.role] if account.has_role else []
-        token = self._issuer.sign(
-            credential.subject, roles, user_id=credential.user_id, sid=session
-        )
-        return replace(super()._tokens(account, session, renewed_since), access=token)
+    def _tokens(
+        self, account: KeycloakAccount, session: str, previous_issued_at: int = 0
+    ) -> Tokens:
+        record = account.record
+        roles = [record.role] if account.has_role else []
+        token = self._issuer.sign(record.subject, roles, user_id=record.user_id, sid=session)
+        return replace(super()._tokens(account, session, previous_issued_at), access=token)
 
     async def ping(self) -> None:
         pass

@@ -1,4 +1,4 @@
-"""A certificate authority of a test's own, and what makes any server of ours speak TLS."""
+"""A test certificate authority (CA), and a TLS proxy for servers that listen on plain TCP."""
 
 import asyncio
 import contextlib
@@ -16,11 +16,11 @@ from cryptography.x509.oid import NameOID
 CHUNK_BYTES = 65_536
 
 
-class Authority:
-    """Signs certificates.
+class CertificateAuthority:
+    """A self-signed CA that issues server certificates.
 
     Args:
-        folder: where its files are.
+        folder: the directory for the certificate files.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -28,23 +28,25 @@ class Authority:
         self._folder = folder
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = _name(f"authority of {folder.name}")
-        mine = x509.BasicConstraints(ca=True, path_length=None)
-        self._own = _builder(self._name, self._name, self._key).add_extension(mine, critical=True)
-        self.pem = _pem(self._own.sign(self._key, hashes.SHA256()))
+        constraints = x509.BasicConstraints(ca=True, path_length=None)
+        self._ca_builder = _builder(self._name, self._name, self._key).add_extension(
+            constraints, critical=True
+        )
+        self.pem = _pem(self._ca_builder.sign(self._key, hashes.SHA256()))
         self.file = folder / "ca.crt"
         self.file.write_text(self.pem)
 
     def certificate(self, host: str = "127.0.0.1") -> Path:
-        """Return a file with a certificate for a host, and its key."""
+        """Issue a certificate for a host. Return a PEM file with the certificate and its key."""
         key = ec.generate_private_key(ec.SECP256R1())
         try:
             name: x509.GeneralName = x509.IPAddress(ipaddress.ip_address(host))
         except ValueError:
             name = x509.DNSName(host)
-        of_name = x509.SubjectAlternativeName([name])
+        alternative_name = x509.SubjectAlternativeName([name])
         signed = (
             _builder(_name(host), self._name, key)
-            .add_extension(of_name, critical=False)
+            .add_extension(alternative_name, critical=False)
             .sign(self._key, hashes.SHA256())
         )
         private = key.private_bytes(
@@ -58,12 +60,12 @@ class Authority:
 
 
 @contextlib.asynccontextmanager
-async def tls_front(port: int, certificate: Path) -> AsyncIterator[int]:
-    """Speak TLS on a free port and pass everything on to a plain one; yield the free one."""
+async def tls_proxy(port: int, certificate: Path) -> AsyncIterator[int]:
+    """Run a TLS-terminating proxy in front of `port`, and yield the proxy's port."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
 
-    async def carry(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with contextlib.suppress(OSError):
             while data := await reader.read(CHUNK_BYTES):
                 writer.write(data)
@@ -71,8 +73,8 @@ async def tls_front(port: int, certificate: Path) -> AsyncIterator[int]:
         writer.close()
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        inside = await asyncio.open_connection("127.0.0.1", port)
-        await asyncio.gather(carry(reader, inside[1]), carry(inside[0], writer))
+        upstream = await asyncio.open_connection("127.0.0.1", port)
+        await asyncio.gather(forward(reader, upstream[1]), forward(upstream[0], writer))
 
     server = await asyncio.start_server(serve, "127.0.0.1", 0, ssl=context)
     yield server.sockets[0].getsockname()[1]

@@ -1,4 +1,4 @@
-"""A mail server that takes mails from whoever logs in, for tests of whoever sends them."""
+"""An SMTP server for tests that requires authentication and records the emails it receives."""
 
 import asyncio
 import ssl
@@ -11,21 +11,21 @@ from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 LOGIN = "notte", "a long password"
 
 
-class _Guarded:
-    """Keeps what was sent with the right login."""
+class _RecordingHandler:
+    """Records emails from authenticated sessions and rejects all others."""
 
     def __init__(self) -> None:
-        self.taken: list[Envelope] = []
+        self.received: list[Envelope] = []
 
     async def handle_DATA(self, _: SMTP, session: Session, envelope: Envelope) -> str:  # noqa: N802 - aiosmtpd's name
         if not session.authenticated:
             return "530 5.7.0 Authentication required"
-        self.taken.append(envelope)
-        return "250 kept"
+        self.received.append(envelope)
+        return "250 OK"
 
 
-def _authenticate(*given: object) -> AuthResult:
-    data = given[-1]
+def _authenticate(*args: object) -> AuthResult:
+    data = args[-1]
     assert isinstance(data, LoginPassword)
     is_known = (data.login.decode(), data.password.decode()) == LOGIN
     return AuthResult(success=is_known, handled=False)
@@ -33,32 +33,32 @@ def _authenticate(*given: object) -> AuthResult:
 
 @asynccontextmanager
 async def mail_server(
-    certificate: Path | None = None, *, from_the_first_byte: bool = False
+    certificate: Path | None = None, *, implicit_tls: bool = False
 ) -> AsyncIterator[tuple[int, list[Envelope]]]:
-    """Serve on a free port; yield it, and the mails that were taken.
+    """Run an SMTP server on a free port. Yield the port and the list of received emails.
 
     Args:
-        certificate: with its key; without one nothing is encrypted.
-        from_the_first_byte: whether it is used at once, and not when a client asks for it.
+        certificate: a PEM file with a certificate and its key. None disables TLS.
+        implicit_tls: use TLS from the start of the connection instead of STARTTLS.
     """
     context = None
-    handler = _Guarded()
+    handler = _RecordingHandler()
     if certificate is not None:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate)
-    asked = None if from_the_first_byte else context
+    starttls_context = None if implicit_tls else context
 
     def protocol() -> SMTP:
-        # A login is refused before STARTTLS, where that is offered.
+        # If STARTTLS is offered, clients must use it before authenticating.
         return SMTP(
             handler,
             authenticator=_authenticate,
-            tls_context=asked,
-            auth_require_tls=asked is not None,
+            tls_context=starttls_context,
+            auth_require_tls=starttls_context is not None,
         )
 
     loop = asyncio.get_running_loop()
-    at_once = context if from_the_first_byte else None
-    server = await loop.create_server(protocol, "127.0.0.1", 0, ssl=at_once)
-    yield server.sockets[0].getsockname()[1], handler.taken
+    implicit_context = context if implicit_tls else None
+    server = await loop.create_server(protocol, "127.0.0.1", 0, ssl=implicit_context)
+    yield server.sockets[0].getsockname()[1], handler.received
     server.close()

@@ -1,4 +1,4 @@
-"""A receiver of traces, as any OTLP/HTTP receiver would be."""
+"""A minimal OTLP/HTTP receiver that records trace spans for tests."""
 
 import asyncio
 import gzip
@@ -11,8 +11,8 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 
 
 @dataclass(frozen=True)
-class Recorded:
-    """A span as it arrived."""
+class RecordedSpan:
+    """A span that the test collector received."""
 
     service: str
     name: str
@@ -20,7 +20,7 @@ class Recorded:
     trace: str
     id: str
     parent: str
-    facts: dict[str, Any]
+    attributes: dict[str, Any]
     failed: bool
 
 
@@ -29,25 +29,25 @@ KINDS = ("", "internal", "server", "client", "producer", "consumer")
 
 @dataclass
 class Collector:
-    """What came in so far."""
+    """Handles OTLP/HTTP export requests and stores their spans."""
 
     url: str = ""
-    spans: list[Recorded] = field(default_factory=list)
+    spans: list[RecordedSpan] = field(default_factory=list)
 
-    def of(self, trace: str) -> list[Recorded]:
-        return [one for one in self.spans if one.trace == trace]
+    def of(self, trace: str) -> list[RecordedSpan]:
+        return [span for span in self.spans if span.trace == trace]
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             while head := await reader.readuntil(b"\r\n\r\n"):
-                told = dict(
+                headers = dict(
                     line.lower().split(": ", 1) for line in head.decode().split("\r\n")[1:] if line
                 )
-                body = await reader.readexactly(int(told["content-length"]))
+                body = await reader.readexactly(int(headers["content-length"]))
                 assert head.startswith(b"POST /v1/traces "), head
-                assert told["content-type"] == "application/x-protobuf"
-                packed = told.get("content-encoding") == "gzip"
-                self.spans += _read(gzip.decompress(body) if packed else body)
+                assert headers["content-type"] == "application/x-protobuf"
+                is_gzipped = headers.get("content-encoding") == "gzip"
+                self.spans += _read(gzip.decompress(body) if is_gzipped else body)
                 writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
                 await writer.drain()
         except (asyncio.IncompleteReadError, ConnectionError):
@@ -56,25 +56,25 @@ class Collector:
 
 @asynccontextmanager
 async def collecting() -> AsyncIterator[Collector]:
-    found = Collector()
-    server = await asyncio.start_server(found.serve, "127.0.0.1", 0)
-    found.url = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}"
+    collector = Collector()
+    server = await asyncio.start_server(collector.serve, "127.0.0.1", 0)
+    collector.url = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}"
     async with server:
-        yield found
+        yield collector
         server.close()
 
 
-def _read(body: bytes) -> list[Recorded]:
+def _read(body: bytes) -> list[RecordedSpan]:
     request = ExportTraceServiceRequest.FromString(body)
     return [
-        Recorded(
-            service=_facts(resource.resource)["service.name"],
+        RecordedSpan(
+            service=_attributes(resource.resource)["service.name"],
             name=span.name,
             kind=KINDS[span.kind],
             trace=span.trace_id.hex(),
             id=span.span_id.hex(),
             parent=span.parent_span_id.hex(),
-            facts=_facts(span),
+            attributes=_attributes(span),
             failed=span.status.code == 2,
         )
         for resource in request.resource_spans
@@ -83,5 +83,8 @@ def _read(body: bytes) -> list[Recorded]:
     ]
 
 
-def _facts(told: Any) -> dict[str, Any]:
-    return {one.key: getattr(one.value, one.value.WhichOneof("value")) for one in told.attributes}
+def _attributes(message: Any) -> dict[str, Any]:
+    return {
+        attribute.key: getattr(attribute.value, attribute.value.WhichOneof("value"))
+        for attribute in message.attributes
+    }

@@ -1,10 +1,11 @@
-"""Runs a service that ends right after an outside write.
+"""Runs a service that kills itself immediately after a chosen external write.
 
-``python -m faults.harness.crash_points run users`` wraps every door to the outside once, at start:
-database writes and commits, HTTP requests that are no reads, objects put and deleted, messages
-published and acknowledged. ``CRASH_POINTS`` names a file that holds how many such writes this
-process has left, or the beginning of the name of its last one; then the file is removed and the
-process ends by SIGKILL. Without the file nothing is counted.
+Usage: ``python -m faults.harness.crash_points run users``. External writes are MongoDB writes and
+commits, mutating HTTP requests, S3 puts and deletes, and AMQP publishes and acknowledgements.
+
+``CRASH_POINTS`` is the path of a control file. The file holds either the number of writes until the
+crash or a prefix of the write's label. After that write, the process deletes the file and sends
+itself SIGKILL. Writes are not counted while the file is absent.
 """
 
 import functools
@@ -31,57 +32,57 @@ Label = Callable[..., str | None]
 
 
 class CrashPoints:
-    """Counts writes down.
+    """Counts external writes and kills the process after the configured one.
 
     Args:
-        control: file with the number of writes left, or the beginning of a write's name;
-            ``<control>.log`` names each one counted.
+        control: a file with the number of remaining writes, or a prefix of a write's label. Counted
+            writes are logged to ``<control>.log``.
     """
 
     def __init__(self, control: Path) -> None:
         self._control = control
         self._log = control.with_name(f"{control.name}.log")
 
-    def passed(self, write: str) -> None:
-        """Note that a write has had its effect; the last one ends the process."""
+    def record(self, write: str) -> None:
+        """Record a completed write, and kill the process if the write is the crash point."""
         try:
-            wanted = self._control.read_text()
+            trigger = self._control.read_text()
         except FileNotFoundError:
             return
         with self._log.open("a") as log:
             log.write(f"{write}\n")
-        if wanted.isdecimal() and int(wanted) > 1:
-            self._control.write_text(str(int(wanted) - 1))
+        if trigger.isdecimal() and int(trigger) > 1:
+            self._control.write_text(str(int(trigger) - 1))
             return
-        if not wanted.isdecimal() and not write.startswith(wanted):
+        if not trigger.isdecimal() and not write.startswith(trigger):
             return
         self._control.unlink()
         os.kill(os.getpid(), signal.SIGKILL)
 
 
 class _Commands(monitoring.CommandListener):
-    """Hears of database commands; taking and keeping leases is no part of a use case."""
+    """Records MongoDB writes as crash points, except for background writes to leases."""
 
     def __init__(self, points: CrashPoints) -> None:
         self._points = points
-        self._under_way: dict[int, str] = {}
+        self._in_flight: dict[int, str] = {}
 
     def started(self, event: monitoring.CommandStartedEvent) -> None:
-        place = event.command.get(event.command_name)
-        if event.command_name in WRITES and place != leases.COLLECTION:
-            self._under_way[event.request_id] = f"mongodb {event.command_name} {place}"
+        collection = event.command.get(event.command_name)
+        if event.command_name in WRITES and collection != leases.COLLECTION:
+            self._in_flight[event.request_id] = f"mongodb {event.command_name} {collection}"
 
     def succeeded(self, event: monitoring.CommandSucceededEvent) -> None:
-        write = self._under_way.pop(event.request_id, None)
+        write = self._in_flight.pop(event.request_id, None)
         if write is not None:
-            self._points.passed(write)
+            self._points.record(write)
 
     def failed(self, event: monitoring.CommandFailedEvent) -> None:
-        self._under_way.pop(event.request_id, None)
+        self._in_flight.pop(event.request_id, None)
 
 
 def install(control: Path) -> None:
-    """Wrap the doors of this process; before anything is connected."""
+    """Instrument the MongoDB, HTTP, S3 and AMQP clients. Call this before any of them connects."""
     points = CrashPoints(control)
     monitoring.register(_Commands(points))
     _wrap(points, httpx.AsyncClient, "send", lambda _, sent, **__: _request(sent.method, sent.url))
@@ -96,12 +97,12 @@ def _wrap(points: CrashPoints, owner: Any, name: str, label: Label) -> None:
     original = getattr(owner, name)
 
     @functools.wraps(original)
-    async def wrapped(*words: Any, **named: Any) -> Any:
-        done = await original(*words, **named)
-        write = label(*words, **named)
+    async def wrapped(*args: Any, **kwargs: Any) -> Any:
+        result = await original(*args, **kwargs)
+        write = label(*args, **kwargs)
         if write is not None:
-            points.passed(write)
-        return done
+            points.record(write)
+        return result
 
     setattr(owner, name, wrapped)
 

@@ -1,4 +1,4 @@
-"""What clients were told: every acknowledged answer of a test session."""
+"""Records the writes that were acknowledged to clients during the fault tests."""
 
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -8,8 +8,8 @@ from services.events.domain.event import first_popularity, with_vote
 
 
 @dataclass(frozen=True)
-class Acknowledged:
-    """An acknowledged event: its organization, and the colour of the poster that was sent."""
+class ExpectedEvent:
+    """The expected title, organization and poster colour of a published event."""
 
     title: str
     organization: str
@@ -18,12 +18,12 @@ class Acknowledged:
 
 @dataclass
 class Orders:
-    """The orders of one event, each of which counts once, and by when it was confirmed."""
+    """The confirmation times of one event's orders."""
 
     moments: list[datetime] = field(default_factory=list)
 
     def expected(self, created: datetime) -> float:
-        """Return the popularity they lead to."""
+        """Return the event's expected popularity when each order is counted once."""
         popularity = first_popularity(created)
         for moment in self.moments:
             popularity = with_vote(popularity, moment, ORDER_WEIGHT)
@@ -32,18 +32,18 @@ class Orders:
 
 @dataclass
 class Ledger:
-    """What has to be true in the end, and nothing else of its kind.
+    """The acknowledged writes, all of which must survive any fault.
 
     Args:
-        people: role by id, of acknowledged registrations.
-        gone: ids of acknowledged deletions of accounts.
-        nights: acknowledged publications by id.
-        orders: by event.
-        retries: requests that clients had to repeat.
+        users: the role of each registered user, by ID.
+        deleted_users: the IDs of deleted accounts.
+        events: the published events, by ID.
+        orders: the confirmed orders, by event ID.
+        retries: the number of requests that clients retried.
     """
 
-    people: dict[str, str] = field(default_factory=dict)
-    gone: set[str] = field(default_factory=set)
-    nights: dict[str, Acknowledged] = field(default_factory=dict)
+    users: dict[str, str] = field(default_factory=dict)
+    deleted_users: set[str] = field(default_factory=set)
+    events: dict[str, ExpectedEvent] = field(default_factory=dict)
     orders: dict[str, Orders] = field(default_factory=dict)
     retries: int = 0

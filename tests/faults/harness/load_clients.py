@@ -1,4 +1,4 @@
-"""Clients that do what clients do when something fails: look, sign in, or ask again."""
+"""Simulated clients that retry failed requests until they succeed."""
 
 import asyncio
 import io
@@ -13,7 +13,7 @@ import httpx
 from PIL import Image
 
 from client import PASSWORD, Person, local_date
-from faults.harness.ledger import Acknowledged, Ledger
+from faults.harness.ledger import ExpectedEvent, Ledger
 from faults.harness.stack import FaultStack
 
 TIMEOUT_SECONDS = 150.0
@@ -24,191 +24,197 @@ Step = Callable[[], Awaitable[Any]]
 Colour = tuple[int, int, int]
 
 
-class Crowd:
-    """Many clients; what they are told goes into the ledger.
+class LoadClients:
+    """Sends requests to the stack and records the acknowledged writes.
 
     Args:
-        stack: whose replicas they talk to, in turn.
-        ledger: of the session.
+        stack: the stack whose replicas receive the requests, round-robin.
+        ledger: the record of acknowledged writes.
     """
 
     def __init__(self, stack: FaultStack, ledger: Ledger) -> None:
         self.stack = stack
         self.ledger = ledger
         self.http = httpx.AsyncClient(timeout=30)
-        self._turns = itertools.count()
+        self._request_numbers = itertools.count()
         self._numbers = itertools.count()
         self._organizer: Person | None = None
 
-    async def ask(self, service: str, method: str, path: str, **options: Any) -> httpx.Response:
-        """Return the answer of the next replica.
+    async def request(self, service: str, method: str, path: str, **options: Any) -> httpx.Response:
+        """Send one request to the service's next replica.
 
         Raises:
-            httpx.HTTPError: nobody can tell what became of the request.
+            httpx.HTTPError: the outcome of the request is unknown.
         """
         replicas = self.stack.replicas[service]
-        url = self.stack.address(replicas[next(self._turns) % len(replicas)]) + path
+        url = self.stack.address(replicas[next(self._request_numbers) % len(replicas)]) + path
         return await self.http.request(method, url, **options)
 
-    async def until_told(self, step: Step) -> Any:
-        """Repeat a step until it returns something, as a person would; fail after a while."""
+    async def retry(self, step: Step) -> Any:
+        """Retry `step` with exponential backoff until it succeeds, and return its result.
+
+        A step fails by raising `httpx.HTTPError`, or by returning None or the response.
+        """
         deadline = time.monotonic() + TIMEOUT_SECONDS
         pause = INITIAL_BACKOFF
-        trouble: object = None
-        found: Any
+        last_failure: object = None
+        result: Any
         while time.monotonic() < deadline:
             try:
-                found = await step()
+                result = await step()
             except httpx.HTTPError as error:
-                found = None
-                trouble = repr(error)
-            if isinstance(found, httpx.Response):
-                found, trouble = None, f"{found.status_code} {found.text[:200]}"
-            if found is not None:
-                return found
+                result = None
+                last_failure = repr(error)
+            if isinstance(result, httpx.Response):
+                last_failure = f"{result.status_code} {result.text[:200]}"
+                result = None
+            if result is not None:
+                return result
             self.ledger.retries += 1
             await asyncio.sleep(pause)
             pause = min(pause * 2, MAX_BACKOFF)
-        raise AssertionError(f"no answer within {TIMEOUT_SECONDS} s; the last was {trouble}")
+        raise AssertionError(f"no success within {TIMEOUT_SECONDS} s, last failure: {last_failure}")
 
     async def register(self, role: str, name: str | None = None) -> Person:
-        """Register somebody; ask again, and sign in where the name turns out to be taken."""
-        wish = wish_of(role, name or new_name())
+        """Register a user with retries. Sign in if an earlier attempt created the account."""
+        body = registration_body(role, name or new_name())
 
         async def step() -> Any:
-            answer = await self.ask("users", "POST", "/register", json=wish)
-            if answer.status_code == 201:
-                return answer.json()
-            if answer.status_code == 400:
-                return await self._signed_in(wish["username"])
-            return answer
+            response = await self.request("users", "POST", "/register", json=body)
+            if response.status_code == 201:
+                return response.json()
+            if response.status_code == 400:
+                return await self._signed_in(body["username"])
+            return response
 
-        found = await self.until_told(step)
-        self.ledger.people[found["id"]] = role
+        session = await self.retry(step)
+        self.ledger.users[session["id"]] = role
         return Person(
-            found["id"],
-            wish["username"],
-            wish["email"],
+            session["id"],
+            body["username"],
+            body["email"],
             role,
-            found["accessToken"],
-            found["refreshToken"],
+            session["accessToken"],
+            session["refreshToken"],
         )
 
     async def sign_in(self, person: Person) -> Person:
-        """Sign somebody in anew."""
-        found = await self.until_told(lambda: self._signed_in(person.username))
-        person.access = found["accessToken"]
-        person.refresh = found["refreshToken"]
+        """Sign the user in again and update their tokens."""
+        session = await self.retry(lambda: self._signed_in(person.username))
+        person.access = session["accessToken"]
+        person.refresh = session["refreshToken"]
         return person
 
     async def _signed_in(self, username: str) -> Any:
         body = {"username": username, "password": PASSWORD}
-        answer = await self.ask("users", "POST", "/login", json=body)
-        return answer.json() if answer.status_code == 200 else answer
+        response = await self.request("users", "POST", "/login", json=body)
+        return response.json() if response.status_code == 200 else response
 
-    def plan(self, organizer: Person) -> Acknowledged:
-        """Return a night that is like no other."""
+    def plan(self, organizer: Person) -> ExpectedEvent:
+        """Return a new title and poster colour for an event that is about to be published."""
         number = next(self._numbers)
         colour = [number // step % 8 * 32 + 16 for step in (1, 8, 64)]
-        return Acknowledged(new_name(), organizer.id, (colour[0], colour[1], colour[2]))
+        return ExpectedEvent(new_name(), organizer.id, (colour[0], colour[1], colour[2]))
 
-    async def publish(self, organizer: Person, planned: Acknowledged | None = None) -> str:
-        """Publish a night with a poster; look whether it is there before asking once more."""
-        told = planned or self.plan(organizer)
-        asked = planned is not None
+    async def publish(self, organizer: Person, planned: ExpectedEvent | None = None) -> str:
+        """Publish an event with a poster. Before each retry, check whether the event exists."""
+        expected = planned or self.plan(organizer)
+        attempted = planned is not None
 
         async def step() -> Any:
-            nonlocal asked
-            known = await self._found(organizer, told.title) if asked else None
-            asked = True
-            return await self.create(organizer, told) if known is None else known
+            nonlocal attempted
+            existing = await self._find_event_id(organizer, expected.title) if attempted else None
+            attempted = True
+            return await self.create(organizer, expected) if existing is None else existing
 
-        event_id = str(await self.until_told(step))
-        self.ledger.nights[event_id] = told
+        event_id = str(await self.retry(step))
+        self.ledger.events[event_id] = expected
         return event_id
 
-    async def _found(self, organizer: Person, title: str) -> Any:
-        """Return the id of an organization's night, if there is one, or a failed answer."""
+    async def _find_event_id(self, organizer: Person, title: str) -> Any:
+        """Look up an event by title. Return its ID, None if absent, or the error response."""
         query = {"organizationId": organizer.id, "title": title}
-        answer = await self.ask("events", "GET", "/search", params=query, headers=organizer.auth)
-        if answer.status_code != 200:
-            return answer
-        return next((item["eventId"] for item in answer.json()["items"]), None)
+        response = await self.request(
+            "events", "GET", "/search", params=query, headers=organizer.auth
+        )
+        if response.status_code != 200:
+            return response
+        return next((item["eventId"] for item in response.json()["items"]), None)
 
-    async def create(self, organizer: Person, told: Acknowledged) -> Any:
-        """Ask once for a night with its poster; return its id, or the answer if there is none."""
+    async def create(self, organizer: Person, expected: ExpectedEvent) -> Any:
+        """Try once to create an event with a poster. Return its ID or the error response."""
         event = {
             "creatorId": organizer.id,
             "status": "PUBLISHED",
-            "title": told.title,
+            "title": expected.title,
             "date": local_date(days=10),
             "location": {"name": "Teatro Verdi", "city": "Cesena"},
             "tags": ["Party"],
         }
         files: dict[str, Any] = {
             "event": (None, json.dumps(event)),
-            "poster": ("poster.png", painted(told.colour), "image/png"),
+            "poster": ("poster.png", solid_image(expected.colour), "image/png"),
         }
-        answer = await self.ask("events", "POST", "/", files=files, headers=organizer.auth)
-        if answer.status_code == 401:
+        response = await self.request("events", "POST", "/", files=files, headers=organizer.auth)
+        if response.status_code == 401:
             await self.sign_in(organizer)
-        if answer.status_code == 207:
-            event_id = answer.json()["eventId"]
-            await self.set_poster(organizer, event_id, told.colour)
+        if response.status_code == 207:
+            event_id = response.json()["eventId"]
+            await self.set_poster(organizer, event_id, expected.colour)
             return event_id
-        return answer.json()["eventId"] if answer.status_code == 201 else answer
+        return response.json()["eventId"] if response.status_code == 201 else response
 
     async def send_poster(self, organizer: Person, event_id: str, colour: Colour) -> httpx.Response:
-        """Ask once for another poster of a night."""
-        files = {"poster": ("poster.png", painted(colour), "image/png")}
+        """Try once to replace an event's poster."""
+        files = {"poster": ("poster.png", solid_image(colour), "image/png")}
         path = f"/{event_id}/poster"
-        return await self.ask("events", "POST", path, files=files, headers=organizer.auth)
+        return await self.request("events", "POST", path, files=files, headers=organizer.auth)
 
     async def set_poster(self, organizer: Person, event_id: str, colour: Colour) -> None:
-        """Give a night another poster."""
-        await self._until(lambda: self.send_poster(organizer, event_id, colour), {200})
+        """Replace an event's poster, retrying until the upload succeeds."""
+        await self._retry_until_status(lambda: self.send_poster(organizer, event_id, colour), {200})
 
     async def send_avatar(self, person: Person, colour: Colour) -> httpx.Response:
-        """Ask once for another picture of somebody."""
-        files = {"avatar": ("avatar.png", painted(colour), "image/png")}
+        """Try once to replace a user's avatar."""
+        files = {"avatar": ("avatar.png", solid_image(colour), "image/png")}
         path = f"/{person.id}/avatar"
-        return await self.ask("users", "POST", path, files=files, headers=person.auth)
+        return await self.request("users", "POST", path, files=files, headers=person.auth)
 
     async def set_avatar(self, person: Person, colour: Colour) -> None:
-        """Give somebody another picture."""
-        await self._until(lambda: self.send_avatar(person, colour), {200})
+        """Replace a user's avatar, retrying until the upload succeeds."""
+        await self._retry_until_status(lambda: self.send_avatar(person, colour), {200})
 
     async def drop_avatar(self, person: Person) -> httpx.Response:
-        """Ask once for the default picture of somebody."""
-        return await self.ask("users", "DELETE", f"/{person.id}/avatar", headers=person.auth)
+        """Try once to delete a user's avatar."""
+        return await self.request("users", "DELETE", f"/{person.id}/avatar", headers=person.auth)
 
     async def remove_avatar(self, person: Person) -> None:
-        """Give somebody the default picture."""
-        await self._until(lambda: self.drop_avatar(person), {204})
+        """Delete a user's avatar, retrying until the request succeeds."""
+        await self._retry_until_status(lambda: self.drop_avatar(person), {204})
 
     async def send_deletion(self, person: Person) -> httpx.Response:
-        """Ask once for the deletion of somebody's account."""
-        return await self.ask("users", "DELETE", f"/{person.id}", headers=person.auth)
+        """Try once to delete a user's account."""
+        return await self.request("users", "DELETE", f"/{person.id}", headers=person.auth)
 
     async def delete(self, person: Person) -> None:
-        """Delete somebody's account; gone is gone."""
-        await self._until(lambda: self.send_deletion(person), {204, 404})
-        self.ledger.people.pop(person.id, None)
-        self.ledger.gone.add(person.id)
+        """Delete a user's account with retries. A 404 response counts as success."""
+        await self._retry_until_status(lambda: self.send_deletion(person), {204, 404})
+        self.ledger.users.pop(person.id, None)
+        self.ledger.deleted_users.add(person.id)
 
     async def picture(self, path: str) -> Colour:
-        """Return the colour that media shows."""
-        found: Colour | None = None
+        """Download an image from the media service and return its colour."""
+        colour: Colour | None = None
 
         async def step() -> Any:
-            nonlocal found
-            answer = await self.ask("media", "GET", path)
-            found = colour_of(answer.content) if answer.status_code == 200 else None
-            return found or answer
+            nonlocal colour
+            response = await self.request("media", "GET", path)
+            colour = colour_of(response.content) if response.status_code == 200 else None
+            return colour or response
 
-        await self.until_told(step)
-        assert found is not None
-        return found
+        await self.retry(step)
+        assert colour is not None
+        return colour
 
     async def organizer(self) -> Person:
         """Return an organization that is signed in."""
@@ -216,36 +222,38 @@ class Crowd:
             self._organizer = await self.register("organization")
         return await self.sign_in(self._organizer)
 
-    async def _until(
-        self, request: Callable[[], Awaitable[httpx.Response]], done: set[int]
+    async def _retry_until_status(
+        self, request: Callable[[], Awaitable[httpx.Response]], statuses: set[int]
     ) -> None:
         async def step() -> Any:
-            answer = await request()
-            return True if answer.status_code in done else answer
+            response = await request()
+            return True if response.status_code in statuses else response
 
-        await self.until_told(step)
+        await self.retry(step)
 
     async def rename(self, person: Person, name: str) -> None:
-        """Give somebody another display name."""
+        """Change a user's display name, retrying until the request succeeds."""
 
         async def step() -> Any:
             body = {
                 "accountDTO": {"darkMode": False, "language": "it"},
                 "profileDTO": {"name": name},
             }
-            answer = await self.ask("users", "PUT", f"/{person.id}", json=body, headers=person.auth)
-            if answer.status_code == 401:
+            response = await self.request(
+                "users", "PUT", f"/{person.id}", json=body, headers=person.auth
+            )
+            if response.status_code == 401:
                 await self.sign_in(person)
-            return True if answer.status_code == 204 else answer
+            return True if response.status_code == 204 else response
 
-        await self.until_told(step)
+        await self.retry(step)
 
 
 def new_name() -> str:
     return f"f-{uuid.uuid4().hex[:12]}"
 
 
-def wish_of(role: str, name: str) -> dict[str, str]:
+def registration_body(role: str, name: str) -> dict[str, str]:
     """Return the body of a registration."""
     return {
         "username": name,
@@ -255,16 +263,16 @@ def wish_of(role: str, name: str) -> dict[str, str]:
     }
 
 
-def painted(colour: Colour) -> bytes:
-    """Return a small picture of one colour."""
+def solid_image(colour: Colour) -> bytes:
+    """Return a small PNG image of one colour."""
     content = io.BytesIO()
     Image.new("RGB", (40, 60), colour).save(content, "PNG")
     return content.getvalue()
 
 
 def colour_of(content: bytes) -> Colour:
-    """Return the colour of a picture's middle."""
-    with Image.open(io.BytesIO(content)) as opened:
-        shown = opened.convert("RGB")
-        found: Any = shown.getpixel((shown.width // 2, shown.height // 2))
-    return found[0], found[1], found[2]
+    """Return the RGB colour of an image's centre pixel."""
+    with Image.open(io.BytesIO(content)) as image:
+        rgb = image.convert("RGB")
+        pixel: Any = rgb.getpixel((rgb.width // 2, rgb.height // 2))
+    return pixel[0], pixel[1], pixel[2]

@@ -1,4 +1,4 @@
-"""A queue bound to everything: what was really published, in the order it arrived."""
+"""Records all published messages in arrival order, using a queue bound to every routing key."""
 
 import asyncio
 import uuid
@@ -20,7 +20,7 @@ READ_TIMEOUT_SECONDS = 600
 
 
 @dataclass(frozen=True)
-class Heard:
+class PublishedMessage:
     """One published message."""
 
     id: str
@@ -30,18 +30,14 @@ class Heard:
 
 
 class Observer:
-    """Reads everything that is published from its start on.
-
-    Args:
-        stack: whose broker.
-    """
+    """Records every message that is published to the stack's broker after `start`."""
 
     def __init__(self, stack: FaultStack) -> None:
         self.stack = stack
-        self.heard: list[Heard] = []
+        self.received: list[PublishedMessage] = []
 
     async def start(self) -> None:
-        """Bind the queue; it is durable, and no service knows of it."""
+        """Declare a durable queue and bind it to all routing keys."""
         vhost = quote(self._vhost, safe="")
         arguments = {"x-queue-type": "quorum"}
         async with await self.stack.rabbitmq() as admin:
@@ -49,15 +45,15 @@ class Observer:
             (await admin.put(f"queues/{vhost}/{QUEUE}", json=body)).raise_for_status()
             path = f"bindings/{vhost}/e/eventonight/q/{QUEUE}"
             (await admin.post(path, json={"routing_key": "#"})).raise_for_status()
-        await eventually(self._survives_a_kill)
+        await eventually(self._is_queue_persisted)
 
-    async def _survives_a_kill(self) -> bool:
-        """Return whether Raft's directory on disk names the queue, as it does after a second.
+    async def _is_queue_persisted(self) -> bool:
+        """Return whether RabbitMQ has written the queue to its Raft directory on disk.
 
-        RabbitMQ 3.10, killed before that, comes back with a queue that never answers, and then
-        confirms nothing that is routed to it.
+        That takes about a second. If RabbitMQ 3.10 is killed earlier, the queue is unresponsive
+        after the restart, and messages routed to it are never confirmed.
         """
-        data = self.stack.setup.site.state / "rabbitmq" / "data"
+        data = self.stack.setup.paths.state / "rabbitmq" / "data"
         (directory,) = data.glob("*/quorum/*/names.dets")
         return QUEUE.encode() in directory.read_bytes()
 
@@ -67,13 +63,14 @@ class Observer:
 
     @property
     def url(self) -> str:
-        """The broker's address, as administrator."""
-        keys = self.stack.setup.site.secret("rabbitmq-admin")
-        place = f"127.0.0.1:{self.stack.setup.site.ports['rabbitmq']}"
-        return f"amqp://{keys['username']}:{keys['password']}@{place}/{quote(self._vhost, safe='')}"
+        """The AMQP URL with administrator credentials."""
+        credentials = self.stack.setup.paths.secret("rabbitmq-admin")
+        host = f"127.0.0.1:{self.stack.setup.paths.ports['rabbitmq']}"
+        login = f"{credentials['username']}:{credentials['password']}"
+        return f"amqp://{login}@{host}/{quote(self._vhost, safe='')}"
 
-    async def read(self) -> list[Heard]:
-        """Read to the end and return all that was heard since the start."""
+    async def read(self) -> list[PublishedMessage]:
+        """Drain the queue, and return all messages received since `start`."""
         connection = await aio_pika.connect(self.url, timeout=10)
         async with connection, asyncio.timeout(READ_TIMEOUT_SECONDS):
             channel = await connection.channel()
@@ -81,8 +78,8 @@ class Observer:
             queue = await channel.get_queue(QUEUE, ensure=True)
             while (message := await queue.get(fail=False, timeout=10)) is not None:
                 envelope = decode(message.body)
-                self.heard.append(
-                    Heard(
+                self.received.append(
+                    PublishedMessage(
                         envelope.id or message.message_id or "",
                         envelope.routing_key,
                         envelope.key,
@@ -90,24 +87,24 @@ class Observer:
                     )
                 )
                 await message.ack()
-        return self.heard
+        return self.received
 
     async def publish(self, event: Message) -> datetime:
-        """Publish an event as a service that does not run here would, and return its moment."""
+        """Publish a message as a service would, and return its timestamp."""
         moment = datetime.now(UTC).replace(microsecond=0)
-        message_id = f"told-{uuid.uuid4().hex}"
-        told = {"occurred_at": instant_text(moment), "id": message_id, "key": message_id}
+        message_id = f"injected-{uuid.uuid4().hex}"
+        metadata = {"occurred_at": instant_text(moment), "id": message_id, "key": message_id}
         connection = await aio_pika.connect(self.url, timeout=10)
         async with connection, asyncio.timeout(30):
             channel = await connection.channel(publisher_confirms=True)
             exchange = await channel.get_exchange(EXCHANGE)
-            body = encode(event, **told, version=1)
+            body = encode(event, **metadata, version=1)
             message = aio_pika.Message(body, message_id=message_id)
             await exchange.publish(message, event.routing_key)
         return moment
 
     async def depths(self, *names: str) -> dict[str, int]:
-        """Return how many messages wait in queues."""
+        """Return the number of ready messages in each queue."""
         connection = await aio_pika.connect(self.url, timeout=10)
         async with connection, asyncio.timeout(30):
             channel = await connection.channel()

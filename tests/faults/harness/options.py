@@ -3,4 +3,4 @@
 import os
 
 SHORT = bool(os.environ.get("SHORT"))
-EACH = 60 if SHORT else 500
+REQUESTS_PER_KIND = 60 if SHORT else 500

@@ -1,4 +1,4 @@
-"""What was measured, printed at the end of the run."""
+"""Collects the fault tests' measurements for the summary at the end of the run."""
 
 import statistics
 from collections import defaultdict
@@ -7,23 +7,23 @@ _measured: defaultdict[str, list[float]] = defaultdict(list)
 _notes: list[str] = []
 
 
-def measure(what: str, seconds: float) -> None:
-    """Keep one measurement."""
-    _measured[what].append(seconds)
+def measure(label: str, seconds: float) -> None:
+    """Record a duration under a label."""
+    _measured[label].append(seconds)
 
 
-def note(words: str) -> None:
-    """Keep a line that is not a time."""
-    _notes.append(words)
+def note(text: str) -> None:
+    """Add a line of free text to the summary."""
+    _notes.append(text)
 
 
 def lines() -> list[str]:
-    """Return every measurement's count, least, median and most, then the notes."""
-    found = []
-    for what, values in sorted(_measured.items()):
-        least = min(values)
-        middle = statistics.median(values)
-        most = max(values)
-        spread = f"least {least:6.2f} s  median {middle:6.2f} s  most {most:6.2f} s"
-        found.append(f"{what:<58} n={len(values):<3} {spread}")
-    return [*found, *_notes]
+    """Return the count, minimum, median and maximum of each measurement, then the notes."""
+    rows = []
+    for label, values in sorted(_measured.items()):
+        minimum = min(values)
+        median = statistics.median(values)
+        maximum = max(values)
+        spread = f"min {minimum:6.2f} s  median {median:6.2f} s  max {maximum:6.2f} s"
+        rows.append(f"{label:<58} n={len(values):<3} {spread}")
+    return [*rows, *_notes]

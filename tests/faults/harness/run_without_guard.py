@@ -1,7 +1,7 @@
-"""Runs a service with one guard of the kit switched off: what a negative control breaks.
+"""Runs a service with one consistency mechanism disabled, as a negative control for tests.
 
-``python -m faults.harness.run_without_guard inbox run users``; its crash points work as in
-`crash_points`.
+Usage: ``python -m faults.harness.run_without_guard inbox run users``. Crash points work as
+described in `crash_points`.
 """
 
 import asyncio
@@ -15,38 +15,39 @@ from typing import Any
 from faults.harness import crash_points
 
 
-async def _nothing(*_: Any, **__: Any) -> None:
+async def _noop(*_: Any, **__: Any) -> None:
     await asyncio.sleep(0)
 
 
-async def _yes(*_: Any) -> bool:
+async def _always_true(*_: Any) -> bool:
     return True
 
 
-async def _at_once(_: object, work: Callable[[], Awaitable[Any]]) -> Any:
+async def _without_transaction(_: object, work: Callable[[], Awaitable[Any]]) -> Any:
     return await work()
 
 
-OTHERWISE: dict[str, dict[str, dict[str, Any]]] = {
-    "inbox": {"messaging.inbox.Inbox": {"once": _nothing}},
-    "lease": {"storage.leases.Lease": {"claim": _yes}},
-    "transaction": {"storage.mongo.Mongo": {"transaction": _at_once}},
-    "silence": {"caching.change_stream.ChangeStream": {"is_whole": property(lambda _: True)}},
-    "intents": {"storage.intents.Intents": {"open": _nothing, "close": _yes}},
+STUBS: dict[str, dict[str, dict[str, Any]]] = {
+    "inbox": {"messaging.inbox.Inbox": {"claim": _noop}},
+    "lease": {"storage.leases.Lease": {"claim": _always_true}},
+    "transaction": {"storage.mongo.Mongo": {"transaction": _without_transaction}},
+    "silence": {"caching.change_stream.ChangeStream": {"is_up_to_date": property(lambda _: True)}},
+    "intents": {"storage.intents.Intents": {"open": _noop, "close": _always_true}},
 }
 
 
-def switch_off(guard: str) -> None:
-    """Replace the methods that are the guard."""
-    for place, methods in OTHERWISE[guard].items():
-        module, _, name = place.rpartition(".")
+def disable_guard(guard: str) -> None:
+    """Disable a consistency mechanism by replacing its methods with stubs."""
+    for class_path, methods in STUBS[guard].items():
+        module, _, name = class_path.rpartition(".")
         owner = getattr(importlib.import_module(f"services.kit.{module}"), name)
-        for method, other in methods.items():
-            setattr(owner, method, other)
+        for method, stub in methods.items():
+            assert hasattr(owner, method), f"{class_path}.{method} does not exist"
+            setattr(owner, method, stub)
 
 
 if __name__ == "__main__":
-    switch_off(sys.argv[1])
+    disable_guard(sys.argv[1])
     crash_points.install(Path(os.environ["CRASH_POINTS"]))
     from services.__main__ import main
 

@@ -1,4 +1,4 @@
-"""The product with two replicas of each service; parts can be killed, held back and frozen."""
+"""A stack with several replicas per service, whose components can be killed and frozen."""
 
 import asyncio
 import dataclasses
@@ -16,11 +16,11 @@ import obstore
 from obstore.store import S3Store
 
 from client import eventually
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from faults.harness.options import SHORT
 from local import configuration, stack, supervisor
-from local.parts import probes
-from local.parts.managed_process import ManagedProcess
+from local.components import probes
+from local.components.managed_process import ManagedProcess
 from servers import Servers, free_port
 from services import catalogue
 from services.kit.runtime.cancellation import cancel_and_wait
@@ -28,7 +28,7 @@ from services.kit.storage.mongo import Document, Mongo
 
 TESTS = Path(__file__).parents[2]
 GRACE_SECONDS = 4.0 if SHORT else 8.0
-RETURN_SECONDS = 120.0
+RESTART_TIMEOUT_SECONDS = 120.0
 SERVICES = catalogue.CONTEXTS
 DATABASES = {
     database.user: database.name
@@ -38,50 +38,54 @@ DATABASES = {
 
 
 class FaultStack(Servers):
-    """Servers and services of a test session that breaks them."""
+    """The servers and services of the fault tests, with methods that inject faults."""
 
     def __init__(self) -> None:
         super().__init__()
-        supervisor.MAX_BACKOFF = supervisor.INITIAL_BACKOFF  # the pauses are not what is tested
+        supervisor.MAX_BACKOFF = supervisor.INITIAL_BACKOFF  # Restart without growing delays.
         self.replicas: dict[str, tuple[str, ...]] = {name: (name, f"{name}-2") for name in SERVICES}
         self.replicas["ticketing"] += ("ticketing-3",)
-        self._ports = {one: free_port() for names in self.replicas.values() for one in names[1:]}
-        self._opened: dict[str, Mongo] = {}
+        self._ports = {
+            replica: free_port() for names in self.replicas.values() for replica in names[1:]
+        }
+        self._databases: dict[str, Mongo] = {}
 
     async def start(self) -> None:
-        """Start everything and return once all of it is healthy."""
-        await self.need(*self.supervisor.parts)
+        """Start all servers and service replicas, and wait until they are healthy."""
+        await self.need(*self.supervisor.components)
         await self.provision("mongodb", "rabbitmq", "keycloak")
-        await stack.make_bucket(self.setup)
-        for part in stack.services(self.setup):
-            if part.name in SERVICES:
-                for name in self.replicas[part.name]:
-                    self.supervisor.add(self._replica(part, name))
-        await self.supervisor.start([one for names in self.replicas.values() for one in names])
+        await stack.create_bucket(self.setup)
+        for component in stack.services(self.setup):
+            if component.name in SERVICES:
+                for name in self.replicas[component.name]:
+                    self.supervisor.add(self._replica(component, name))
+        await self.supervisor.start(
+            [replica for names in self.replicas.values() for replica in names]
+        )
 
-    def _replica(self, part: ManagedProcess, name: str) -> ManagedProcess:
-        port = self._ports.get(name, part.port)
+    def _replica(self, component: ManagedProcess, name: str) -> ManagedProcess:
+        port = self._ports.get(name, component.port)
         environment = {
-            **part.environment,
+            **component.environment,
             "PORT": str(port),
             "INTENT_GRACE_SECONDS": str(GRACE_SECONDS),
-            "CRASH_POINTS": str(self.crash_control(part.name)),
+            "CRASH_POINTS": str(self.crash_control(component.name)),
             "PYTHONPATH": str(TESTS),
             "LOG_LEVEL": "info",
         }
         ready = probes.http(f"http://127.0.0.1:{port}/health/ready")
-        command = (sys.executable, "-m", "faults.harness.crash_points", "run", part.name)
+        command = (sys.executable, "-m", "faults.harness.crash_points", "run", component.name)
         return dataclasses.replace(
-            part, name=name, command=command, environment=environment, port=port, ready=ready
+            component, name=name, command=command, environment=environment, port=port, ready=ready
         )
 
     def crash_control(self, service: str) -> Path:
-        """Return the file that arms the crash points of a service; the first replica takes it."""
-        return self.setup.site.folder("crash") / service
+        """Return the path of the crash point control file that a service's replicas share."""
+        return self.setup.paths.folder("crash") / service
 
     def address(self, replica: str) -> str:
-        """Return a replica's address."""
-        return f"http://127.0.0.1:{self.supervisor.parts[replica].port}"
+        """Return a replica's base URL."""
+        return f"http://127.0.0.1:{self.supervisor.components[replica].port}"
 
     def pid(self, name: str) -> int:
         return self.supervisor.states[name].pid
@@ -90,32 +94,32 @@ class FaultStack(Servers):
         return self.supervisor.states[name].restarts
 
     async def kill(self, name: str) -> float:
-        """Kill a part with SIGKILL, wait for its return, and return when that was."""
+        """Kill a component with SIGKILL, and return the monotonic time at which it recovered."""
         before = self.restarts(name)
         os.killpg(self.pid(name), signal.SIGKILL)
-        await self.returned(name, before)
+        await self.wait_for_restart(name, before)
         return time.monotonic()
 
-    async def returned(self, name: str, restarts_before: int) -> None:
-        """Return once a part that ended is healthy again."""
+    async def wait_for_restart(self, name: str, restarts_before: int) -> None:
+        """Wait until a component has restarted and is healthy."""
 
-        async def back() -> bool:
+        async def has_restarted() -> bool:
             healthy = self.supervisor._healthy[name].is_set()
             return healthy and self.restarts(name) > restarts_before
 
-        await eventually(back, seconds=RETURN_SECONDS, every=0.02)
+        await eventually(has_restarted, seconds=RESTART_TIMEOUT_SECONDS, every=0.02)
 
     async def hold(self, name: str) -> None:
-        """Kill a part with SIGKILL and keep it away."""
-        keeper = self.supervisor._keepers.pop(name)
-        await cancel_and_wait(keeper)
+        """Kill a component with SIGKILL and keep it down until `release` is called."""
+        supervising_task = self.supervisor._tasks.pop(name)
+        await cancel_and_wait(supervising_task)
         process = self.supervisor._processes[name]
         os.killpg(process.pid, signal.SIGKILL)
         await process.wait()
         self.supervisor._healthy[name].clear()
 
     async def release(self, name: str) -> float:
-        """Let a held part return, and return when that was."""
+        """Start a component that `hold` stopped, and return the monotonic time of its recovery."""
         self.supervisor.states[name] = supervisor.ProcessState()
         await self.supervisor.start([name])
         return time.monotonic()
@@ -123,23 +127,25 @@ class FaultStack(Servers):
     async def change(
         self, name: str, command: tuple[str, ...] = (), environment: Mapping[str, str] | None = None
     ) -> None:
-        """Run a replica otherwise from now on; `restore` undoes it."""
-        part = self.supervisor.parts[name]
-        words = {**part.environment, **(environment or {})}
-        changed = dataclasses.replace(part, command=command or part.command, environment=words)
+        """Restart a replica with a different command or environment, until `restore` is called."""
+        component = self.supervisor.components[name]
+        variables = {**component.environment, **(environment or {})}
+        changed = dataclasses.replace(
+            component, command=command or component.command, environment=variables
+        )
         await self._swap(name, changed)
 
     async def restore(self, name: str) -> None:
-        """Run a replica as the product does."""
+        """Restart a replica with its normal command and environment."""
         await self._swap(name, self._replica(self._service(name), name))
 
     def _service(self, replica: str) -> ManagedProcess:
         service = replica.partition("-")[0]
-        return next(one for one in stack.services(self.setup) if one.name == service)
+        return next(process for process in stack.services(self.setup) if process.name == service)
 
     @asynccontextmanager
-    async def with_one_more(self, service: str) -> AsyncIterator[None]:
-        """Run one more replica of a service for the length of a block."""
+    async def extra_replica(self, service: str) -> AsyncIterator[None]:
+        """Run an additional replica of a service for the duration of the block."""
         before = self.replicas[service]
         name = f"{service}-{len(before) + 1}"
         self._ports[name] = free_port()
@@ -152,14 +158,14 @@ class FaultStack(Servers):
             self.replicas[service] = before
             await self.hold(name)
 
-    async def _swap(self, name: str, part: ManagedProcess) -> None:
+    async def _swap(self, name: str, component: ManagedProcess) -> None:
         await self.hold(name)
-        self.supervisor.parts[name] = part
+        self.supervisor.components[name] = component
         await self.release(name)
 
     @asynccontextmanager
     async def without(self, guard: str, service: str) -> AsyncIterator[None]:
-        """Run a service with a guard of the kit switched off for the length of a block."""
+        """Run a service with one consistency mechanism disabled for the duration of the block."""
         command = (sys.executable, "-m", "faults.harness.run_without_guard", guard, "run", service)
         names = self.replicas[service]
         await asyncio.gather(*(self.change(name, command) for name in names))
@@ -169,28 +175,28 @@ class FaultStack(Servers):
             await asyncio.gather(*(self.restore(name) for name in names))
 
     @asynccontextmanager
-    async def dying(self, service: str, write: str) -> AsyncIterator[None]:
-        """Have one replica end itself after a write that the block leads to; wait for its return.
+    async def crash_after(self, service: str, write: str) -> AsyncIterator[None]:
+        """Crash one replica after a write that the block triggers, then wait for its restart.
 
         Args:
-            service: whose replicas; the first that does the write dies.
-            write: beginning of the write's name, see crash_points.py.
+            service: the service to crash. The first replica to perform the write is killed.
+            write: a prefix of the write's label (see crash_points.py).
         """
         before = {name: self.restarts(name) for name in self.replicas[service]}
         self.crash_control(service).write_text(write)
         yield
 
         async def died() -> bool:
-            return any(self.restarts(name) > known for name, known in before.items())
+            return any(self.restarts(name) > restarts for name, restarts in before.items())
 
         await eventually(died)
-        for name, known in before.items():
-            if self.restarts(name) > known:
-                await self.returned(name, known)
+        for name, restarts in before.items():
+            if self.restarts(name) > restarts:
+                await self.wait_for_restart(name, restarts)
 
     @contextmanager
     def frozen(self, name: str) -> Iterator[float]:
-        """Stop a part with SIGSTOP for the length of a block; yield when that was."""
+        """Suspend a component with SIGSTOP during the block. Yield the monotonic start time."""
         os.killpg(self.pid(name), signal.SIGSTOP)
         try:
             yield time.monotonic()
@@ -198,25 +204,27 @@ class FaultStack(Servers):
             os.killpg(self.pid(name), signal.SIGCONT)
 
     @asynccontextmanager
-    async def failing(self, how: Document, *, probability: float = 1.0) -> AsyncIterator[None]:
-        """Have the database server fail the services' commands for the length of a block."""
+    async def failing(
+        self, fail_point_data: Document, *, probability: float = 1.0
+    ) -> AsyncIterator[None]:
+        """Enable MongoDB's `failCommand` fail point for the duration of the block."""
         point = {"configureFailPoint": "failCommand"}
         mode: object = {"activationProbability": probability} if probability < 1 else "alwaysOn"
-        await self.command({**point, "mode": mode, "data": how})
+        await self.command({**point, "mode": mode, "data": fail_point_data})
         try:
             yield
         finally:
             await self.command({**point, "mode": "off"})
 
     def database(self, service: str) -> Mongo:
-        """Return a service's database, with its own account."""
-        if service not in self._opened:
+        """Return a connection to a service's database, using that service's credentials."""
+        if service not in self._databases:
             url = self.environment(service)["MONGO_URL"]
-            self._opened[service] = Mongo(url, service="faults")
-        return self._opened[service]
+            self._databases[service] = Mongo(url, service="faults")
+        return self._databases[service]
 
     async def relay_of(self, service: str) -> str:
-        """Return the replica that relays for a service, once there is one."""
+        """Wait until a replica holds the service's outbox relay lease, and return its name."""
 
         async def holder() -> str | None:
             row = await self.database(service)["leases"].find_one({"_id": "outbox-relay"})
@@ -227,56 +235,56 @@ class FaultStack(Servers):
         return str(await eventually(holder))
 
     async def command(self, document: Document) -> Document:
-        """Run an administrator's command on the database server."""
-        keys = self.setup.site.secret("mongodb-admin")
-        login = f"{keys['username']}:{keys['password']}"
-        place = f"127.0.0.1:{self.setup.site.ports['mongod']}/admin"
-        opened = Mongo(f"mongodb://{login}@{place}?directConnection=true", service="faults")
+        """Run a MongoDB command as the administrator."""
+        credentials = self.setup.paths.secret("mongodb-admin")
+        login = f"{credentials['username']}:{credentials['password']}"
+        host = f"127.0.0.1:{self.setup.paths.ports['mongod']}/admin"
+        connection = Mongo(f"mongodb://{login}@{host}?directConnection=true", service="faults")
         try:
-            return dict(await opened.database.command(document))
+            return dict(await connection.database.command(document))
         finally:
-            await opened.close()
+            await connection.close()
 
-    async def broker_command(self, *words: str) -> None:
-        """Run one of rabbitmqctl's commands."""
-        part = self.supervisor.parts["rabbitmq"]
+    async def broker_command(self, *arguments: str) -> None:
+        """Run rabbitmqctl with the given arguments."""
+        component = self.supervisor.components["rabbitmq"]
         process = await asyncio.create_subprocess_exec(
-            str(Path(part.command[0]).with_name("rabbitmqctl")),
-            *words,
-            env={"PATH": os.environ["PATH"], **part.environment},
+            str(Path(component.command[0]).with_name("rabbitmqctl")),
+            *arguments,
+            env={"PATH": os.environ["PATH"], **component.environment},
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.STDOUT,
         )
         async with asyncio.timeout(60):
-            said, _ = await process.communicate()
-        assert process.returncode == 0, said.decode(errors="replace")
+            output, _ = await process.communicate()
+        assert process.returncode == 0, output.decode(errors="replace")
 
     async def ready(self, replica: str) -> tuple[bool, dict[str, Any]]:
-        """Return what a replica says of itself: whether it is ready, and of its parts."""
+        """Return whether a replica is ready, and the body of its /health/ready response."""
         try:
-            async with httpx.AsyncClient(timeout=4, verify=authorities.public()) as client:
-                answer = await client.get(f"{self.address(replica)}/health/ready")
-                return answer.status_code == 200, answer.json()
+            async with httpx.AsyncClient(timeout=4, verify=ca_bundles.public()) as client:
+                response = await client.get(f"{self.address(replica)}/health/ready")
+                return response.status_code == 200, response.json()
         except httpx.HTTPError as error:
             return False, {"error": repr(error)}
 
     async def pictures(self) -> set[str]:
-        """Return the keys of every stored picture except the defaults and what is made of them."""
-        found = self.environment("media")
+        """Return the S3 object keys, excluding default pictures, variants and tombstones."""
+        environment = self.environment("media")
         store = S3Store(
-            found["S3_BUCKET"],
-            endpoint=found["S3_ENDPOINT"],
-            access_key_id=found["S3_ACCESS_KEY"],
-            secret_access_key=found["S3_SECRET_KEY"],
+            environment["S3_BUCKET"],
+            endpoint=environment["S3_ENDPOINT"],
+            access_key_id=environment["S3_ACCESS_KEY"],
+            secret_access_key=environment["S3_SECRET_KEY"],
             region="eu-south-1",
             virtual_hosted_style_request=False,
             client_options={"allow_http": True},
         )
-        keys = [one["path"] async for page in obstore.list(store) for one in page]
-        ours = (key for key in keys if not key.startswith(("variants/", "tombstones/")))
-        return {key for key in ours if not key.endswith("default.png")}
+        keys = [entry["path"] async for page in obstore.list(store) for entry in page]
+        originals = (key for key in keys if not key.startswith(("variants/", "tombstones/")))
+        return {key for key in originals if not key.endswith("default.png")}
 
     async def stop(self) -> None:
-        for one in self._opened.values():
-            await one.close()
+        for connection in self._databases.values():
+            await connection.close()
         await super().stop()

@@ -1,4 +1,4 @@
-"""Use cases as clients see them: asked for once, asked for again, and what is left in the end."""
+"""The use cases that the crash point tests interrupt, each with a retry and a state check."""
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -6,11 +6,11 @@ from dataclasses import dataclass
 import httpx
 
 from client import Person
-from faults.harness.load_clients import Crowd, new_name, wish_of
+from faults.harness.load_clients import LoadClients, new_name, registration_body
 
 OLD = (16, 48, 80)
 NEW = (208, 112, 176)
-CLOSE = 12
+COLOUR_TOLERANCE = 12
 
 Colour = tuple[int, int, int]
 
@@ -19,245 +19,272 @@ Step = Callable[[], Awaitable[None]]
 
 @dataclass(frozen=True)
 class Run:
-    """One run of a use case, on something of its own.
+    """One execution of a use case, with its own test data.
 
     Args:
-        attempt: asks for it once; a failure counts as no answer.
-        again: does what a client does that got no answer, until it has one.
-        left: returns what is neither whole nor untouched, beyond what the checker finds.
+        attempt: sends the request once and ignores failures.
+        retry: repeats the request until it succeeds.
+        findings: returns partially applied changes that `Checker` does not detect.
     """
 
     attempt: Step
-    again: Step
-    left: Callable[[], Awaitable[list[str]]]
+    retry: Step
+    findings: Callable[[], Awaitable[list[str]]]
 
 
 Begin = Callable[[], Awaitable[Run]]
 
 
-async def _once(asked: Awaitable[object]) -> None:
+async def _ignore_errors(request: Awaitable[object]) -> None:
     try:
-        await asked
+        await request
     except httpx.HTTPError:
         return
 
 
-async def _nothing_more() -> list[str]:
+async def _no_findings() -> list[str]:
     return []
 
 
-def registering(crowd: Crowd) -> Begin:
+def registering(clients: LoadClients) -> Begin:
     async def begin() -> Run:
-        wish = wish_of("organization", new_name())
+        body = registration_body("organization", new_name())
 
-        async def again() -> None:
-            await crowd.register("organization", wish["username"])
+        async def retry() -> None:
+            await clients.register("organization", body["username"])
 
         return Run(
-            lambda: _once(crowd.ask("users", "POST", "/register", json=wish)), again, _nothing_more
+            lambda: _ignore_errors(clients.request("users", "POST", "/register", json=body)),
+            retry,
+            _no_findings,
         )
 
     return begin
 
 
-def publishing(crowd: Crowd) -> Begin:
+def publishing(clients: LoadClients) -> Begin:
     async def begin() -> Run:
-        organizer = await crowd.organizer()
-        planned = crowd.plan(organizer)
+        organizer = await clients.organizer()
+        planned = clients.plan(organizer)
 
-        async def again() -> None:
-            await crowd.publish(organizer, planned)
+        async def retry() -> None:
+            await clients.publish(organizer, planned)
 
-        return Run(lambda: _once(crowd.create(organizer, planned)), again, _nothing_more)
+        return Run(lambda: _ignore_errors(clients.create(organizer, planned)), retry, _no_findings)
 
     return begin
 
 
-def changing_a_poster(crowd: Crowd) -> Begin:
+def changing_a_poster(clients: LoadClients) -> Begin:
     async def begin() -> Run:
-        organizer = await crowd.organizer()
-        event_id = await crowd.publish(organizer)
-        old = crowd.ledger.nights.pop(event_id).colour
-        rows = crowd.stack.database("events")["events"]
+        organizer = await clients.organizer()
+        event_id = await clients.publish(organizer)
+        old = clients.ledger.events.pop(event_id).colour
+        rows = clients.stack.database("events")["events"]
 
-        async def left() -> list[str]:
+        async def findings() -> list[str]:
             row = await rows.find_one({"_id": event_id})
-            shown = await crowd.picture(f"/events/{event_id}/poster.jpg")
+            shown = await clients.picture(f"/events/{event_id}/poster.jpg")
             return _old_or_new(event_id, (shown, row["version"] if row else 0), old)
 
         return Run(
-            lambda: _once(crowd.send_poster(organizer, event_id, NEW)),
-            lambda: crowd.set_poster(organizer, event_id, NEW),
-            left,
+            lambda: _ignore_errors(clients.send_poster(organizer, event_id, NEW)),
+            lambda: clients.set_poster(organizer, event_id, NEW),
+            findings,
         )
 
     return begin
 
 
-def changing_an_avatar(crowd: Crowd, *, first: bool = False) -> Begin:
+def changing_an_avatar(clients: LoadClients, *, first: bool = False) -> Begin:
     async def begin() -> Run:
-        person = await crowd.register("member")
-        before = await crowd.picture("/users/default.png")
+        person = await clients.register("member")
+        before = await clients.picture("/users/default.png")
         if not first:
-            await crowd.set_avatar(person, OLD)
+            await clients.set_avatar(person, OLD)
             before = OLD
-        version = await _version(crowd, person)
+        version = await _version(clients, person)
 
-        async def left() -> list[str]:
-            shown = await crowd.picture(f"/users/{person.id}/avatar.jpg")
-            now = await _version(crowd, person) - version + 1
+        async def findings() -> list[str]:
+            shown = await clients.picture(f"/users/{person.id}/avatar.jpg")
+            now = await _version(clients, person) - version + 1
             return _old_or_new(person.id, (shown, now), before)
 
         return Run(
-            lambda: _once(crowd.send_avatar(person, NEW)),
-            lambda: crowd.set_avatar(person, NEW),
-            left,
+            lambda: _ignore_errors(clients.send_avatar(person, NEW)),
+            lambda: clients.set_avatar(person, NEW),
+            findings,
         )
 
     return begin
 
 
-def removing_an_avatar(crowd: Crowd) -> Begin:
+def removing_an_avatar(clients: LoadClients) -> Begin:
     async def begin() -> Run:
-        person = await crowd.register("member")
-        await crowd.set_avatar(person, OLD)
+        person = await clients.register("member")
+        await clients.set_avatar(person, OLD)
 
-        async def left() -> list[str]:
-            shown = await crowd.picture(f"/users/{person.id}/avatar.jpg")
-            default = await crowd.picture("/users/default.png")
-            version = await _version(crowd, person) - 1
-            whole = _close(shown, default) and version == 2
-            untouched = _close(shown, OLD) and version == 1
-            return [] if whole or untouched else [f"{person.id}: {shown} at version {version}"]
+        async def findings() -> list[str]:
+            shown = await clients.picture(f"/users/{person.id}/avatar.jpg")
+            default = await clients.picture("/users/default.png")
+            version = await _version(clients, person) - 1
+            is_complete = _is_similar(shown, default) and version == 2
+            untouched = _is_similar(shown, OLD) and version == 1
+            return (
+                [] if is_complete or untouched else [f"{person.id}: {shown} at version {version}"]
+            )
 
         return Run(
-            lambda: _once(crowd.drop_avatar(person)), lambda: crowd.remove_avatar(person), left
+            lambda: _ignore_errors(clients.drop_avatar(person)),
+            lambda: clients.remove_avatar(person),
+            findings,
         )
 
     return begin
 
 
-def deleting_an_account(crowd: Crowd) -> Begin:
-    """Of an organization with a picture of its own and a published night."""
+def deleting_an_account(clients: LoadClients) -> Begin:
+    """Prepare the deletion of an organization that has an avatar and a published event."""
 
     async def begin() -> Run:
-        person = await crowd.register("organization")
-        await crowd.set_avatar(person, OLD)
-        event_id = await crowd.publish(person)
-        del crowd.ledger.people[person.id]
+        person = await clients.register("organization")
+        await clients.set_avatar(person, OLD)
+        event_id = await clients.publish(person)
+        del clients.ledger.users[person.id]
 
-        async def left() -> list[str]:
-            row = await crowd.stack.database("events")["events"].find_one({"_id": event_id})
+        async def findings() -> list[str]:
+            row = await clients.stack.database("events")["events"].find_one({"_id": event_id})
             status = row["status"] if row else "none"
-            profiles = crowd.stack.database("users")["profiles"]
+            profiles = clients.stack.database("users")["profiles"]
             if await profiles.find_one({"_id": person.id}) is None:
-                return [] if status == "CANCELLED" else [f"{person.id} left a {status} night"]
-            return [] if status == "PUBLISHED" else [f"{person.id} is there, its night {status}"]
+                return [] if status == "CANCELLED" else [f"{person.id} left a {status} event"]
+            return (
+                [] if status == "PUBLISHED" else [f"{person.id} exists, but its event is {status}"]
+            )
 
-        return Run(lambda: _once(crowd.send_deletion(person)), lambda: crowd.delete(person), left)
+        return Run(
+            lambda: _ignore_errors(clients.send_deletion(person)),
+            lambda: clients.delete(person),
+            findings,
+        )
 
     return begin
 
 
-def writing_a_message(crowd: Crowd) -> Begin:
-    """To an organization, for the first time."""
+def writing_a_message(clients: LoadClients) -> Begin:
+    """Prepare a member's first chat message to an organization."""
 
     async def begin() -> Run:
-        organizer = await crowd.organizer()
-        member = await crowd.register("member")
+        organizer = await clients.organizer()
+        member = await clients.register("member")
         path = f"/users/{member.id}/conversations"
         headers = {**member.auth, "Idempotency-Key": "first"}
         body = {"recipientId": organizer.id, "content": "Ci sono tavoli?"}
 
-        async def known() -> object:
+        async def find_recipient() -> object:
             query = {"recipientId": organizer.id}
-            answer = await crowd.ask(
+            response = await clients.request(
                 "chat", "GET", f"{path}/search", params=query, headers=member.auth
             )
-            return (answer.json()["items"] or None) if answer.is_success else answer
+            return (response.json()["items"] or None) if response.is_success else response
 
         async def send() -> object:
-            answer = await crowd.ask("chat", "POST", path, json=body, headers=headers)
-            return answer.json() if answer.status_code == 201 else answer
+            response = await clients.request("chat", "POST", path, json=body, headers=headers)
+            return response.json() if response.status_code == 201 else response
 
-        async def again() -> None:
-            await crowd.until_told(send)
+        async def retry() -> None:
+            await clients.retry(send)
 
-        async def left() -> list[str]:
-            database = crowd.stack.database("chat")
-            found = await database["messages"].find({"senderId": member.id}).to_list()
+        async def findings() -> list[str]:
+            database = clients.stack.database("chat")
+            messages = await database["messages"].find({"senderId": member.id}).to_list()
             chats = await database["conversations"].count_documents({"parties": member.id})
-            told = {"key": {"$in": [row["conversationId"] for row in found]}}
-            number = await database["outbox"].count_documents(told)
-            whole = len(found) == chats == number and chats <= 1
-            return [] if whole else [f"{len(found)} messages, {chats} chats, told {number} times"]
+            query = {"key": {"$in": [row["conversationId"] for row in messages]}}
+            number = await database["outbox"].count_documents(query)
+            is_complete = len(messages) == chats == number and chats <= 1
+            return (
+                []
+                if is_complete
+                else [f"{len(messages)} messages, {chats} chats, {number} outbox rows"]
+            )
 
-        await crowd.until_told(known)
-        return Run(lambda: _once(send()), again, left)
+        await clients.retry(find_recipient)
+        return Run(lambda: _ignore_errors(send()), retry, findings)
 
     return begin
 
 
-def buying_a_ticket(crowd: Crowd) -> Begin:
-    """Of the organizer's one type, by somebody new each time."""
-    sold = ""
+def buying_a_ticket(clients: LoadClients) -> Begin:
+    """Prepare a checkout of the same ticket type by a new buyer in each run."""
+    ticket_type_id = ""
 
     async def sell(organizer: Person) -> str:
-        path = f"/events/{await crowd.publish(organizer)}/ticket-types"
+        path = f"/events/{await clients.publish(organizer)}/ticket-types"
         body = {"type": "STANDARD", "price": 15, "quantity": 1_000}
 
-        async def made() -> object:
-            answer = await crowd.ask("ticketing", "POST", path, json=body, headers=organizer.auth)
-            return answer.json()["id"] if answer.status_code == 201 else answer
+        async def create_ticket_type() -> object:
+            response = await clients.request(
+                "ticketing", "POST", path, json=body, headers=organizer.auth
+            )
+            return response.json()["id"] if response.status_code == 201 else response
 
-        return str(await crowd.until_told(made))
+        return str(await clients.retry(create_ticket_type))
 
     async def begin() -> Run:
-        nonlocal sold
-        sold = sold or await sell(await crowd.organizer())
-        buyer = await crowd.register("member")
+        nonlocal ticket_type_id
+        ticket_type_id = ticket_type_id or await sell(await clients.organizer())
+        buyer = await clients.register("member")
         headers = {**buyer.auth, "Idempotency-Key": "first"}
-        wish = {
+        purchase = {
             "userId": buyer.id,
-            "items": [{"ticketTypeId": sold, "attendeeName": "Ada"}],
+            "items": [{"ticketTypeId": ticket_type_id, "attendeeName": "Ada"}],
             "successUrl": "http://localhost/x",
             "cancelUrl": "http://localhost/y",
         }
 
         async def send() -> object:
-            answer = await crowd.ask(
-                "ticketing", "POST", "/checkout-sessions", json=wish, headers=headers
+            response = await clients.request(
+                "ticketing", "POST", "/checkout-sessions", json=purchase, headers=headers
             )
-            return answer.json() if answer.status_code == 201 else answer
+            return response.json() if response.status_code == 201 else response
 
-        async def again() -> None:
-            await crowd.until_told(send)
+        async def retry() -> None:
+            await clients.retry(send)
 
-        async def left() -> list[str]:
-            database = crowd.stack.database("ticketing")
+        async def findings() -> list[str]:
+            database = clients.stack.database("ticketing")
             orders = await database["orders"].count_documents({"userId": buyer.id})
-            held = await database["orders"].count_documents({"tickets.typeId": sold})
-            row = await database["ticket_types"].find_one({"_id": sold}) or {}
-            whole = orders <= 1 and row["held"] == held and row["free"] == row["capacity"] - held
-            return [] if whole else [f"{orders} orders; {held} of them all, {row['held']} held"]
+            held = await database["orders"].count_documents({"tickets.typeId": ticket_type_id})
+            row = await database["ticket_types"].find_one({"_id": ticket_type_id}) or {}
+            is_complete = (
+                orders <= 1 and row["held"] == held and row["free"] == row["capacity"] - held
+            )
+            return (
+                []
+                if is_complete
+                else [f"{orders} orders by the buyer, {held} in total, {row['held']} held"]
+            )
 
-        return Run(lambda: _once(send()), again, left)
+        return Run(lambda: _ignore_errors(send()), retry, findings)
 
     return begin
 
 
-async def _version(crowd: Crowd, person: Person) -> int:
-    row = await crowd.stack.database("users")["profiles"].find_one({"_id": person.id})
+async def _version(clients: LoadClients, person: Person) -> int:
+    row = await clients.stack.database("users")["profiles"].find_one({"_id": person.id})
     return int(row["version"]) if row else 0
 
 
-def _old_or_new(name: str, found: tuple[Colour, int], old: Colour) -> list[str]:
-    """Compare a picture's colour and its owner's version, 1 before, with both whole states."""
-    shown, version = found
-    untouched = _close(shown, old) and version == 1
-    whole = _close(shown, NEW) and version > 1
-    return [] if untouched or whole else [f"{name} shows {shown} at version {version}"]
+def _old_or_new(name: str, state: tuple[Colour, int], old: Colour) -> list[str]:
+    """Check that a picture change was applied either completely or not at all.
+
+    The version of the picture's owner is 1 before the change.
+    """
+    shown, version = state
+    untouched = _is_similar(shown, old) and version == 1
+    is_complete = _is_similar(shown, NEW) and version > 1
+    return [] if untouched or is_complete else [f"{name} shows {shown} at version {version}"]
 
 
-def _close(one: Colour, other: Colour) -> bool:
-    return all(abs(a - b) <= CLOSE for a, b in zip(one, other, strict=True))
+def _is_similar(colour: Colour, other: Colour) -> bool:
+    return all(abs(a - b) <= COLOUR_TOLERANCE for a, b in zip(colour, other, strict=True))

@@ -1,4 +1,4 @@
-"""Clients that take their time, many at once; everybody else is served meanwhile."""
+"""Tests that slow clients time out and do not block other clients."""
 
 import asyncio
 import contextlib
@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator
 import pytest
 
 from client import Client, eventually
-from hostile.raw_http import Answer, Endpoint, endpoints, second
+from hostile.raw_http import Endpoint, RawResponse, endpoints, time_limit
 from services.kit.http import body_limits
 from services.kit.http.server import HEADER_MILLISECONDS
 
@@ -18,30 +18,32 @@ JSON = "Content-Type: application/json"
 LONG = (JSON, "Content-Length: 100000")
 CHUNKED = (JSON, "Transfer-Encoding: chunked")
 GATEWAY_SECONDS = 60.0
-ANOTHER = "127.0.0.2"
+ATTACKER_IP = "127.0.0.2"
 
 
 @contextlib.asynccontextmanager
-async def crowd(
-    endpoint: Endpoint, size: int, said: bytes, *, every: float = 0.0
+async def stalled_connections(
+    endpoint: Endpoint, size: int, data: bytes, *, every: float = 0.0
 ) -> AsyncIterator[None]:
-    """Keep connections open on which so much was said and nothing follows."""
+    """Open `size` connections, send `data` on each, and leave them idle during the block."""
     async with contextlib.AsyncExitStack() as stack:
         for _ in range(size):
             _, writer = await stack.enter_async_context(endpoint.open())
-            writer.write(said)
+            writer.write(data)
             await writer.drain()
             await asyncio.sleep(every)
         yield
 
 
-async def served(endpoint: Endpoint) -> Answer:
-    answer = await endpoint.send(endpoint.head("GET /health", "Connection: close"))
-    assert answer.status == 200
-    return answer
+async def assert_healthy(endpoint: Endpoint) -> RawResponse:
+    response = await endpoint.send(endpoint.head("GET /health", "Connection: close"))
+    assert response.status == 200
+    return response
 
 
-def slow_ones(endpoint: Endpoint, seconds: float) -> dict[str, "asyncio.Task[Answer]"]:
+def start_slow_requests(
+    endpoint: Endpoint, seconds: float
+) -> dict[str, "asyncio.Task[RawResponse]"]:
     start = asyncio.create_task
     long = endpoint.head("POST /login", *LONG)
     chunked = endpoint.head("POST /login", *CHUNKED)
@@ -62,39 +64,43 @@ def slow_ones(endpoint: Endpoint, seconds: float) -> dict[str, "asyncio.Task[Ans
     ("name", "bound"),
     [("service", 10.0), pytest.param("gateway", GATEWAY_SECONDS, marks=pytest.mark.long)],
 )
-async def test_a_body_that_trickles_ends_in_408(product: Client, name: str, bound: float) -> None:
+async def test_slow_or_stalled_request_body_returns_408(
+    product: Client, name: str, bound: float
+) -> None:
     endpoint = endpoints(product, "users")[name]
-    waiting = slow_ones(endpoint, bound + 10)
-    answers = {kind: await task for kind, task in waiting.items()}
-    assert {kind: answer.status for kind, answer in answers.items()} == {
+    waiting = start_slow_requests(endpoint, bound + 10)
+    responses = {kind: await task for kind, task in waiting.items()}
+    assert {kind: response.status for kind, response in responses.items()} == {
         **dict.fromkeys(waiting, 408),
         "stalls without a token": 401,
     }
-    assert max(answer.seconds for answer in answers.values()) < bound + 2 * second()
+    assert max(response.seconds for response in responses.values()) < bound + 2 * time_limit()
     assert body_limits.GRACE_SECONDS == 10.0
-    await served(endpoint)
+    await assert_healthy(endpoint)
 
 
 @pytest.mark.long
-async def test_a_steady_upload_over_a_slow_line_is_not_given_up(product: Client) -> None:
-    """Fifteen seconds for half a megabyte: longer than a stall may last, and yet served."""
+async def test_slow_but_steady_upload_does_not_time_out(product: Client) -> None:
+    """The upload takes 15 seconds, which is longer than the timeout for a stalled body."""
     endpoint = endpoints(product, "users")["service"]
     head = endpoint.head("POST /login", JSON, "Content-Length: 600000")
     pieces = [piece for _ in range(30) for piece in (b" " * 20_000, 0.5)]
-    answer = await endpoint.send(head, *pieces, seconds=10)
-    assert answer.status == 400
-    assert answer.seconds > body_limits.GRACE_SECONDS
+    response = await endpoint.send(head, *pieces, seconds=10)
+    assert response.status == 400
+    assert response.seconds > body_limits.GRACE_SECONDS
 
 
-async def test_a_huge_body_that_never_comes_is_refused_at_once(product: Client) -> None:
+async def test_huge_content_length_returns_413_immediately(product: Client) -> None:
     endpoint = endpoints(product, "users")["service"]
-    answer = await endpoint.send(endpoint.head("POST /login", JSON, "Content-Length: 10000000000"))
-    assert answer.status == 413
-    assert answer.seconds < second()
+    response = await endpoint.send(
+        endpoint.head("POST /login", JSON, "Content-Length: 10000000000")
+    )
+    assert response.status == 413
+    assert response.seconds < time_limit()
 
 
 @pytest.mark.long
-async def test_slow_headers_end(product: Client) -> None:
+async def test_incomplete_headers_time_out(product: Client) -> None:
     endpoint = endpoints(product, "users")["service"]
     bound = HEADER_MILLISECONDS / 1000
     async with endpoint.open() as (reader, writer):
@@ -103,49 +109,51 @@ async def test_slow_headers_end(product: Client) -> None:
         async with asyncio.timeout(bound + 5):
             with contextlib.suppress(ConnectionError):
                 await reader.read()
-        assert time.monotonic() - started < bound + 2 * second()
+        assert time.monotonic() - started < bound + 2 * time_limit()
 
 
 @pytest.mark.parametrize("kind", ["idle", "half a header", "half a body"])
-async def test_a_thousand_slow_connections_keep_nobody_out(product: Client, kind: str) -> None:
+async def test_thousand_slow_connections_do_not_block_other_clients(
+    product: Client, kind: str
+) -> None:
     endpoint = endpoints(product, "users")["service"]
-    said = {
+    data = {
         "idle": b"",
         "half a header": b"GET /health HTTP/1.1\r\nX-",
         "half a body": endpoint.head("POST /login", *LONG) + b"{",
     }[kind]
-    async with crowd(endpoint, 1_000, said):
-        assert (await served(endpoint)).seconds < second()
+    async with stalled_connections(endpoint, 1_000, data):
+        assert (await assert_healthy(endpoint)).seconds < time_limit()
 
 
-async def test_one_client_cannot_take_the_gateway_for_itself(product: Client) -> None:
-    """Whoever leaves very many requests unanswered is refused more; others are not."""
-    mine = endpoints(product, "users")["gateway"]
-    theirs = Endpoint(mine.port, mine.host, ANOTHER)
+async def test_gateway_limits_in_flight_requests_per_client(product: Client) -> None:
+    """A client with too many unfinished requests gets 429, while other clients are served."""
+    bystander = endpoints(product, "users")["gateway"]
+    attacker = Endpoint(bystander.port, bystander.host, ATTACKER_IP)
     burst = product.servers.setup.resource.spec.gateway.burst
-    said = theirs.head("POST /login", *LONG) + b"{"
-    async with crowd(theirs, burst + 60, said, every=0.01):
+    data = attacker.head("POST /login", *LONG) + b"{"
+    async with stalled_connections(attacker, burst + 60, data, every=0.01):
 
-        async def refused() -> bool:
-            """Far fewer than the rate that is allowed, so it is the unanswered ones that count."""
-            head = theirs.head("POST /login", JSON, "Content-Length: 2")
-            return {(await theirs.send(head, b"{}")).status for _ in range(5)} == {429}
+        async def rejected() -> bool:
+            """Send too few requests to hit the rate limit, so 429 means the in-flight limit."""
+            head = attacker.head("POST /login", JSON, "Content-Length: 2")
+            return {(await attacker.send(head, b"{}")).status for _ in range(5)} == {429}
 
-        await eventually(refused, seconds=20)
-        assert (await served(mine)).seconds < second()
+        await eventually(rejected, seconds=20)
+        assert (await assert_healthy(bystander)).seconds < time_limit()
 
 
 @pytest.mark.parametrize("method", ["POST", "GET", "DELETE"])
 @pytest.mark.parametrize("headers", [LONG, CHUNKED], ids=["length", "chunks"])
-async def test_leaving_amid_a_body_closes_the_service_to_nobody(
+async def test_disconnect_during_request_body_does_not_open_circuit_breaker(
     product: Client, method: str, headers: tuple[str, str]
 ) -> None:
     endpoint = endpoints(product, "users")["gateway"]
-    said = b"5\r\n{" if headers is CHUNKED else b"{" * 1_000
+    data = b"5\r\n{" if headers is CHUNKED else b"{" * 1_000
     for _ in range(20):
         async with endpoint.open() as (_, writer):
-            writer.write(endpoint.head(f"{method} /login", *headers) + said)
+            writer.write(endpoint.head(f"{method} /login", *headers) + data)
             await writer.drain()
     for _ in range(20):
-        await served(endpoint)
+        await assert_healthy(endpoint)
         await asyncio.sleep(0.05)
