@@ -1,4 +1,4 @@
-# One image for every service, the operator and the landing page. The command selects the program.
+# One image for every service, the operator and the simulators. The command selects the program.
 # Run `make web` first: the wheel includes the web app, fonts and Swagger UI files that it produces.
 # BASE_IMAGE is any image with Python 3.11 or newer. Both stages must use the same image, because the
 # virtual environment refers to its interpreter by path.

@@ -95,7 +95,10 @@ class ServiceLevel:
         condition = {"expr": f"({recovered}) or ({fast}) or ({slow})"}
         if self.upstream_errors:
             # The 5m term stops an earlier service outage from masking a new gateway outage.
-            mostly_upstream = f"{self._own_error_excess('30m')} < 0 unless {self._own_error_excess('5m')} > {MIN_FAILURES}"
+            mostly_upstream = (
+                f"{self._own_error_excess('30m')} < 0"
+                f" unless {self._own_error_excess('5m')} > {MIN_FAILURES}"
+            )
             # Wait a minute, because gateway and service counters are scraped at different times.
             condition = {
                 "expr": f"({condition['expr']}) unless on (namespace) ({mostly_upstream})",
@@ -112,7 +115,7 @@ class ServiceLevel:
         }
 
     def _own_error_excess(self, window: str) -> str:
-        """Return PromQL for the failures that originate here minus those forwarded from upstream."""
+        """Return PromQL for the gateway's own errors minus the errors forwarded from services."""
         bad = self._increase(window, self.bad)
         upstream_errors = self._increase(window, self.upstream_errors)
         return f"({bad} - 2 * {upstream_errors} or {bad})"

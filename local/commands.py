@@ -260,14 +260,14 @@ def show_diff(_: argparse.Namespace) -> int:
     config = _provisioned()
     paths = config.paths
     outcomes = asyncio.run(operator.dry_run(config.resource, paths.secrets, paths.inventory))
-    lines = [str(action) for outcome in outcomes for action in outcome.left]
+    lines = [str(action) for outcome in outcomes for action in outcome.remaining]
     lines += _outdated(config)
     faults = [
         f"{outcome.system}: {outcome.reason} {outcome.message}"
         for outcome in outcomes
         if outcome.message
     ]
-    console.print("\n".join([*faults, *lines]) or "Nothing differs.")
+    console.print("\n".join([*faults, *lines]) or "No differences.")
     return 1 if faults or lines else 0
 
 
@@ -333,7 +333,7 @@ def reconcile(_: argparse.Namespace) -> int:
     for outcome in outcomes:
         for action in outcome.done:
             console.print(f"done: {action}")
-        for action in outcome.left:
+        for action in outcome.remaining:
             console.print(f"left: {action}")
         if outcome.message:
             console.print(f"{outcome.system}: {outcome.reason} {outcome.message}")
@@ -341,7 +341,7 @@ def reconcile(_: argparse.Namespace) -> int:
     for line in outdated:
         console.print(f"left: {line}")
     if not outdated and not any(
-        outcome.done or outcome.left or outcome.message for outcome in outcomes
+        outcome.done or outcome.remaining or outcome.message for outcome in outcomes
     ):
         console.print("Nothing to repair.")
     return 0 if not outdated and all(outcome.ready for outcome in outcomes) else 1
@@ -412,7 +412,8 @@ def _print_progress(config: StackConfig, alive: Callable[[], bool], started: flo
     console.print(
         "The stack is not up yet. The healthy components keep running, and the start continues "
         "when the others become healthy.\n"
-        "Use `make status`, `make restart component=NAME` and `make up` to continue, or `make down`."
+        "Continue with `make status`, `make restart component=NAME` and `make up`, "
+        "or stop with `make down`."
     )
     return False
 

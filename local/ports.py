@@ -107,7 +107,8 @@ def _check_unmoved(ports: Ports, saved: Ports) -> None:
     for name in DATABASES:
         if name in saved and saved[name] != ports[name]:
             raise ValueError(
-                f"the existing data was created with {name} on port {saved[name]}, not {ports[name]}:"
+                f"the existing data was created with {name} on port {saved[name]},"
+                f" not {ports[name]}:"
                 f" unset {OFFSET} and {variable(name)}, or delete the data with `make reset`"
             )
 

@@ -13,7 +13,7 @@ import msgspec
 
 from deploy_config import traefik
 from eventonight_operator.reconcile import Outcome, reconcile
-from eventonight_operator.status import losses
+from eventonight_operator.status import lost_data
 from local import environment, fetch
 from local.components import broker, databases, keycloak, object_store, probes, prometheus
 from local.components.managed_process import LOOPBACK, ManagedProcess
@@ -290,10 +290,13 @@ async def provision(config: StackConfig, warn: Callable[[str], None]) -> list[Ou
     managed = await paths.inventory.entries()
     outcomes = await reconcile(config.resource, paths.secrets, inventory=paths.inventory)
     recreated = [
-        step for outcome in outcomes for step in outcome.done if losses.makes_anew(step, managed)
+        step
+        for outcome in outcomes
+        for step in outcome.done
+        if lost_data.is_recreation(step, managed)
     ]
     if recreated:
-        lost = losses.noted(recreated, time.strftime("%X"), "")
+        lost = lost_data.updated_message(recreated, time.strftime("%X"), "")
         warn(f"DATA LOST: {lost}. It is not restored automatically. To start over: make reset")
     return outcomes
 

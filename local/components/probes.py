@@ -6,7 +6,7 @@ from pathlib import Path
 
 import httpx
 
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from eventonight_operator.systems.mongodb import connection
 
 Probe = Callable[[], Awaitable[None]]
@@ -22,7 +22,7 @@ def http(url: str, *, auth: tuple[str, str] | None = None) -> Probe:
     """Return a probe that expects an HTTP status below 400."""
 
     async def probe() -> None:
-        ssl_context = authorities.public()
+        ssl_context = ca_bundles.public()
         async with httpx.AsyncClient(
             timeout=PROBE_SECONDS, auth=auth, verify=ssl_context
         ) as client:

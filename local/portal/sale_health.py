@@ -55,7 +55,8 @@ def sale_page(report: Mapping[str, Any]) -> str:
     alerts = "".join(
         f"<li><a target=_top href='{escape(alert['page'])}'>"
         f"{alert['name'].removeprefix('EvenToNight')}</a>"
-        f"<span>{'recovered: ' if alert.get('hasRecovered') else ''}{escape(alert['summary'])}</span></li>"
+        f"<span>{'recovered: ' if alert.get('hasRecovered') else ''}"
+        f"{escape(alert['summary'])}</span></li>"
         for alert in report["alerts"]
     )
     consoles = " · ".join(

@@ -95,7 +95,7 @@ def export_operator_metrics() -> int:
     paused = msgspec.structs.replace(ready, type="Paused", status="False")
     metrics.record_conditions("etn", [ready, paused])
     REQUESTS.labels("ticketing", "GET", "/orders", "503").inc()
-    metrics.LOOKED.labels("etn").set(time.time())
+    metrics.LAST_PASS.labels("etn").set(time.time())
     port = free_port()
     start_http_server(port, "127.0.0.1", OperatorMetrics())
     return port

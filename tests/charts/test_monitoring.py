@@ -28,22 +28,22 @@ def run(*arguments: str) -> None:
 def test_bundled_prometheus_needs_no_crds_and_has_same_alert_rules() -> None:
     objects = helm.render(**WITH_PROMETHEUS)
     assert not [obj for obj in objects if obj["apiVersion"].startswith("monitoring.")]
-    (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
-    files = helm.one(objects, "ConfigMap", "prometheus")["data"]
+    (rules,) = helm.find_all(helm.render(monitoring__enabled=True), "PrometheusRule")
+    files = helm.get(objects, "ConfigMap", "prometheus")["data"]
     own = yaml.safe_load(files["rules.yaml"])
     namespace = rules["metadata"]["namespace"]
     namespace_filter = f'label_replace(vector(1), "namespace", "{namespace}", "", "")'
     for rule in (rule for group in own["groups"] for rule in group["rules"]):
         rule["expr"] = f"({rule['expr']}) and on (namespace) {namespace_filter}"
     assert own == rules["spec"]
-    (resource,) = helm.of(objects, "EvenToNight")
+    (resource,) = helm.find_all(objects, "EvenToNight")
     assert resource["spec"]["monitoring"]["prometheusURL"] == "http://prometheus:9090"
 
 
 @pytest.mark.parametrize("rules", [True, False])
 def test_bundled_prometheus_config_passes_promtool(tmp_path: Path, *, rules: bool) -> None:
     objects = helm.render(**WITH_PROMETHEUS, monitoring__rules=rules)
-    for name, text in helm.one(objects, "ConfigMap", "prometheus")["data"].items():
+    for name, text in helm.get(objects, "ConfigMap", "prometheus")["data"].items():
         (tmp_path / name).write_text(text)
     run("promtool", "check", "config", str(tmp_path / "prometheus.yaml"))
 
@@ -61,7 +61,7 @@ def test_alertmanager_config_has_webhook_and_smtp_credentials(tmp_path: Path) ->
     for folder in ("tmp", "configuration", "login"):
         (tmp_path / folder).mkdir()
         script = script.replace(f"/{folder}/", f"{tmp_path}/{folder}/")
-    encoded = helm.one(objects, "Secret", "alertmanager")["data"]["alertmanager.yaml"]
+    encoded = helm.get(objects, "Secret", "alertmanager")["data"]["alertmanager.yaml"]
     (tmp_path / "configuration/alertmanager.yaml").write_bytes(base64.b64decode(encoded))
     (tmp_path / "login/username").write_text(name)
     run(*container["command"], script)
@@ -76,7 +76,7 @@ def test_alertmanager_config_has_webhook_and_smtp_credentials(tmp_path: Path) ->
 def test_only_services_can_reach_trace_collector() -> None:
     url = "http://collector.monitoring:4318"
     objects = helm.render("dev", monitoring__otlp=url)
-    (resource,) = helm.of(objects, "EvenToNight")
+    (resource,) = helm.find_all(objects, "EvenToNight")
     assert resource["spec"]["monitoring"]["otlpURL"] == url
     senders = {a for a, b, port in allowed_flows(objects) if (b, port) == (OUTSIDE, 4318)}
     assert senders == {obj["name"] for obj in resource["spec"]["services"]}
@@ -109,11 +109,11 @@ def test_network_policies_restrict_prometheus_and_alertmanager() -> None:
     ],
 )
 def test_invalid_alerting_values_are_rejected(values: dict[str, Any], message: str) -> None:
-    assert message in helm.refusal(**values).stderr
+    assert message in helm.run_template(**values).stderr
 
 
 def test_shared_prometheus_rules_alert_only_on_release_namespace(tmp_path: Path) -> None:
-    (rules,) = helm.of(helm.render(monitoring__enabled=True), "PrometheusRule")
+    (rules,) = helm.find_all(helm.render(monitoring__enabled=True), "PrometheusRule")
     release_namespace = rules["metadata"]["namespace"]
     full_disks = [
         {

@@ -127,7 +127,10 @@ def test_rendered_objects_match_their_schemas(schemas: Path) -> None:
     extras |= {"scheme": "https"}
     extras |= {"cloudflared__enabled": True, "cloudflared__tokenSecret": "tunnel"}
     texts = [*(helm.text(profile) for profile in PROFILES), helm.text(**extras)]
-    wrong = [helm.one(helm.render(), "StatefulSet", "s3"), *helm.of(helm.render(), "EvenToNight")]
+    wrong = [
+        helm.get(helm.render(), "StatefulSet", "s3"),
+        *helm.find_all(helm.render(), "EvenToNight"),
+    ]
     for index, (item, field) in enumerate(zip(wrong, ("serviceName", "messaging"), strict=True)):
         item["metadata"]["name"] = f"wrong-{index}"
         item["spec"][f"{field}x"] = item["spec"][field]
@@ -256,13 +259,13 @@ INVALID_VALUES = [
 def test_invalid_values_are_rejected_with_specific_message(
     values: dict[str, Any], message: str
 ) -> None:
-    result = helm.refusal(**values)
+    result = helm.run_template(**values)
     assert result.returncode != 0
     assert message in result.stderr
 
 
 def test_rendered_resource_passes_operator_validation(rendered: list[Object]) -> None:
-    (resource,) = helm.of(rendered, "EvenToNight")
+    (resource,) = helm.find_all(rendered, "EvenToNight")
     assert spec.decode(resource).metadata.name == "etn"
 
 
@@ -279,7 +282,7 @@ def test_containers_set_command_resources_and_read_only_filesystem(rendered: lis
 
 def test_mongod_start_waits_until_dns_resolves_to_own_pod(tmp_path: Path) -> None:
     """The fake DNS returns no result, then the previous pod's IP, then this pod's IP."""
-    pod = helm.one(helm.render(), "StatefulSet", "mongodb")["spec"]["template"]["spec"]
+    pod = helm.get(helm.render(), "StatefulSet", "mongodb")["spec"]["template"]["spec"]
     (script,) = pod["containers"][0]["args"]
     waiting = script[script.index("for _ in") : script.index("exec mongod")]
     answers = tmp_path / "answers"
@@ -304,7 +307,7 @@ def test_only_rabbitmq_has_kubernetes_api_access(
         n for n, pod in helm.pods(rendered) if pod["spec"]["automountServiceAccountToken"]
     }
     assert with_token == {"rabbitmq"}
-    (role,) = helm.of(rendered, "Role")
+    (role,) = helm.find_all(rendered, "Role")
     assert "*" not in json.dumps(role["rules"])
     assert {verb for rule in role["rules"] for verb in rule["verbs"]} == {"get", "create"}
 
@@ -312,7 +315,7 @@ def test_only_rabbitmq_has_kubernetes_api_access(
 def test_service_and_disruption_budget_selectors_match_pods(rendered: list[Object]) -> None:
     labels = [pod["metadata"]["labels"] for _, pod in helm.pods(rendered)]
     for kind, path in (("Service", "selector"), ("PodDisruptionBudget", "selector")):
-        for obj in helm.of(rendered, kind):
+        for obj in helm.find_all(rendered, kind):
             selector = obj["spec"][path]
             selector = selector.get("matchLabels", selector)
             assert any(selector.items() <= pod_labels.items() for pod_labels in labels), obj[
@@ -322,7 +325,7 @@ def test_service_and_disruption_budget_selectors_match_pods(rendered: list[Objec
 
 def test_chart_gateway_config_matches_local_stack(dev: list[Object]) -> None:
     manifest = yaml.safe_load((ROOT / "manifests/local.yaml").read_text())["spec"]
-    config = helm.one(dev, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
+    config = helm.get(dev, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert yaml.safe_load(config) == traefik.dynamic(
         hosts=["localhost:30080"],
         services={
@@ -338,7 +341,7 @@ def test_chart_gateway_config_matches_local_stack(dev: list[Object]) -> None:
 
 def test_rate_limits_use_forwarded_ip_behind_trusted_proxies() -> None:
     objects = helm.render(gateway__trustedProxies=["10.0.0.0/8", "fd00::/8"])
-    config = yaml.safe_load(helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
+    config = yaml.safe_load(helm.get(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
     limits = config["http"]["middlewares"]
     for limit in (limits["limit-uploads"]["rateLimit"], limits["in-flight"]["inFlightReq"]):
         assert limit["sourceCriterion"] == {"ipStrategy": {"depth": 1}}
@@ -353,16 +356,16 @@ def test_chart_secret_names_and_keys_match_local_stack(tmp_path: Path) -> None:
     names = {path.stem for path in (tmp_path / "secrets").iterdir()}
     objects = helm.render("dev", redis__enabled=True)
     secret_keys = {
-        item["metadata"]["name"]: set(item["data"]) for item in helm.of(objects, "Secret")
+        item["metadata"]["name"]: set(item["data"]) for item in helm.find_all(objects, "Secret")
     }
     assert secret_keys == {name: set(paths.secret(name)) for name in names}
 
 
 def test_secrets_are_random_and_outlive_the_release(dev: list[Object]) -> None:
     again = helm.render("dev")
-    for secret in helm.of(dev, "Secret"):
+    for secret in helm.find_all(dev, "Secret"):
         name = secret["metadata"]["name"]
-        assert helm.one(again, "Secret", name)["data"] != secret["data"], name
+        assert helm.get(again, "Secret", name)["data"] != secret["data"], name
         assert secret["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep"
 
 
@@ -374,7 +377,7 @@ def test_external_server_disables_bundled_objects(component: str) -> None:
     rest = json.dumps(objects)
     assert "example" in rest
     assert f"//{component}:" not in rest
-    spec.decode(helm.of(objects, "EvenToNight")[0])
+    spec.decode(helm.find_all(objects, "EvenToNight")[0])
 
 
 def test_prebuilt_keycloak_has_no_build_init_containers() -> None:
@@ -418,7 +421,7 @@ def test_egress_to_external_servers_is_limited_to_their_ports() -> None:
     objects = helm.render("ha", **off, **values, secrets__redis="mine")
     rules = {
         item["metadata"]["name"]: [rule["ports"] for rule in item["spec"]["egress"]]
-        for item in helm.of(objects, "NetworkPolicy")
+        for item in helm.find_all(objects, "NetworkPolicy")
     }
     ports = {port["port"] for port in itertools.chain(*rules["media"])}
     assert ports == {53, 443, 5671, 6379}
@@ -428,7 +431,7 @@ def test_egress_to_external_servers_is_limited_to_their_ports() -> None:
 @pytest.mark.parametrize("version", ["1.0", "1.0@sha256:" + "a" * 64, ""])
 def test_image_value_accepts_tag_digest_or_both(version: str) -> None:
     image = f"registry.example:5000/etn:{version}" if version else f"etn@sha256:{'a' * 64}"
-    (resource,) = helm.of(helm.render(images__product=image), "EvenToNight")
+    (resource,) = helm.find_all(helm.render(images__product=image), "EvenToNight")
     assert resource["spec"]["defaults"]["image"] == image
 
 
@@ -448,7 +451,7 @@ def test_external_ca_secret_is_passed_to_resource(
     values = {f"{component}__enabled": False, **EXTERNAL[component], **values}
     for secret in ("", "authority"):
         objects = helm.render(**values, **{f"{component}__external__caSecret": secret})
-        (resource,) = helm.of(objects, "EvenToNight")
+        (resource,) = helm.find_all(objects, "EvenToNight")
         section: Any = resource["spec"]
         for step in path.split("/"):
             section = section[int(step) if step.isdecimal() else step]
@@ -461,7 +464,7 @@ def test_gateway_trusts_ca_of_external_keycloak() -> None:
     values = {"keycloak__enabled": False, **EXTERNAL["keycloak"]}
     for secret in ("", "authority"):
         objects = helm.render(**values, keycloak__external__caSecret=secret)
-        config = yaml.safe_load(helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
+        config = yaml.safe_load(helm.get(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
         http = config["http"]
         name = http["services"]["auth"]["loadBalancer"]["serversTransport"]
         transport = http["serversTransports"][name]
@@ -480,7 +483,7 @@ def test_gateway_trusts_ca_of_external_keycloak() -> None:
 
 def test_gateway_routes_auth_host_to_external_keycloak() -> None:
     objects = helm.render(keycloak__enabled=False, **EXTERNAL["keycloak"])
-    config = yaml.safe_load(helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
+    config = yaml.safe_load(helm.get(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
     servers = config["http"]["services"]["auth"]["loadBalancer"]["servers"]
     assert servers == [{"url": "https://id.example"}]
     assert not [name for name, _ in helm.pods(objects) if name == "postgres"]
@@ -496,7 +499,7 @@ def amount(text: str) -> float:
 
 def total(objects: list[Object], kind: str, key: str) -> float:
     """Sum a resource request or limit over all pods, including the operator-managed services."""
-    resource = helm.of(objects, "EvenToNight")[0]["spec"]
+    resource = helm.find_all(objects, "EvenToNight")[0]["spec"]
     each = [
         item.get("resources", resource["defaults"]["resources"]) for item in resource["services"]
     ]
@@ -518,7 +521,7 @@ def test_dev_profile_fits_2_cores_and_8_gib(dev: list[Object]) -> None:
 
 def test_ha_profile_has_replicas_and_disruption_budgets() -> None:
     objects = helm.render("ha")
-    resource = helm.of(objects, "EvenToNight")[0]["spec"]
+    resource = helm.find_all(objects, "EvenToNight")[0]["spec"]
     assert resource["mongodb"]["replicaSets"][0]["members"] == 3
     assert resource["defaults"]["replicas"] == 2
     counts = {
@@ -531,7 +534,7 @@ def test_ha_profile_has_replicas_and_disruption_budgets() -> None:
     # The operator, not the chart, sets MongoDB's replica count.
     assert counts["mongodb"] is None
     for name in ("keycloak", "gateway", "rabbitmq", "mongodb"):
-        assert helm.one(objects, "PodDisruptionBudget", name)["spec"]["maxUnavailable"] == 1
+        assert helm.get(objects, "PodDisruptionBudget", name)["spec"]["maxUnavailable"] == 1
 
 
 def affinity(objects: list[Object], name: str) -> Object:
@@ -545,7 +548,7 @@ def affinity(objects: list[Object], name: str) -> Object:
 def test_member_anti_affinity_is_required_in_ha_and_preferred_in_dev(name: str) -> None:
     (term,) = affinity(helm.render("ha"), name)["requiredDuringSchedulingIgnoredDuringExecution"]
     assert term["topologyKey"] == "kubernetes.io/hostname"
-    (stateful,) = helm.of(helm.render("ha"), "StatefulSet", name)
+    (stateful,) = helm.find_all(helm.render("ha"), "StatefulSet", name)
     assert term["labelSelector"] == stateful["spec"]["selector"]
     (preferred,) = affinity(helm.render("dev"), name).values()
     assert preferred == [{"weight": 100, "podAffinityTerm": term}]
@@ -555,7 +558,7 @@ def test_only_redis_is_evicted_immediately_from_failed_node() -> None:
     own = {"operator": "Exists"}
     objects = helm.render("ha", tolerations=[own])
     redis, gateway = (
-        helm.one(objects, "Deployment", name)["spec"]["template"]["spec"]["tolerations"]
+        helm.get(objects, "Deployment", name)["spec"]["template"]["spec"]["tolerations"]
         for name in ("redis", "gateway")
     )
     assert {taint["key"]: taint["tolerationSeconds"] for taint in redis[:2]} == {
@@ -570,23 +573,23 @@ def test_redis_is_deployed_and_configured_only_when_enabled() -> None:
         objects = helm.render(profile)
         has_replicas = profile == "ha"
         assert ("redis" in [name for name, _ in helm.pods(objects)]) is has_replicas
-        assert ("cache" in helm.of(objects, "EvenToNight")[0]["spec"]) is has_replicas
+        assert ("cache" in helm.find_all(objects, "EvenToNight")[0]["spec"]) is has_replicas
     with_redis = helm.render(redis__enabled=True)
-    assert helm.one(with_redis, "Deployment", "redis")
-    cache = helm.of(with_redis, "EvenToNight")[0]["spec"]["cache"]
+    assert helm.get(with_redis, "Deployment", "redis")
+    cache = helm.find_all(with_redis, "EvenToNight")[0]["spec"]["cache"]
     assert cache == {"url": "redis://redis:6379/0", "secretRef": {"name": "redis"}}
-    (password,) = helm.one(with_redis, "Deployment", "redis")["spec"]["template"]["spec"][
+    (password,) = helm.get(with_redis, "Deployment", "redis")["spec"]["template"]["spec"][
         "containers"
     ][0]["env"]
     assert password["valueFrom"]["secretKeyRef"] == {"name": "redis", "key": "password"}
 
 
 def test_map_tiles_value_is_passed_to_resource(dev: list[Object]) -> None:
-    assert "map" not in helm.of(dev, "EvenToNight")[0]["spec"]
+    assert "map" not in helm.find_all(dev, "EvenToNight")[0]["spec"]
     tiles = "https://tiles.example/{z}/{x}/{y}.png"
-    (resource,) = helm.of(helm.render(map__tiles=tiles), "EvenToNight")
+    (resource,) = helm.find_all(helm.render(map__tiles=tiles), "EvenToNight")
     assert resource["spec"]["map"] == {"tiles": tiles, "attribution": ""}
-    (cached,) = helm.of(helm.render(map__tiles=tiles, redis__enabled=True), "EvenToNight")
+    (cached,) = helm.find_all(helm.render(map__tiles=tiles, redis__enabled=True), "EvenToNight")
     assert cached["spec"]["map"] == resource["spec"]["map"]
     assert cached["spec"]["cache"]["secretRef"] == {"name": "redis"}
 
@@ -594,7 +597,7 @@ def test_map_tiles_value_is_passed_to_resource(dev: list[Object]) -> None:
 def test_smtp_values_are_passed_to_resource() -> None:
     server = {"host": "smtp.example", "port": 587, "encryption": "StartTLS"}
     values: dict[str, Any] = {f"mail__{name}": value for name, value in server.items()}
-    (resource,) = helm.of(helm.render(**values, secrets__mail="smtp"), "EvenToNight")
+    (resource,) = helm.find_all(helm.render(**values, secrets__mail="smtp"), "EvenToNight")
     mail = spec.decode(resource).spec.identity.realm.mail
     assert msgspec.to_builtins(mail) == {
         **server,
@@ -605,35 +608,35 @@ def test_smtp_values_are_passed_to_resource() -> None:
 
 
 def test_prometheus_url_and_consoles_are_passed_to_resource(dev: list[Object]) -> None:
-    assert "monitoring" not in helm.of(dev, "EvenToNight")[0]["spec"]
+    assert "monitoring" not in helm.find_all(dev, "EvenToNight")[0]["spec"]
     url = "http://prometheus.monitoring:9090"
-    (resource,) = helm.of(helm.render(monitoring__prometheus=url), "EvenToNight")
+    (resource,) = helm.find_all(helm.render(monitoring__prometheus=url), "EvenToNight")
     probed = {"probeURL": "http://gateway:80/ping", "consoles": []}
     assert resource["spec"]["monitoring"] == {"prometheusURL": url, **probed}
     consoles = {"Grafana": "https://grafana.example/"}
     values = {"monitoring__prometheus": url, "monitoring__consoles": consoles}
-    (resource,) = helm.of(helm.render(**values), "EvenToNight")
+    (resource,) = helm.find_all(helm.render(**values), "EvenToNight")
     (console,) = resource["spec"]["monitoring"]["consoles"]
     assert console == {"name": "Grafana", "url": "https://grafana.example/"}
 
 
 def test_wallet_secret_is_passed_to_resource(dev: list[Object]) -> None:
-    assert "wallet" not in helm.of(dev, "EvenToNight")[0]["spec"]
-    (resource,) = helm.of(helm.render(secrets__wallet="pass-type"), "EvenToNight")
+    assert "wallet" not in helm.find_all(dev, "EvenToNight")[0]["spec"]
+    (resource,) = helm.find_all(helm.render(secrets__wallet="pass-type"), "EvenToNight")
     assert resource["spec"]["wallet"] == {"secretRef": {"name": "pass-type"}}
 
 
 def test_service_overrides_apply_only_to_that_service() -> None:
     scaled = {"minReplicas": 2, "maxReplicas": 6}
     objects = helm.render(services={"events": {"autoscaling": scaled}, "users": {"replicas": 3}})
-    services = {s["name"]: s for s in helm.of(objects, "EvenToNight")[0]["spec"]["services"]}
+    services = {s["name"]: s for s in helm.find_all(objects, "EvenToNight")[0]["spec"]["services"]}
     assert services["events"] == {"name": "events", "port": 9010, "autoscaling": scaled}
     assert services["users"] == {"name": "users", "port": 9000, "replicas": 3}
     assert set(services["media"]) == {"name", "port", "needs", "resources"}
 
 
 def test_media_memory_limit_fits_two_image_workers(rendered: list[Object]) -> None:
-    services = {s["name"]: s for s in helm.of(rendered, "EvenToNight")[0]["spec"]["services"]}
+    services = {s["name"]: s for s in helm.find_all(rendered, "EvenToNight")[0]["spec"]["services"]}
     assert amount(services["media"]["resources"]["limits"]["memory"]) >= 1536
 
 
@@ -645,11 +648,11 @@ def test_mongodb_transaction_lifetime_matches_local_stack(dev: list[Object]) -> 
 
 def test_seed_job_name_changes_with_image() -> None:
     names = {
-        helm.of(helm.render("dev", images__product=image), "Job")[0]["metadata"]["name"]
+        helm.find_all(helm.render("dev", images__product=image), "Job")[0]["metadata"]["name"]
         for image in ("a:1", "a:1", "a:2")
     }
     assert len(names) == 2
-    assert helm.of(helm.render(), "Job") == []
+    assert helm.find_all(helm.render(), "Job") == []
 
 
 def test_standin_profile_replaces_all_registry_images(dev: list[Object]) -> None:
@@ -661,20 +664,20 @@ def test_standin_profile_replaces_all_registry_images(dev: list[Object]) -> None
 
 def test_ingress_and_gateway_have_same_hosts() -> None:
     objects = helm.render(ingress__enabled=True, host="night.example:8443")
-    hosts = {rule["host"] for rule in helm.of(objects, "Ingress")[0]["spec"]["rules"]}
-    config = helm.one(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
+    hosts = {rule["host"] for rule in helm.find_all(objects, "Ingress")[0]["spec"]["rules"]}
+    config = helm.get(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert hosts == set(re.findall(r"Host\(`([^`]+)`\)", config))
 
 
 def test_prometheus_rule_matches_rule_files_when_monitoring_is_enabled() -> None:
-    assert helm.of(helm.render(monitoring__rules=True), "PrometheusRule") == []
-    assert not helm.of(
+    assert helm.find_all(helm.render(monitoring__rules=True), "PrometheusRule") == []
+    assert not helm.find_all(
         helm.render(monitoring__enabled=True, monitoring__rules=False), "PrometheusRule"
     )
     url = "https://git.example/etn/"
     rendered = helm.text(monitoring__enabled=True, monitoring__runbooks=url)
     objects = [item for item in yaml.safe_load_all(rendered.replace(url, "")) if item]
-    (rules,) = helm.of(objects, "PrometheusRule")
+    (rules,) = helm.find_all(objects, "PrometheusRule")
     files = sorted((CHART / "files/rules").glob("*.yaml"))
     groups = [group for item in files for group in yaml.safe_load(item.read_text())["groups"]]
     for rule in (rule for group in rules["spec"]["groups"] for rule in group["rules"]):
@@ -687,7 +690,7 @@ def test_dashboards_are_rendered_with_runbook_links() -> None:
     url = "https://git.example/etn/"
     maps = [
         item
-        for item in helm.of(
+        for item in helm.find_all(
             helm.render(monitoring__enabled=True, monitoring__runbooks=url), "ConfigMap"
         )
         if "grafana_dashboard" in item["metadata"]["labels"]
@@ -703,7 +706,7 @@ def test_chart_component_names_are_reserved_service_names() -> None:
     tunnel: dict[str, Any] = {"cloudflared__enabled": True, "cloudflared__tokenSecret": "mine"}
     objects = helm.render("dev", prometheus__enabled=True, **tunnel)
     names = {pod["metadata"]["labels"]["app.kubernetes.io/name"] for _, pod in helm.pods(objects)}
-    names |= {item["metadata"]["name"] for item in helm.of(objects, "Service")}
+    names |= {item["metadata"]["name"] for item in helm.find_all(objects, "Service")}
     assert {name for name in names if not name.endswith("-metrics")} <= set(TAKEN_NAMES)
 
 
@@ -713,14 +716,14 @@ def test_pod_monitors_refer_to_existing_ports() -> None:
         name: {port["name"] for c in pod["spec"]["containers"] for port in c.get("ports", [])}
         for name, pod in helm.pods(objects)
     }
-    for monitor in helm.of(objects, "PodMonitor"):
+    for monitor in helm.find_all(objects, "PodMonitor"):
         name = monitor["metadata"]["name"]
         (endpoint,) = monitor["spec"]["podMetricsEndpoints"]
         assert endpoint["port"] in ports.get(name, {"http"}), name
 
 
 def test_secret_values_appear_only_in_secrets(rendered: list[Object]) -> None:
-    values = [v for item in helm.of(rendered, "Secret") for v in item["data"].values()]
+    values = [v for item in helm.find_all(rendered, "Secret") for v in item["data"].values()]
     rest = copy.deepcopy([item for item in rendered if item["kind"] != "Secret"])
     assert not [value for value in values if value in json.dumps(rest)]
 
@@ -743,5 +746,5 @@ def test_operator_chart_rejects_limit_below_request(limit: str) -> None:
     ("profile", "is_shown"), [("default", False), ("ha", False), ("dev", True)]
 )
 def test_mail_catcher_is_exposed_only_in_dev_profile(profile: str, *, is_shown: bool) -> None:
-    config = helm.one(helm.render(profile), "ConfigMap", "gateway")["data"]["dynamic.yaml"]
+    config = helm.get(helm.render(profile), "ConfigMap", "gateway")["data"]["dynamic.yaml"]
     assert ("portal" in config) is is_shown

@@ -129,7 +129,7 @@ class Policies:
     """A model of NetworkPolicy: a selected pod accepts only the traffic that a rule allows."""
 
     def __init__(self, objects: list[Object]) -> None:
-        self._all = [policy["spec"] for policy in helm.of(objects, "NetworkPolicy")]
+        self._all = [policy["spec"] for policy in helm.find_all(objects, "NetworkPolicy")]
 
     def allow(self, source: Pod, target: Pod, port: int) -> bool:
         return self._side("Egress", source, target, port) and self._side(
@@ -219,7 +219,7 @@ def test_disabled_network_policies_block_nothing() -> None:
 def test_removing_any_network_policy_allows_more_connections(index: int) -> None:
     objects = helm.render("dev")
     before = allowed_flows(objects)
-    policies = helm.of(objects, "NetworkPolicy")
+    policies = helm.find_all(objects, "NetworkPolicy")
     for gone in policies[index::3]:
         assert allowed_flows([item for item in objects if item is not gone]) > before
 

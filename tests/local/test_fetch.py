@@ -70,7 +70,7 @@ def test_second_make_up_waits_for_first_before_installing(tmp_path: Path) -> Non
         with pytest.raises(subprocess.TimeoutExpired):
             second.wait(1)
     output, stderr = second.communicate(timeout=30)
-    assert output.startswith("It is starting already")
+    assert output.startswith("Another `make up` is running")
     # After the lock is released, make fails because the directory has no lock file to install.
     assert "requirements/dev.lock" in stderr
 

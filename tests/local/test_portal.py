@@ -73,5 +73,5 @@ def test_sale_health_page_shows_alerts_and_graphs() -> None:
             "consoles": {"Prometheus": "http://localhost:9090/"},
         }
     )
-    for fragment in ("amber", "but slowly", "a &lt; b", "now 4, most 4", "/dev/x", ":9090/"):
+    for fragment in ("amber", "but slowly", "a &lt; b", "now 4, max 4", "/dev/x", ":9090/"):
         assert fragment in text

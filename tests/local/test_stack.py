@@ -21,7 +21,7 @@ import httpx
 import pytest
 from pymongo import MongoClient
 
-from eventonight_operator.runtime import authorities
+from eventonight_operator.runtime import ca_bundles
 from local import commands, configuration, ports, processes, stack, supervisor
 from local.components import prometheus
 from local.configuration import ROOT
@@ -75,7 +75,7 @@ class Command:
         keys = self.config.paths.secret("rabbitmq-admin")
         url = f"http://127.0.0.1:{self.ports['rabbitmq_management']}/api/{path}"
         login = (keys["username"], keys["password"])
-        return httpx.request(method, url, auth=login, timeout=10, verify=authorities.public())
+        return httpx.request(method, url, auth=login, timeout=10, verify=ca_bundles.public())
 
     def clean_up(self) -> None:
         for pid in supervisor.orphans(str(self.state)):
@@ -134,7 +134,7 @@ def test_second_up_leaves_running_stack_unchanged(running: Command) -> None:
 
 @pytest.mark.long
 def test_deleted_queue_and_binding_are_shown_by_diff_and_reconciled(running: Command) -> None:
-    assert running("diff") == (0, "Nothing differs.\n")
+    assert running("diff") == (0, "No differences.\n")
     assert running.broker("DELETE", "queues/eventonight/media_queue").is_success
     binding = "bindings/eventonight/e/eventonight/q/chat_queue/user.deleted"
     assert running.broker("DELETE", binding).is_success
@@ -150,7 +150,7 @@ def test_deleted_queue_and_binding_are_shown_by_diff_and_reconciled(running: Com
     code, output = running("reconcile")
     assert code == 0
     assert "create queue media_queue" in output
-    assert running("diff") == (0, "Nothing differs.\n")
+    assert running("diff") == (0, "No differences.\n")
     assert running("reconcile") == (0, "Nothing to repair.\n")
 
 
@@ -174,7 +174,7 @@ def test_reconcile_reports_data_loss_for_recreated_database(running: Command) ->
 def test_keycloak_is_reported_down_while_postgres_hangs(running: Command) -> None:
     def is_up() -> bool:
         url = f"http://127.0.0.1:{running.ports['users']}"
-        with httpx.Client(verify=authorities.public(), timeout=30) as http:
+        with httpx.Client(verify=ca_bundles.public(), timeout=30) as http:
             http.get(f"{url}/health/ready")
             return 'dependency="keycloak",service="users"} 1.0' in http.get(f"{url}/metrics").text
 
@@ -220,7 +220,7 @@ def test_killed_component_is_restarted_and_shown_in_status(running: Command, nam
     wait_until(status_is_healthy)
     host = running.config.paths.host
     health = f"http://127.0.0.1:{running.ports['gateway']}/health/ready"
-    trusted = authorities.public()
+    trusted = ca_bundles.public()
 
     def services_are_ready() -> bool:
         with contextlib.suppress(httpx.TransportError), httpx.Client(verify=trusted) as http:
@@ -238,7 +238,7 @@ def test_commands_find_running_stack_without_port_variables(running: Command) ->
     code, table = running("status", fresh=True)
     assert code == 0, table
     assert f"at http://localhost:{running.ports['gateway']}" in table
-    assert running("diff", fresh=True) == (0, "Nothing differs.\n")
+    assert running("diff", fresh=True) == (0, "No differences.\n")
     assert running("reconcile", fresh=True) == (0, "Nothing to repair.\n")
     code, output = running("up", "--no-seed", fresh=True)
     assert code == 0
@@ -338,7 +338,7 @@ def test_dlq_lists_queues_and_rejects_unknown_queue(running: Command) -> None:
     assert "users_queue\t0\n" in output
     code, output = running("dlq", "show", "user_queue")
     assert code == 2
-    assert "no queue user_queue; there are users_queue, " in output
+    assert "no queue user_queue; known queues: users_queue, " in output
 
 
 def test_down_stops_stack_started_by_concurrent_up(command: Command) -> None:
@@ -455,7 +455,7 @@ def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) 
     assert address in output
 
     def prometheus_list(kind: str, key: str) -> list[dict[str, Any]]:
-        response = httpx.get(f"{address}api/v1/{kind}", verify=authorities.public())
+        response = httpx.get(f"{address}api/v1/{kind}", verify=ca_bundles.public())
         listed: list[dict[str, Any]] = response.json()["data"][key]
         return listed
 

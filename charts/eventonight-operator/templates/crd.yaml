@@ -82,35 +82,39 @@ spec:
         - spec
         properties:
           spec:
-            description: The desired state.
+            description: Desired state of an EvenToNight installation.
             type: object
             properties:
               deletionPolicy:
-                description: Whether what was made outside the cluster outlives the resource.
+                description: Whether the databases, broker objects and realm that the operator created
+                  are retained or deleted when this resource is deleted.
                 enum:
                 - Delete
                 - Retain
                 default: Retain
                 type: string
               reconciliation:
-                description: Passes.
+                description: Reconcile interval, drift policy and adoption policy.
                 type: object
                 properties:
                   interval:
-                    description: Time between passes, e.g. 30s.
+                    description: Time between periodic reconcile passes, e.g. 30s.
                     type: string
                     maxLength: 5
                     pattern: ^[1-9][0-9]{0,3}s$
                     default: 30s
                   driftPolicy:
-                    description: Enforce repairs what differs; Report only says so.
+                    description: How to handle changes made outside the operator. Enforce reverts them.
+                      Report only sets the DriftDetected condition.
                     enum:
                     - Enforce
                     - Report
                     default: Enforce
                     type: string
                   adoptionPolicy:
-                    description: What to do with objects that exist already and were not made by us.
+                    description: Whether to adopt declared objects that already exist. IfMatching adopts
+                      only objects that match the spec. Always also overwrites differences. Never reports
+                      a conflict.
                     enum:
                     - Always
                     - IfMatching
@@ -122,37 +126,37 @@ spec:
                   driftPolicy: Enforce
                   adoptionPolicy: IfMatching
               unsafe:
-                description: Safety that is given up.
+                description: Options that disable safety checks.
                 type: object
                 properties:
                   allowSingleMember:
-                    description: Accept replica sets of one member, which survive nothing.
+                    description: Allow single-member replica sets, which have no redundancy.
                     type: boolean
                     default: false
                   allowNonEmptyQueueDeletion:
-                    description: Delete undeclared queues although they hold messages.
+                    description: Allow deleting or re-creating queues that still contain messages.
                     type: boolean
                     default: false
                 default:
                   allowSingleMember: false
                   allowNonEmptyQueueDeletion: false
               defaults:
-                description: Defaults of the services.
+                description: Default settings for all services.
                 type: object
                 properties:
                   replicas:
-                    description: Target of the scale subresource.
+                    description: Default number of pods per service. Set by kubectl scale.
                     type: integer
                     minimum: 0
                     maximum: 100
                     default: 2
                   image:
-                    description: Image of every service.
+                    description: Default container image of the services.
                     type: string
                     maxLength: 512
                     pattern: ^(((localhost|[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)+|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?|[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))/)?[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*(/[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*)*(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(@[a-z0-9]+([+._-][a-z0-9]+)*:[0-9a-fA-F]{32,})?$
                   imagePullPolicy:
-                    description: When images are pulled.
+                    description: Image pull policy of the services.
                     enum:
                     - Always
                     - IfNotPresent
@@ -180,15 +184,15 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                   resources:
-                    description: Processor and memory.
+                    description: Default resource requests and limits.
                     type: object
                     properties:
                       requests:
-                        description: Set aside for the pod.
+                        description: CPU and memory reserved for the pod.
                         type: object
                         properties:
                           cpu:
-                            description: Processor time, e.g. 100m.
+                            description: CPU quantity, e.g. 100m.
                             type: string
                             maxLength: 32
                             pattern: ^[0-9]+(\.[0-9]+)?m?$
@@ -201,11 +205,11 @@ spec:
                           cpu: 50m
                           memory: 160Mi
                       limits:
-                        description: Never exceeded.
+                        description: Maximum CPU and memory the pod may use.
                         type: object
                         properties:
                           cpu:
-                            description: Processor time, e.g. 100m.
+                            description: CPU quantity, e.g. 100m.
                             type: string
                             maxLength: 32
                             pattern: ^[0-9]+(\.[0-9]+)?m?$
@@ -229,7 +233,7 @@ spec:
                       message: requests must not be above limits
                     - rule: (!has(self.limits.memory) || quantity(self.limits.memory).compareTo(quantity('32Mi'))
                         >= 0)
-                      message: limits.memory below 32Mi, no service starts with that
+                      message: limits.memory must be at least 32Mi
                   nodeSelector:
                     description: Labels of the nodes that pods may run on.
                     type: object
@@ -239,19 +243,19 @@ spec:
                       type: string
                       maxLength: 63
                   tolerations:
-                    description: Taints of nodes that pods bear.
+                    description: Tolerations of the service pods.
                     type: array
                     items:
-                      description: A taint of nodes that pods bear, as in a pod's own spec.
+                      description: A toleration for a node taint, as in a Kubernetes pod spec.
                       type: object
                       properties:
                         key:
-                          description: Of the taint; empty for any.
+                          description: Taint key to match. Empty matches all keys.
                           type: string
                           maxLength: 317
                           default: ''
                         operator:
-                          description: Whether the value has to be the same.
+                          description: Equal compares the taint value. Exists matches any value.
                           enum:
                           - ''
                           - Equal
@@ -259,12 +263,12 @@ spec:
                           default: Equal
                           type: string
                         value:
-                          description: Of the taint.
+                          description: Taint value to match.
                           type: string
                           maxLength: 63
                           default: ''
                         effect:
-                          description: Of the taint; empty for any.
+                          description: Taint effect to match. Empty matches all effects.
                           enum:
                           - ''
                           - NoExecute
@@ -273,7 +277,7 @@ spec:
                           default: ''
                           type: string
                         tolerationSeconds:
-                          description: For how long NoExecute is borne.
+                          description: Seconds to tolerate a NoExecute taint before eviction.
                           type: integer
                           minimum: 0
                           maximum: 2147483647
@@ -293,39 +297,39 @@ spec:
                   nodeSelector: {}
                   tolerations: []
               gateway:
-                description: The public side.
+                description: Public host name and rate limits.
                 type: object
                 properties:
                   host:
-                    description: Public host, with the port where it is not the scheme's own.
+                    description: Public host name, including the port if it is not the default.
                     type: string
                     maxLength: 259
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$
                   scheme:
-                    description: Public scheme.
+                    description: Scheme of public URLs.
                     enum:
                     - http
                     - https
                     default: http
                     type: string
                   requestsPerSecond:
-                    description: Average allowed per client address.
+                    description: Average requests per second allowed per client IP address.
                     type: integer
                     minimum: 1
                     maximum: 100000
                     default: 100
                   burst:
-                    description: Requests a client may make at once.
+                    description: Maximum burst of requests per client.
                     type: integer
                     minimum: 1
                     maximum: 100000
                     default: 200
                   identityAdmin:
-                    description: Whether the world reaches Keycloak's administration and its own realm.
+                    description: Expose Keycloak's admin console and master realm publicly.
                     type: boolean
                     default: false
                   trustedHops:
-                    description: Proxies in front of the gateway whose X-Forwarded-For it believes.
+                    description: Number of proxies before the gateway whose X-Forwarded-For is trusted.
                     type: integer
                     minimum: 0
                     maximum: 10
@@ -336,29 +340,29 @@ spec:
                 - rule: self.requestsPerSecond <= self.burst
                   message: requestsPerSecond must not be above burst
               services:
-                description: The product's services.
+                description: Application services to deploy.
                 type: array
                 items:
-                  description: One service of the product.
+                  description: Deployment settings of one application service.
                   type: object
                   properties:
                     name:
-                      description: Name of the service, a DNS-1035 label, unique here.
+                      description: Unique name of the service. Must be a DNS-1035 label.
                       type: string
                       maxLength: 63
                       minLength: 1
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                     port:
-                      description: Port it listens on.
+                      description: Port that the service listens on.
                       type: integer
                       minimum: 1
                       maximum: 65535
                     needs:
-                      description: 'What it needs besides: the public host itself, whose pages it serves
-                        (host); the server that takes the realm''s mail (mail); the object store''s keys
-                        (objectStore); the payment provider''s (payments); connections that stay open,
-                        each client on one pod (sockets); wider limits at the gateway, as pages load many
-                        pictures at once (uploads); what signs passes (wallet).'
+                      description: 'Optional capabilities of the service. host: serves the web app on
+                        the public host. mail: gets the SMTP settings. objectStore: gets the S3 credentials.
+                        payments: gets the payment provider''s credentials. sockets: uses long-lived,
+                        sticky connections. uploads: gets higher gateway limits for images. wallet: gets
+                        the Apple Wallet signing key.'
                       type: array
                       items:
                         enum:
@@ -374,7 +378,7 @@ spec:
                       default: []
                       x-kubernetes-list-type: atomic
                     image:
-                      description: Image, where it is not the default.
+                      description: Container image. Overrides defaults.image.
                       type: string
                       maxLength: 512
                       pattern: ^(((localhost|[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)+|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?|[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))/)?[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*(/[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*)*(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(@[a-z0-9]+([+._-][a-z0-9]+)*:[0-9a-fA-F]{32,})?$
@@ -384,46 +388,46 @@ spec:
                       minimum: 0
                       maximum: 100
                     autoscaling:
-                      description: Replicas by load; excludes `replicas`.
+                      description: HorizontalPodAutoscaler settings. Mutually exclusive with `replicas`.
                       type: object
                       properties:
                         minReplicas:
-                          description: Never fewer.
+                          description: Minimum number of pods.
                           type: integer
                           minimum: 1
                           maximum: 100
                           default: 2
                         maxReplicas:
-                          description: Never more.
+                          description: Maximum number of pods.
                           type: integer
                           minimum: 1
                           maximum: 100
                         targetCPUUtilizationPercentage:
-                          description: Average that replicas are added above.
+                          description: Target average CPU usage, in percent of the CPU request.
                           type: integer
                           minimum: 1
                           maximum: 100
                           default: 70
                         metrics:
-                          description: 'What counts besides the processor: whatever asks for most pods
-                            decides.'
+                          description: Metrics in addition to CPU. The one that requires the most pods
+                            wins.
                           type: array
                           items:
-                            description: Something that pods are added for besides processor time.
+                            description: An autoscaling metric used in addition to CPU utilization.
                             type: object
                             properties:
                               name:
-                                description: Messages that wait for the service (queueDepth), clients
-                                  that are connected to it (sockets), purchases that get their tickets
-                                  in a second (holdsPerSecond).
+                                description: 'Metric to scale on: messages waiting in the service''s queues
+                                  (queueDepth), connected clients (sockets) or ticket reservations per
+                                  second (holdsPerSecond).'
                                 enum:
                                 - holdsPerSecond
                                 - queueDepth
                                 - sockets
                                 type: string
                               target:
-                                description: How much of it there is to be per pod; by default 1000 messages,
-                                  2000 clients or 50 purchases.
+                                description: Target value per pod. Defaults to 1000 for queueDepth, 2000
+                                  for sockets and 50 for holdsPerSecond.
                                 type: integer
                                 minimum: 1
                                 maximum: 1000000
@@ -440,25 +444,25 @@ spec:
                       - rule: self.minReplicas <= self.maxReplicas
                         message: minReplicas must not be above maxReplicas
                     podDisruptionBudget:
-                      description: What voluntary disruptions must leave.
+                      description: PodDisruptionBudget settings of a service.
                       type: object
                       properties:
                         minAvailable:
-                          description: Pods that stay up; at most as many as there are.
+                          description: Pods that must stay available during voluntary disruptions.
                           type: integer
                           minimum: 0
                           maximum: 100
                           default: 1
                     resources:
-                      description: What a service's pod asks for and may use at most.
+                      description: Resource requests and limits of a service's container.
                       type: object
                       properties:
                         requests:
-                          description: Set aside for the pod.
+                          description: CPU and memory reserved for the pod.
                           type: object
                           properties:
                             cpu:
-                              description: Processor time, e.g. 100m.
+                              description: CPU quantity, e.g. 100m.
                               type: string
                               maxLength: 32
                               pattern: ^[0-9]+(\.[0-9]+)?m?$
@@ -471,11 +475,11 @@ spec:
                             cpu: 50m
                             memory: 160Mi
                         limits:
-                          description: Never exceeded.
+                          description: Maximum CPU and memory the pod may use.
                           type: object
                           properties:
                             cpu:
-                              description: Processor time, e.g. 100m.
+                              description: CPU quantity, e.g. 100m.
                               type: string
                               maxLength: 32
                               pattern: ^[0-9]+(\.[0-9]+)?m?$
@@ -497,20 +501,20 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               messaging:
-                description: RabbitMQ.
+                description: RabbitMQ connection, topology and users.
                 type: object
                 properties:
                   connection:
-                    description: The broker.
+                    description: Connection to RabbitMQ.
                     type: object
                     properties:
                       managementURL:
-                        description: Address of the management API.
+                        description: URL of the RabbitMQ management API.
                         type: string
                         maxLength: 512
                         pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                       url:
-                        description: AMQP address without credentials or vhost.
+                        description: AMQP URL without credentials or vhost.
                         type: string
                         maxLength: 512
                         pattern: ^amqps?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$
@@ -544,39 +548,41 @@ spec:
                     - adminSecretRef
                     x-kubernetes-validations:
                     - rule: '!has(self.caSecretRef) || self.url.startsWith(''amqps://'') || self.managementURL.startsWith(''https://'')'
-                      message: 'caSecretRef needs TLS: expected an address with amqps:// or https://'
+                      message: 'caSecretRef needs TLS: expected a URL starting with amqps:// or https://'
                     - rule: '!has(self.url) || !self.url.matches(''^[a-z]+://[^/]*@'')'
-                      message: 'url must not hold a user or password: name their Secret in adminSecretRef'
+                      message: 'url must not contain a username or password: put the credentials in the
+                        Secret of adminSecretRef'
                     - rule: '!has(self.managementURL) || !self.managementURL.matches(''^[a-z]+://[^/]*@'')'
-                      message: 'managementURL must not hold a user or password: name their Secret in adminSecretRef'
+                      message: 'managementURL must not contain a username or password: put the credentials
+                        in the Secret of adminSecretRef'
                   deletionPolicy:
-                    description: Instead of the resource's own deletionPolicy, here.
+                    description: Overrides spec.deletionPolicy for RabbitMQ.
                     enum:
                     - Delete
                     - Retain
                     type: string
                   vhost:
-                    description: Virtual host; immutable.
+                    description: RabbitMQ virtual host. Immutable.
                     type: string
                     maxLength: 120
                     minLength: 1
                     pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                     default: eventonight
                   exchanges:
-                    description: Exchanges besides the dead letters'.
+                    description: Exchanges to create, excluding dead-letter exchanges.
                     type: array
                     items:
                       description: A durable exchange.
                       type: object
                       properties:
                         name:
-                          description: Name, unique here.
+                          description: Unique name of the exchange.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         type:
-                          description: Type; immutable.
+                          description: Exchange type. Immutable.
                           enum:
                           - direct
                           - fanout
@@ -591,61 +597,61 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                   queues:
-                    description: Declared queues.
+                    description: Quorum queues to create.
                     type: array
                     items:
                       description: A quorum queue with one active consumer and a dead letter queue `<name>.dlq`.
                       type: object
                       properties:
                         name:
-                          description: Name, unique here.
+                          description: Unique name of the queue.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         owner:
-                          description: Service that reads it.
+                          description: Service that consumes the queue.
                           type: string
                           maxLength: 63
                           minLength: 1
                           pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                         partitions:
-                          description: 'Above 1: that many queues, order kept per key.'
+                          description: Number of partitions. Message order is preserved per key.
                           type: integer
                           minimum: 1
                           maximum: 32
                           default: 1
                         groupSize:
-                          description: Members of the quorum, at most the broker's nodes.
+                          description: Number of queue replicas, limited by the broker's node count.
                           type: integer
                           minimum: 1
                           maximum: 7
                           default: 3
                         deliveryLimit:
-                          description: Deliveries before a message is a dead letter.
+                          description: Delivery attempts before a message is dead-lettered.
                           type: integer
                           minimum: 1
                           maximum: 1000
                           default: 10
                         maxLength:
-                          description: Messages before publishers are refused.
+                          description: Queue length at which new messages are rejected.
                           type: integer
                           minimum: 1000
                           maximum: 100000000
                           default: 1000000
                         deadLetter:
-                          description: What happens to poison messages.
+                          description: Dead-lettering settings of the queue.
                           type: object
                           properties:
                             exchange:
-                              description: Direct exchange of the dead letters.
+                              description: Name of the dead-letter exchange (type direct).
                               type: string
                               maxLength: 120
                               minLength: 1
                               pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                               default: eventonight.dlx
                             strategy:
-                              description: Whether a dead letter may be lost on its way.
+                              description: Delivery guarantee for moving messages to the dead-letter queue.
                               enum:
                               - at-least-once
                               - at-most-once
@@ -665,20 +671,20 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                   bindings:
-                    description: Declared bindings.
+                    description: Bindings from exchanges to queues.
                     type: array
                     items:
-                      description: Which messages reach a queue.
+                      description: A binding that routes messages from an exchange to a queue.
                       type: object
                       properties:
                         exchange:
-                          description: A declared exchange.
+                          description: Source exchange. Must be listed in exchanges.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         queue:
-                          description: A declared queue.
+                          description: Destination queue. Must be listed in queues.
                           type: string
                           maxLength: 120
                           minLength: 1
@@ -695,40 +701,41 @@ spec:
                     maxItems: 256
                     x-kubernetes-list-type: atomic
                   users:
-                    description: Services' accounts.
+                    description: RabbitMQ users of the services.
                     type: array
                     items:
                       description: A service's account on the broker.
                       type: object
                       properties:
                         name:
-                          description: User name; on a shared broker, unique there.
+                          description: Username. Must be unique across the whole broker.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         service:
-                          description: Service that logs in with it, if named otherwise.
+                          description: Service that uses this account. Defaults to the username.
                           type: string
                           maxLength: 63
                           minLength: 1
                           pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                         permissions:
-                          description: Within the vhost.
+                          description: The user's permissions in the vhost.
                           type: object
                           properties:
                             configure:
-                              description: May declare and delete.
+                              description: Pattern of resources the user may declare or delete. Must be
+                                ^$.
                               type: string
                               maxLength: 512
                               default: ^$
                             write:
-                              description: May publish to.
+                              description: Pattern of exchanges the user may publish to.
                               type: string
                               maxLength: 512
                               default: ^$
                             read:
-                              description: May consume from and bind to.
+                              description: Pattern of resources the user may consume from or bind to.
                               type: string
                               maxLength: 512
                               default: ^$
@@ -738,11 +745,12 @@ spec:
                             read: ^$
                           x-kubernetes-validations:
                           - rule: self.configure == '^$'
-                            message: services must not configure the broker; the operator does
+                            message: configure must be ^$ because only the operator may configure the
+                              broker
                           - rule: '[self.write, self.read].all(p, ''''.matches(p) in [true, false])'
-                            message: expected regular expressions
+                            message: write and read must be valid regular expressions
                         secretRef:
-                          description: Secret with username and password; made if missing.
+                          description: Secret with username and password. Generated if missing.
                           type: object
                           properties:
                             name:
@@ -776,7 +784,7 @@ spec:
                   messageExpression: '''binding names an exchange that is not declared: %s''.format([self.bindings.filter(b,
                     !self.exchanges.exists(x, x.name == b.exchange)).map(b, b.exchange)])'
                 - rule: self.queues.all(q, !self.exchanges.exists(e, e.name == q.deadLetter.exchange))
-                  message: a dead letter exchange must not be declared as an exchange of its own
+                  message: a dead letter exchange must not also be listed in exchanges
                 - rule: self.queues.all(q, !q.name.matches('[.](dlq|partitions|[0-9]+)$'))
                   message: queue names ending in .dlq, .partitions or a dot and a number are reserved
                   messageExpression: '''queue names ending in .dlq, .partitions or a dot and a number
@@ -795,28 +803,28 @@ spec:
                 - rule: oldSelf.exchanges.all(o, self.exchanges.all(e, e.name != o.name || e.type == o.type))
                   message: an exchange's type is immutable
                 - rule: '!self.exchanges.exists(x, x.name.startsWith(''amq.''))'
-                  message: exchange names beginning with amq. belong to the broker itself
-                  messageExpression: '''exchange names beginning with amq. belong to the broker itself:
-                    %s''.format([self.exchanges.filter(x, x.name.startsWith(''amq.'')).map(x, x.name)])'
+                  message: exchange names starting with amq. are reserved by RabbitMQ
+                  messageExpression: '''exchange names starting with amq. are reserved by RabbitMQ: %s''.format([self.exchanges.filter(x,
+                    x.name.startsWith(''amq.'')).map(x, x.name)])'
                 - rule: '!self.queues.exists(x, x.name.startsWith(''amq.''))'
-                  message: queue names beginning with amq. belong to the broker itself
-                  messageExpression: '''queue names beginning with amq. belong to the broker itself: %s''.format([self.queues.filter(x,
+                  message: queue names starting with amq. are reserved by RabbitMQ
+                  messageExpression: '''queue names starting with amq. are reserved by RabbitMQ: %s''.format([self.queues.filter(x,
                     x.name.startsWith(''amq.'')).map(x, x.name)])'
                 - rule: '!self.queues.exists(x, x.deadLetter.exchange.startsWith(''amq.''))'
-                  message: dead letter exchange names beginning with amq. belong to the broker itself
-                  messageExpression: '''dead letter exchange names beginning with amq. belong to the broker
-                    itself: %s''.format([self.queues.filter(x, x.deadLetter.exchange.startsWith(''amq.'')).map(x,
+                  message: dead letter exchange names starting with amq. are reserved by RabbitMQ
+                  messageExpression: '''dead letter exchange names starting with amq. are reserved by
+                    RabbitMQ: %s''.format([self.queues.filter(x, x.deadLetter.exchange.startsWith(''amq.'')).map(x,
                     x.deadLetter.exchange)])'
               identity:
-                description: Keycloak.
+                description: Keycloak connection, realm, roles and clients.
                 type: object
                 properties:
                   keycloak:
-                    description: The Keycloak server.
+                    description: Connection to Keycloak.
                     type: object
                     properties:
                       url:
-                        description: Address for calls inside the cluster.
+                        description: URL at which pods in the cluster reach Keycloak.
                         type: string
                         maxLength: 512
                         pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
@@ -849,48 +857,48 @@ spec:
                     - adminSecretRef
                     x-kubernetes-validations:
                     - rule: '!has(self.caSecretRef) || self.url.startsWith(''https://'')'
-                      message: 'caSecretRef needs TLS: expected an address with https://'
+                      message: 'caSecretRef needs TLS: expected a URL starting with https://'
                     - rule: '!has(self.url) || !self.url.matches(''^[a-z]+://[^/]*@'')'
-                      message: 'url must not hold a user or password: name their Secret in adminSecretRef'
+                      message: 'url must not contain a username or password: put the credentials in the
+                        Secret of adminSecretRef'
                   deletionPolicy:
-                    description: Instead of the resource's own deletionPolicy, here.
+                    description: Overrides spec.deletionPolicy for Keycloak.
                     enum:
                     - Delete
                     - Retain
                     type: string
                   realm:
-                    description: The realm.
+                    description: Settings of the Keycloak realm.
                     type: object
                     properties:
                       name:
-                        description: Realm; immutable.
+                        description: Name of the realm. Immutable.
                         type: string
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         default: eventonight
                       registrationAllowed:
-                        description: Whether Keycloak's own page registers people. Those get no profile,
-                          and cannot sign in to the product, which registers by itself.
+                        description: Enable Keycloak's own registration page. Users who register there
+                          get no profile and cannot sign in to the application, which has its own registration.
                         type: boolean
                         default: false
                       resetPasswordAllowed:
-                        description: Whether Keycloak's own page mails resets of passwords, as often as
-                          it is asked; users does in any case, a few an hour.
+                        description: Enable Keycloak's own password reset page, which has no rate limit.
+                          The users service always offers a rate-limited password reset.
                         type: boolean
                         default: false
                       verifyEmail:
-                        description: Whether sign-in waits for a verified address.
+                        description: Require a verified email address to sign in.
                         type: boolean
                         default: false
                       otpRequired:
-                        description: Whether new people must set up one-time passwords.
+                        description: Require new users to set up one-time passwords.
                         type: boolean
                         default: false
                       bruteForceProtected:
-                        description: Whether Keycloak itself locks an account for a while after repeated
-                          wrong passwords, for its owner too; users slows down whoever guesses in any
-                          case.
+                        description: Let Keycloak temporarily lock an account after repeated failed logins,
+                          which also locks out its owner. The users service always throttles failed logins.
                         type: boolean
                         default: false
                       passwordPolicy:
@@ -900,23 +908,23 @@ spec:
                         maxLength: 512
                         default: length(12) and maxLength(255) and notUsername and notEmail
                       tokens:
-                        description: Lifetimes.
+                        description: Token and session lifetimes.
                         type: object
                         properties:
                           accessTokenLifespan:
-                            description: Access tokens, long enough for a page reload.
+                            description: Lifetime of access tokens in seconds.
                             type: integer
                             minimum: 60
                             maximum: 86400
                             default: 3600
                           sessionIdleTimeout:
-                            description: Refresh tokens, renewed at each use.
+                            description: Seconds without a token refresh until a session expires.
                             type: integer
                             minimum: 600
                             maximum: 2592000
                             default: 28800
                           sessionMaxLifespan:
-                            description: A session at most.
+                            description: Maximum lifetime of a session in seconds.
                             type: integer
                             minimum: 600
                             maximum: 31536000
@@ -931,11 +939,11 @@ spec:
                         - rule: self.sessionIdleTimeout <= self.sessionMaxLifespan
                           message: sessionIdleTimeout must not be above sessionMaxLifespan
                       mail:
-                        description: Where Keycloak and the services that need mail send theirs through.
+                        description: SMTP server used by Keycloak and by the services that send email.
                         type: object
                         properties:
                           host:
-                            description: SMTP server.
+                            description: Host name of the SMTP server.
                             type: string
                             maxLength: 255
                             pattern: ^([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])$
@@ -946,9 +954,9 @@ spec:
                             maximum: 65535
                             default: 25
                           encryption:
-                            description: 'How it is spoken to: encrypted after a greeting, as usual at
-                              port 587 (StartTLS); from the first byte, as at port 465 (TLS); not at all
-                              (None). Its certificate must be of its name, and of a publicly known authority.'
+                            description: 'SMTP encryption: StartTLS (usually port 587), implicit TLS (usually
+                              port 465) or None. The server certificate must match the host and be issued
+                              by a public CA.'
                             enum:
                             - None
                             - StartTLS
@@ -968,12 +976,12 @@ spec:
                             required:
                             - name
                           sender:
-                            description: From address.
+                            description: Sender email address.
                             type: string
                             maxLength: 254
                             pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
                           senderName:
-                            description: From name.
+                            description: Sender display name.
                             type: string
                             maxLength: 255
                             pattern: ^[^\x00-\x1f\x7f]*$
@@ -983,23 +991,23 @@ spec:
                         - sender
                         x-kubernetes-validations:
                         - rule: '!has(self.secretRef) || self.encryption != ''None'''
-                          message: 'secretRef needs encryption: others could read the password on its
-                            way'
+                          message: secretRef needs encryption, or the password would be sent in plain
+                            text
                       applicationURL:
-                        description: 'Where people use the product: Keycloak''s pages that a mail led
-                          to end with a link there; none where it is missing.'
+                        description: Public URL of the web app. If set, Keycloak's pages link back to
+                          it.
                         type: string
                         maxLength: 512
                         pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                       loginTheme:
-                        description: 'Look of Keycloak''s pages: a theme that its servers have; where
-                          it is missing, whatever the realm has.'
+                        description: Theme of the login pages, which must be installed in Keycloak. If
+                          unset, the realm's current theme is not changed.
                         type: string
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                       accountTheme:
-                        description: As loginTheme, for the pages of one's own account.
+                        description: Theme of the account console. If unset, it is not changed.
                         type: string
                         maxLength: 120
                         minLength: 1
@@ -1022,7 +1030,7 @@ spec:
                         <= int(self.passwordPolicy.find('maxLength[(]([0-9]{1,9})').find('[0-9]+'))
                       message: 'passwordPolicy: length must not be above maxLength'
                     - rule: '!has(self.applicationURL) || !self.applicationURL.matches(''^[a-z]+://[^/]*@'')'
-                      message: applicationURL must not hold a user or password
+                      message: applicationURL must not contain a username or password
                   audience:
                     description: Audience of every access token.
                     type: string
@@ -1031,7 +1039,7 @@ spec:
                     pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                     default: eventonight
                   roles:
-                    description: Realm roles.
+                    description: Realm roles to create.
                     type: array
                     items:
                       type: string
@@ -1041,20 +1049,20 @@ spec:
                     maxItems: 32
                     x-kubernetes-list-type: set
                   clients:
-                    description: Clients.
+                    description: Keycloak clients to create.
                     type: array
                     items:
-                      description: A confidential client with a service account.
+                      description: A confidential Keycloak client with a service account.
                       type: object
                       properties:
                         clientId:
-                          description: Client id.
+                          description: OAuth client ID.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         secretRef:
-                          description: Secret with clientId and clientSecret; made if missing.
+                          description: Secret with clientId and clientSecret. Generated if missing.
                           type: object
                           properties:
                             name:
@@ -1066,11 +1074,11 @@ spec:
                           required:
                           - name
                         directAccessGrants:
-                          description: Whether it may exchange passwords for tokens.
+                          description: Allow the client to use the OAuth password grant.
                           type: boolean
                           default: false
                         serviceAccountRoles:
-                          description: Realm roles of its service account.
+                          description: Realm roles of the client's service account.
                           type: array
                           items:
                             type: string
@@ -1081,7 +1089,7 @@ spec:
                           default: []
                           x-kubernetes-list-type: set
                         realmManagementRoles:
-                          description: Administration it may do in the realm.
+                          description: realm-management roles of the client's service account.
                           type: array
                           items:
                             enum:
@@ -1109,7 +1117,7 @@ spec:
                           default: []
                           x-kubernetes-list-type: set
                         redirectURIs:
-                          description: Where browsers may return to.
+                          description: Allowed OAuth redirect URIs.
                           type: array
                           items:
                             type: string
@@ -1119,8 +1127,8 @@ spec:
                           default: []
                           x-kubernetes-list-type: atomic
                         backchannelLogoutURL:
-                          description: Where Keycloak tells of each session of this client that ends,
-                            as OpenID Connect Back-Channel Logout has it; nowhere where it is missing.
+                          description: OpenID Connect Back-Channel Logout URL that Keycloak calls when
+                            a session of this client ends.
                           type: string
                           maxLength: 512
                           pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
@@ -1141,11 +1149,11 @@ spec:
                   messageExpression: '''serviceAccountRoles names a role that is not declared: %s''.format([self.clients.filter(c,
                     !c.serviceAccountRoles.all(r, r in self.roles)).map(c, c.clientId)])'
                 - rule: self.realm.name != 'master'
-                  message: the master realm belongs to Keycloak's administrators
+                  message: the master realm is reserved for Keycloak administration
                 - rule: '!self.realm.verifyEmail || has(self.realm.mail)'
                   message: verifyEmail needs mail
                 - rule: '!self.clients.exists(x, has(x.backchannelLogoutURL) && x.backchannelLogoutURL.matches(''^[a-z]+://[^/]*@''))'
-                  message: backchannelLogoutURL must not hold a user or password
+                  message: backchannelLogoutURL must not contain a username or password
                 - rule: self.clients.all(a, self.clients.exists_one(b, b.secretRef.name == a.secretRef.name))
                   message: two clients share a Secret
                   messageExpression: '''two clients share a Secret: %s''.format([self.clients.filter(a,
@@ -1153,30 +1161,30 @@ spec:
                 - rule: self.realm.name == oldSelf.realm.name
                   message: realm.name is immutable
                 - rule: self.clients.all(a, self.clients.exists_one(b, b.clientId.lowerAscii() == a.clientId.lowerAscii()))
-                  message: clients must not differ in the case of their ids only
+                  message: client IDs must be unique, ignoring case
                 - rule: '!self.roles.exists(x, x in [''offline_access'', ''uma_authorization''] || x.startsWith(''default-roles-''))'
-                  message: roles of Keycloak itself must not be declared
-                  messageExpression: '''roles of Keycloak itself must not be declared: %s''.format([self.roles.filter(x,
+                  message: built-in Keycloak roles must not be declared
+                  messageExpression: '''built-in Keycloak roles must not be declared: %s''.format([self.roles.filter(x,
                     x in [''offline_access'', ''uma_authorization''] || x.startsWith(''default-roles-'')).map(x,
                     x)])'
                 - rule: '!self.clients.exists(x, x.clientId in [''account'', ''account-console'', ''admin-cli'',
                     ''broker'', ''realm-management'', ''security-admin-console''])'
-                  message: clients of Keycloak itself must not be declared
-                  messageExpression: '''clients of Keycloak itself must not be declared: %s''.format([self.clients.filter(x,
+                  message: built-in Keycloak clients must not be declared
+                  messageExpression: '''built-in Keycloak clients must not be declared: %s''.format([self.clients.filter(x,
                     x.clientId in [''account'', ''account-console'', ''admin-cli'', ''broker'', ''realm-management'',
                     ''security-admin-console'']).map(x, x.clientId)])'
               mongodb:
-                description: MongoDB.
+                description: MongoDB replica sets and databases.
                 type: object
                 properties:
                   deletionPolicy:
-                    description: Instead of the resource's own deletionPolicy, here.
+                    description: Overrides spec.deletionPolicy for MongoDB.
                     enum:
                     - Delete
                     - Retain
                     type: string
                   replicaSets:
-                    description: Replica sets.
+                    description: MongoDB replica sets to manage.
                     type: array
                     items:
                       description: A MongoDB replica set with authentication.
@@ -1190,13 +1198,13 @@ spec:
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           default: rs0
                         members:
-                          description: 1, 3, 5 or 7 members.
+                          description: 'Number of replica set members: 1, 3, 5 or 7.'
                           type: integer
                           minimum: 1
                           maximum: 7
                           default: 3
                         hosts:
-                          description: host:port of each member, if not the StatefulSet's pods.
+                          description: host:port of each member. Defaults to the StatefulSet's pods.
                           type: array
                           items:
                             type: string
@@ -1217,13 +1225,13 @@ spec:
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             serviceName:
-                              description: Its headless Service, if not of the same name.
+                              description: Headless Service. Defaults to the StatefulSet's name.
                               type: string
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                             port:
-                              description: Port of every member.
+                              description: Port that every MongoDB member listens on.
                               type: integer
                               minimum: 1
                               maximum: 65535
@@ -1255,7 +1263,7 @@ spec:
                           required:
                           - name
                         tls:
-                          description: Whether members are reached by TLS only.
+                          description: Connect to MongoDB over TLS.
                           type: boolean
                           default: false
                         caSecretRef:
@@ -1271,26 +1279,26 @@ spec:
                           required:
                           - name
                         databases:
-                          description: One per service.
+                          description: Databases to create, one per service.
                           type: array
                           items:
                             description: A service's database and its only user.
                             type: object
                             properties:
                               name:
-                                description: Database.
+                                description: Name of the database.
                                 type: string
                                 maxLength: 63
                                 minLength: 1
                                 pattern: ^[A-Za-z0-9][A-Za-z0-9_-]*$
                               user:
-                                description: User, defined in that database.
+                                description: User with readWrite access to the database.
                                 type: string
                                 maxLength: 120
                                 minLength: 1
                                 pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                               secretRef:
-                                description: Secret with username and password; made if missing.
+                                description: Secret with username and password. Generated if missing.
                                 type: object
                                 properties:
                                   name:
@@ -1314,16 +1322,15 @@ spec:
                       - databases
                       x-kubernetes-validations:
                       - rule: self.members in [1, 3, 5, 7]
-                        message: members must be 1, 3, 5 or 7 (at most 7 vote)
+                        message: members must be 1, 3, 5 or 7 (MongoDB allows at most 7 voting members)
                       - rule: size(self.hosts) == 0 || size(self.hosts) == self.members
-                        message: hosts must be empty or name every member
+                        message: hosts must be empty or list every member
                       - rule: self.hosts.all(a, self.hosts.exists_one(b, b.lowerAscii() == a.lowerAscii()))
-                        message: 'hosts names a member twice: case makes no other host'
+                        message: hosts must be unique, ignoring case
                       - rule: size(self.hosts) > 0 || has(self.statefulSet)
-                        message: name the members' hosts or the statefulSet that runs them
+                        message: either hosts or statefulSet is required
                       - rule: '!has(self.statefulSet) || has(self.keyfileSecretRef)'
-                        message: 'a statefulSet needs keyfileSecretRef: its members trust who knows their
-                          key'
+                        message: a statefulSet needs keyfileSecretRef for authentication between members
                       - rule: self.databases.all(d, self.databases.exists_one(e, e.user == d.user))
                         message: two databases share a user
                         messageExpression: '''two databases share a user: %s''.format([self.databases.filter(d,
@@ -1337,11 +1344,11 @@ spec:
                           a.secretRef.name)])'
                       - rule: self.databases.all(a, self.databases.exists_one(b, b.name.lowerAscii() ==
                           a.name.lowerAscii()))
-                        message: databases must not differ in the case of their names only
+                        message: database names must be unique, ignoring case
                       - rule: '!self.databases.exists(x, x.name.lowerAscii() in [''admin'', ''config'',
                           ''local''])'
-                        message: databases of the server itself must not be declared
-                        messageExpression: '''databases of the server itself must not be declared: %s''.format([self.databases.filter(x,
+                        message: MongoDB system databases must not be declared
+                        messageExpression: '''MongoDB system databases must not be declared: %s''.format([self.databases.filter(x,
                           x.name.lowerAscii() in [''admin'', ''config'', ''local'']).map(x, x.name)])'
                     maxItems: 8
                     x-kubernetes-list-type: map
@@ -1358,23 +1365,23 @@ spec:
                     has(o.statefulSet) && o.statefulSet.name == r.statefulSet.name))
                   message: two replica sets share a statefulSet
               objectStore:
-                description: S3.
+                description: S3-compatible storage for media.
                 type: object
                 properties:
                   endpoint:
-                    description: S3 address.
+                    description: URL of the S3 endpoint.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                   bucket:
-                    description: Bucket.
+                    description: Name of the S3 bucket. Immutable.
                     type: string
                     maxLength: 63
                     minLength: 3
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     default: eventonight-media
                   secretRef:
-                    description: Secret with accessKey and secretKey.
+                    description: Secret with the keys accessKey and secretKey.
                     type: object
                     properties:
                       name:
@@ -1402,19 +1409,20 @@ spec:
                 - secretRef
                 x-kubernetes-validations:
                 - rule: '!has(self.caSecretRef) || self.endpoint.startsWith(''https://'')'
-                  message: 'caSecretRef needs TLS: expected an address with https://'
+                  message: 'caSecretRef needs TLS: expected a URL starting with https://'
                 - rule: '!has(self.endpoint) || !self.endpoint.matches(''^[a-z]+://[^/]*@'')'
-                  message: 'endpoint must not hold a user or password: name their Secret in secretRef'
+                  message: 'endpoint must not contain a username or password: put the credentials in the
+                    Secret of secretRef'
                 - rule: self.bucket == oldSelf.bucket
                   message: bucket is immutable
                 - rule: '!self.bucket.matches(''^[0-9]+([.][0-9]+){3}$'')'
                   message: bucket must not look like an IP address
               cache:
-                description: Redis, for what several replicas share.
+                description: Redis connection for state shared between service replicas.
                 type: object
                 properties:
                   url:
-                    description: Redis address without credentials.
+                    description: Redis URL without credentials.
                     type: string
                     maxLength: 512
                     pattern: ^rediss?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[0-9]{0,5})?$
@@ -1446,16 +1454,17 @@ spec:
                 - url
                 x-kubernetes-validations:
                 - rule: '!has(self.caSecretRef) || self.url.startsWith(''rediss://'')'
-                  message: 'caSecretRef needs TLS: expected an address with rediss://'
+                  message: 'caSecretRef needs TLS: expected a URL starting with rediss://'
                 - rule: '!has(self.url) || !self.url.matches(''^[a-z]+://[^/]*@'')'
-                  message: 'url must not hold a user or password: name their Secret in secretRef'
+                  message: 'url must not contain a username or password: put the credentials in the Secret
+                    of secretRef'
               payments:
-                description: Payments.
+                description: Payment provider settings.
                 type: object
                 properties:
                   provider:
-                    description: Stripe (stripe); a simulation with its own payment page, on which no
-                      money moves (simulated); nobody, so that tickets are good at once and unpaid (none).
+                    description: Payment provider. stripe takes real payments. simulated uses the payment
+                      simulator and charges nothing. none issues tickets without payment.
                     enum:
                     - none
                     - simulated
@@ -1463,7 +1472,7 @@ spec:
                     default: none
                     type: string
                   url:
-                    description: Address of the simulation.
+                    description: URL of the payment simulator.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
@@ -1483,12 +1492,12 @@ spec:
                   provider: none
                 x-kubernetes-validations:
                 - rule: '!has(self.url) || !self.url.matches(''^[a-z]+://[^/]*@'')'
-                  message: 'url must not hold a user or password: name their Secret in secretRef'
+                  message: 'url must not contain a username or password: put the credentials in the Secret
+                    of secretRef'
                 - rule: self.provider == 'none' || has(self.secretRef)
                   message: provider needs secretRef
                 - rule: (self.provider == 'simulated') == has(self.url)
-                  message: 'url is that of the simulation: expected with provider simulated, and only
-                    then'
+                  message: url is required for provider simulated and not allowed for other providers
               abuseProtection:
                 description: Limits on what one account can do.
                 type: object
@@ -1499,19 +1508,19 @@ spec:
                     type: boolean
                     default: true
                   messagesPer10Seconds:
-                    description: Chat messages that a user can send or edit.
+                    description: Maximum chat messages a user can send or edit in 10 seconds.
                     type: integer
                     minimum: 1
                     maximum: 1000000
                     default: 30
                   conversationsPerHour:
-                    description: Conversations that a user can start.
+                    description: Maximum conversations a user can start per hour.
                     type: integer
                     minimum: 1
                     maximum: 1000000
                     default: 20
                   unansweredMessagesPerDay:
-                    description: Messages in one conversation without a reply.
+                    description: Maximum messages per day in a conversation without a reply.
                     type: integer
                     minimum: 1
                     maximum: 1000000
@@ -1522,12 +1531,12 @@ spec:
                   conversationsPerHour: 20
                   unansweredMessagesPerDay: 30
               wallet:
-                description: Tickets in Apple Wallet.
+                description: Settings for issuing tickets as Apple Wallet passes.
                 type: object
                 properties:
                   secretRef:
-                    description: 'Secret with tls.crt and tls.key: the certificate of a pass type, followed
-                      by Apple''s that issued it, and its key.'
+                    description: Secret for signing passes. tls.crt holds the Pass Type ID certificate
+                      followed by Apple's intermediate certificate. tls.key holds the private key.
                     type: object
                     properties:
                       name:
@@ -1541,17 +1550,17 @@ spec:
                 required:
                 - secretRef
               map:
-                description: Whose pictures are on the web app's map.
+                description: Tile server for the web app's map.
                 type: object
                 properties:
                   tiles:
-                    description: 'Address of a tile of 256 pixels: https://tiles.example/{z}/{x}/{y}.png;
-                      browsers may ask that host, too.'
+                    description: URL template for 256-pixel map tiles, e.g. https://tiles.example/{z}/{x}/{y}.png.
+                      Browsers load tiles directly from this host.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?/[^\s#\"'<>\\^`{|}]*\{z\}[^\s#\"'<>\\^`{|}]*(\{x\}[^\s#\"'<>\\^`{|}]*\{y\}|\{y\}[^\s#\"'<>\\^`{|}]*\{x\})[^\s#\"'<>\\^`{|}]*$
                   attribution:
-                    description: Whom the map names as their source.
+                    description: Attribution text shown on the map.
                     type: string
                     maxLength: 255
                     pattern: ^[^\x00-\x1f\x7f]*$
@@ -1559,44 +1568,44 @@ spec:
                 required:
                 - tiles
               monitoring:
-                description: Monitoring.
+                description: Prometheus and tracing settings.
                 type: object
                 properties:
                   serviceMonitor:
-                    description: Make a ServiceMonitor of all services.
+                    description: Create a ServiceMonitor for all services.
                     type: boolean
                     default: false
                   prometheusURL:
-                    description: 'Address of the Prometheus that watches, inside the cluster: the web
-                      app''s page about tonight''s sale asks it.'
+                    description: In-cluster URL of Prometheus, queried by the sales health page.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                   probeURL:
-                    description: The gateway's /ping, the way visitors come; an alert if it fails.
+                    description: URL of the gateway's /ping endpoint as visitors reach it. An alert fires
+                      if the probe fails.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                   otlpURL:
-                    description: Where services send traces, by OTLP over HTTP; without it, nowhere.
+                    description: OTLP/HTTP endpoint for traces. If unset, traces are not exported.
                     type: string
                     maxLength: 512
                     pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                   consoles:
-                    description: 'Where that page leads to: Grafana, say.'
+                    description: Monitoring consoles linked from the sales health page.
                     type: array
                     items:
-                      description: Where those who run the product see more.
+                      description: A link to a monitoring console, such as Grafana.
                       type: object
                       properties:
                         name:
-                          description: What it is called.
+                          description: Display name of the monitoring console.
                           type: string
                           maxLength: 120
                           minLength: 1
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         url:
-                          description: Its address for people.
+                          description: Browser URL of the monitoring console.
                           type: string
                           maxLength: 512
                           pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
@@ -1622,7 +1631,7 @@ spec:
               messageExpression: '''two services share a port: %s''.format([self.services.filter(s, !self.services.exists_one(t,
                 t.port == s.port)).map(s, s.name)])'
             - rule: self.unsafe.allowSingleMember || self.mongodb.replicaSets.all(r, r.members > 1)
-              message: one member survives nothing; set unsafe.allowSingleMember to accept that
+              message: a single member has no redundancy; set unsafe.allowSingleMember to allow it
             - rule: self.messaging.queues.all(q, self.services.exists(s, s.name == q.owner))
               message: queue owner is not a declared service
               messageExpression: '''queue owner is not a declared service: %s''.format([self.messaging.queues.filter(q,
@@ -1638,11 +1647,11 @@ spec:
                 x.secretRef.name == y.secretRef.name))))'
               message: 'identity.clients and databases share a Secret: a rotation would overwrite it'
             - rule: '!self.identity.clients.exists(x, x.secretRef.name.endsWith(''-accepted''))'
-              message: Secrets ending in -accepted are the operator's own
+              message: Secret names ending in -accepted are reserved by the operator
             - rule: '!self.messaging.users.exists(x, x.secretRef.name.endsWith(''-accepted''))'
-              message: Secrets ending in -accepted are the operator's own
+              message: Secret names ending in -accepted are reserved by the operator
             - rule: '!self.mongodb.replicaSets.exists(s, s.databases.exists(x, x.secretRef.name.endsWith(''-accepted'')))'
-              message: Secrets ending in -accepted are the operator's own
+              message: Secret names ending in -accepted are reserved by the operator
             - rule: '!self.messaging.users.exists(x, x.secretRef.name in [self.messaging.connection.adminSecretRef.name,
                 self.identity.keycloak.adminSecretRef.name, self.objectStore.secretRef.name] || (has(self.messaging.connection.caSecretRef)
                 && self.messaging.connection.caSecretRef.name == x.secretRef.name) || (has(self.identity.keycloak.caSecretRef)
@@ -1656,7 +1665,7 @@ spec:
                 == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
                 == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
                 || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name)))'
-              message: 'messaging.users: an account must not use a Secret that is given to the operator'
+              message: 'messaging.users: an account must not reuse an admin, CA or integration Secret'
             - rule: '!self.identity.clients.exists(x, x.secretRef.name in [self.messaging.connection.adminSecretRef.name,
                 self.identity.keycloak.adminSecretRef.name, self.objectStore.secretRef.name] || (has(self.messaging.connection.caSecretRef)
                 && self.messaging.connection.caSecretRef.name == x.secretRef.name) || (has(self.identity.keycloak.caSecretRef)
@@ -1670,7 +1679,7 @@ spec:
                 == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
                 == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
                 || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name)))'
-              message: 'identity.clients: an account must not use a Secret that is given to the operator'
+              message: 'identity.clients: an account must not reuse an admin, CA or integration Secret'
             - rule: '!self.mongodb.replicaSets.exists(s, s.databases.exists(x, x.secretRef.name in [self.messaging.connection.adminSecretRef.name,
                 self.identity.keycloak.adminSecretRef.name, self.objectStore.secretRef.name] || (has(self.messaging.connection.caSecretRef)
                 && self.messaging.connection.caSecretRef.name == x.secretRef.name) || (has(self.identity.keycloak.caSecretRef)
@@ -1684,7 +1693,7 @@ spec:
                 == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
                 == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
                 || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name))))'
-              message: 'databases: an account must not use a Secret that is given to the operator'
+              message: 'databases: an account must not reuse an admin, CA or integration Secret'
             - rule: self.services.all(s, !has(s.resources) || ((!has(s.resources.requests.cpu) || !has(s.resources.limits.cpu)
                 || quantity(s.resources.requests.cpu).compareTo(quantity(s.resources.limits.cpu)) <= 0)
                 && (!has(s.resources.requests.memory) || !has(s.resources.limits.memory) || quantity(s.resources.requests.memory).compareTo(quantity(s.resources.limits.memory))
@@ -1698,25 +1707,25 @@ spec:
                 <= 0)))).map(s, s.name)])'
             - rule: self.services.all(s, !has(s.resources) || (!has(s.resources.limits.memory) || quantity(s.resources.limits.memory).compareTo(quantity('32Mi'))
                 >= 0))
-              message: 'resources: limits.memory below 32Mi, no service starts with that'
-              messageExpression: '''resources: limits.memory below 32Mi, no service starts with that:
-                %s''.format([self.services.filter(s, !(!has(s.resources) || (!has(s.resources.limits.memory)
-                || quantity(s.resources.limits.memory).compareTo(quantity(''32Mi'')) >= 0))).map(s, s.name)])'
+              message: 'resources: limits.memory must be at least 32Mi'
+              messageExpression: '''resources: limits.memory must be at least 32Mi: %s''.format([self.services.filter(s,
+                !(!has(s.resources) || (!has(s.resources.limits.memory) || quantity(s.resources.limits.memory).compareTo(quantity(''32Mi''))
+                >= 0))).map(s, s.name)])'
             - rule: 'self.services.all(s, !has(s.podDisruptionBudget) || (has(s.autoscaling) ? s.autoscaling.minReplicas
                 : has(s.replicas) ? s.replicas : self.defaults.replicas) == 0 || s.podDisruptionBudget.minAvailable
                 <= (has(s.autoscaling) ? s.autoscaling.minReplicas : has(s.replicas) ? s.replicas : self.defaults.replicas))'
-              message: podDisruptionBudget.minAvailable is above the number of pods
-              messageExpression: '''podDisruptionBudget.minAvailable is above the number of pods: %s''.format([self.services.filter(s,
-                !(!has(s.podDisruptionBudget) || (has(s.autoscaling) ? s.autoscaling.minReplicas : has(s.replicas)
-                ? s.replicas : self.defaults.replicas) == 0 || s.podDisruptionBudget.minAvailable <= (has(s.autoscaling)
-                ? s.autoscaling.minReplicas : has(s.replicas) ? s.replicas : self.defaults.replicas))).map(s,
-                s.name)])'
+              message: podDisruptionBudget.minAvailable must not exceed the number of pods
+              messageExpression: '''podDisruptionBudget.minAvailable must not exceed the number of pods:
+                %s''.format([self.services.filter(s, !(!has(s.podDisruptionBudget) || (has(s.autoscaling)
+                ? s.autoscaling.minReplicas : has(s.replicas) ? s.replicas : self.defaults.replicas) ==
+                0 || s.podDisruptionBudget.minAvailable <= (has(s.autoscaling) ? s.autoscaling.minReplicas
+                : has(s.replicas) ? s.replicas : self.defaults.replicas))).map(s, s.name)])'
             - rule: 'self.services.all(s, !has(s.autoscaling) || (has(s.resources) ? (has(s.resources.requests.cpu)
                 || has(s.resources.limits.cpu)) : (has(self.defaults.resources.requests.cpu) || has(self.defaults.resources.limits.cpu))))'
-              message: autoscaling needs requests.cpu, which the load is measured against
-              messageExpression: '''autoscaling needs requests.cpu, which the load is measured against:
-                %s''.format([self.services.filter(s, !(!has(s.autoscaling) || (has(s.resources) ? (has(s.resources.requests.cpu)
-                || has(s.resources.limits.cpu)) : (has(self.defaults.resources.requests.cpu) || has(self.defaults.resources.limits.cpu))))).map(s,
+              message: autoscaling needs requests.cpu to calculate CPU utilization
+              messageExpression: '''autoscaling needs requests.cpu to calculate CPU utilization: %s''.format([self.services.filter(s,
+                !(!has(s.autoscaling) || (has(s.resources) ? (has(s.resources.requests.cpu) || has(s.resources.limits.cpu))
+                : (has(self.defaults.resources.requests.cpu) || has(self.defaults.resources.limits.cpu))))).map(s,
                 s.name)])'
             - rule: self.services.all(s, !(s.name in ['amqp', 'keycloak', 'mongo', 'redis', 'auth', 'mail',
                 'payments', 'alertmanager', 'cloudflared', 'eventonight-operator', 'gateway', 'mongodb',
@@ -1731,39 +1740,38 @@ spec:
                 ''cloudflared'', ''eventonight-operator'', ''gateway'', ''mongodb'', ''portal'', ''postgres'',
                 ''prometheus'', ''rabbitmq'', ''rabbitmq-nodes'', ''s3'', ''seed'']))).map(s, s.name)])'
             - rule: self.services.all(s, !s.name.endsWith('-metrics'))
-              message: names of services must not end in -metrics, as do the Services that Prometheus
-                asks
-              messageExpression: '''names of services must not end in -metrics, as do the Services that
-                Prometheus asks: %s''.format([self.services.filter(s, !(!s.name.endsWith(''-metrics''))).map(s,
+              message: service names must not end in -metrics, which is reserved for metrics Services
+              messageExpression: '''service names must not end in -metrics, which is reserved for metrics
+                Services: %s''.format([self.services.filter(s, !(!s.name.endsWith(''-metrics''))).map(s,
                 s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'queueDepth')) || self.messaging.queues.exists(q, q.owner == s.name && q.partitions
                 > 1))
-              message: 'autoscaling.metrics: queueDepth: expected a queue with partitions, as one pod
-                reads each'
+              message: 'autoscaling.metrics: queueDepth: expected a queue with partitions, because each
+                partition has only one active consumer'
               messageExpression: '''autoscaling.metrics: queueDepth: expected a queue with partitions,
-                as one pod reads each: %s''.format([self.services.filter(s, !(!(has(s.autoscaling) &&
-                s.autoscaling.metrics.exists(m, m.name == ''queueDepth'')) || self.messaging.queues.exists(q,
-                q.owner == s.name && q.partitions > 1))).map(s, s.name)])'
+                because each partition has only one active consumer: %s''.format([self.services.filter(s,
+                !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == ''queueDepth'')) ||
+                self.messaging.queues.exists(q, q.owner == s.name && q.partitions > 1))).map(s, s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'sockets')) || 'sockets' in s.needs)
-              message: 'autoscaling.metrics: sockets: expected sockets among needs'
-              messageExpression: '''autoscaling.metrics: sockets: expected sockets among needs: %s''.format([self.services.filter(s,
+              message: 'autoscaling.metrics: sockets: expected sockets in needs'
+              messageExpression: '''autoscaling.metrics: sockets: expected sockets in needs: %s''.format([self.services.filter(s,
                 !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == ''sockets'')) || ''sockets''
                 in s.needs)).map(s, s.name)])'
             - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
                 == 'holdsPerSecond')) || 'payments' in s.needs)
-              message: 'autoscaling.metrics: holdsPerSecond: expected payments among needs'
-              messageExpression: '''autoscaling.metrics: holdsPerSecond: expected payments among needs:
-                %s''.format([self.services.filter(s, !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m,
-                m.name == ''holdsPerSecond'')) || ''payments'' in s.needs)).map(s, s.name)])'
+              message: 'autoscaling.metrics: holdsPerSecond: expected payments in needs'
+              messageExpression: '''autoscaling.metrics: holdsPerSecond: expected payments in needs: %s''.format([self.services.filter(s,
+                !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == ''holdsPerSecond''))
+                || ''payments'' in s.needs)).map(s, s.name)])'
           status:
-            description: What was observed.
+            description: Observed state of an EvenToNight installation.
             type: object
             properties:
               observedGeneration:
                 format: int64
-                description: Generation it speaks of.
+                description: Resource generation that the status is based on.
                 type: integer
                 minimum: 0
               operatorVersion:
@@ -1772,22 +1780,22 @@ spec:
                 maxLength: 256
               replicas:
                 format: int64
-                description: Pods of all services.
+                description: Total number of service pods.
                 type: integer
                 minimum: 0
               selector:
-                description: Label selector of these pods.
+                description: Label selector of the service pods.
                 type: string
                 maxLength: 256
               conditions:
-                description: Conditions as Kubernetes knows them.
+                description: Standard Kubernetes status conditions.
                 type: array
                 items:
-                  description: One statement about the installation.
+                  description: A standard Kubernetes status condition.
                   type: object
                   properties:
                     type:
-                      description: What is told of.
+                      description: Type of the condition.
                       enum:
                       - CredentialsSynced
                       - DatabaseReady
@@ -1802,14 +1810,14 @@ spec:
                       - ServicesAvailable
                       type: string
                     status:
-                      description: Whether it holds.
+                      description: Status of the condition.
                       enum:
                       - 'False'
                       - 'True'
                       - Unknown
                       type: string
                     reason:
-                      description: Why, one word of a closed list.
+                      description: Machine-readable reason for the status.
                       enum:
                       - AdoptionConflict
                       - AllReady
@@ -1837,17 +1845,17 @@ spec:
                       - SecretMissing
                       type: string
                     message:
-                      description: Why, for people.
+                      description: Human-readable explanation of the status.
                       type: string
                       maxLength: 32768
                     observedGeneration:
                       format: int64
-                      description: Generation it speaks of.
+                      description: Resource generation that the condition is based on.
                       type: integer
                       minimum: 0
                     lastTransitionTime:
                       format: date-time
-                      description: When the status changed last.
+                      description: Time of the last status change.
                       type: string
                   required:
                   - type
@@ -1860,30 +1868,30 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               summary:
-                description: Short texts for people.
+                description: Values for the columns of kubectl get.
                 type: object
                 properties:
                   services:
-                    description: Services with all their pods, of all.
+                    description: Fully rolled-out services, as ready/total.
                     type: string
                     maxLength: 256
                   queues:
-                    description: Queues with a quorum, of all.
+                    description: Queues with a quorum, as ready/total.
                     type: string
                     maxLength: 256
                   realm:
-                    description: The realm, once it is there.
+                    description: Name of the Keycloak realm, once it is ready.
                     type: string
                     maxLength: 256
                   mongo:
-                    description: Healthy members, of all.
+                    description: Healthy MongoDB members, as ready/total.
                     type: string
                     maxLength: 256
               services:
-                description: Pods per service.
+                description: Pod counts of each service.
                 type: array
                 items:
-                  description: The pods of one service.
+                  description: Ready and desired pod counts of one service.
                   type: object
                   properties:
                     name:
@@ -1892,12 +1900,12 @@ spec:
                       maxLength: 256
                     ready:
                       format: int64
-                      description: Available pods of the newest kind.
+                      description: Number of available pods of the latest revision.
                       type: integer
                       minimum: 0
                     wanted:
                       format: int64
-                      description: Desired pods.
+                      description: Desired number of pods.
                       type: integer
                       minimum: 0
                   required:
@@ -1909,53 +1917,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               converged:
-                description: What was once in place.
+                description: Last fully applied generation of each system.
                 type: object
                 properties:
                   secrets:
                     format: int64
-                    description: Credentials.
+                    description: Last generation fully applied to Secrets.
                     type: integer
                     minimum: 0
                   mongodb:
                     format: int64
-                    description: Databases.
+                    description: Last generation fully applied to MongoDB.
                     type: integer
                     minimum: 0
                   rabbitmq:
                     format: int64
-                    description: Broker.
+                    description: Last generation fully applied to RabbitMQ.
                     type: integer
                     minimum: 0
                   keycloak:
                     format: int64
-                    description: Realm.
+                    description: Last generation fully applied to Keycloak.
                     type: integer
                     minimum: 0
                   workloads:
                     format: int64
-                    description: Services.
+                    description: Last generation fully applied to workloads.
                     type: integer
                     minimum: 0
               drift:
-                description: What was found to differ.
+                description: Changes made outside the operator.
                 type: object
                 properties:
                   lastDetected:
                     format: date-time
-                    description: When it was seen last.
+                    description: Time when drift was last detected.
                     type: string
                   lastCorrected:
                     format: date-time
-                    description: When it was repaired last.
+                    description: Time when drift was last corrected.
                     type: string
                   corrections:
                     format: int64
-                    description: Repairs so far.
+                    description: Total number of drift corrections.
                     type: integer
                     minimum: 0
                   objects:
-                    description: The latest, as kind/name.
+                    description: Most recently drifted objects, as kind/name.
                     type: array
                     items:
                       type: string
@@ -1963,11 +1971,11 @@ spec:
                     maxItems: 20
                     x-kubernetes-list-type: atomic
               dataLoss:
-                description: What was found gone with all in it, and when.
+                description: Databases, realms or vhosts that were lost and re-created empty.
                 type: string
                 maxLength: 32768
               inventory:
-                description: What was adopted, or made outside the cluster, as system/kind/name.
+                description: Adopted objects and created external objects, as system/kind/name.
                 type: array
                 items:
                   type: string
@@ -1975,7 +1983,7 @@ spec:
                 maxItems: 1024
                 x-kubernetes-list-type: set
               servers:
-                description: The servers that the inventory speaks of, as system/server/host:port.
+                description: Servers that host the inventory's objects, as system/server/host:port.
                 type: array
                 items:
                   type: string
@@ -1983,7 +1991,7 @@ spec:
                 maxItems: 1024
                 x-kubernetes-list-type: atomic
               adopted:
-                description: 'What of the inventory was there before: it is never deleted.'
+                description: Inventory entries that were adopted. The operator never deletes them.
                 type: array
                 items:
                   type: string
@@ -1992,5 +2000,5 @@ spec:
                 x-kubernetes-list-type: set
         x-kubernetes-validations:
         - rule: size(self.metadata.name) <= 63
-          message: 'metadata.name must not be above 63 characters: it is a label'
+          message: metadata.name must not be above 63 characters because it is used as a label value
 {{- end }}

@@ -36,10 +36,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-users
         - retry
       users-bodies:
@@ -48,10 +48,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
       api-users:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/users(/|$)`) && !PathRegexp(`(?i)^/api/users(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -59,10 +59,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-users
         - retry
         - compress
@@ -73,10 +73,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
         - compress
         - strip-users
@@ -86,10 +86,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-events
         - retry
       events-bodies:
@@ -98,10 +98,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
       api-events:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/events(/|$)`) && !PathRegexp(`(?i)^/api/events(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -109,10 +109,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-events
         - retry
         - compress
@@ -123,10 +123,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
         - compress
         - strip-events
@@ -136,10 +136,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit-uploads
-        - at-once-uploads
+        - in-flight-uploads
         - breaker-media
         - retry
       media-bodies:
@@ -148,10 +148,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit-uploads
-        - at-once-uploads
+        - in-flight-uploads
         - retry
       api-media:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/media(/|$)`) && !PathRegexp(`(?i)^/api/media(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -159,10 +159,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit-uploads
-        - at-once-uploads
+        - in-flight-uploads
         - breaker-media
         - retry
         - strip-media
@@ -172,10 +172,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit-uploads
-        - at-once-uploads
+        - in-flight-uploads
         - retry
         - strip-media
       interactions:
@@ -184,10 +184,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-interactions
         - retry
       interactions-bodies:
@@ -196,10 +196,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
       api-interactions:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/interactions(/|$)`) && !PathRegexp(`(?i)^/api/interactions(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -207,10 +207,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-interactions
         - retry
         - compress
@@ -221,10 +221,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
         - compress
         - strip-interactions
@@ -234,10 +234,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-chat
         - retry
       chat-bodies:
@@ -246,10 +246,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
       api-chat:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/chat(/|$)`) && !PathRegexp(`(?i)^/api/chat(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -257,10 +257,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-chat
         - retry
         - compress
@@ -271,10 +271,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
         - compress
         - strip-chat
@@ -284,10 +284,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-ticketing
         - retry
       ticketing-bodies:
@@ -296,10 +296,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
       api-ticketing:
         rule: Host(`@HOST@`) && PathRegexp(`^/api/ticketing(/|$)`) && !PathRegexp(`(?i)^/api/ticketing(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
@@ -307,10 +307,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - breaker-ticketing
         - retry
         - compress
@@ -321,10 +321,10 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
-        - at-once
+        - in-flight
         - retry
         - compress
         - strip-ticketing
@@ -334,7 +334,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors-credentials
         - limit
         - breaker-notifications
@@ -345,7 +345,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors-credentials
         - limit
         - retry
@@ -355,7 +355,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors-credentials
         - limit
         - breaker-notifications
@@ -367,7 +367,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors-credentials
         - limit
         - retry
@@ -378,7 +378,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit
       auth-root:
         rule: Host(`auth.@HOST@`) && Path(`/`)
@@ -386,7 +386,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit
         - home
       auth-forms:
@@ -395,7 +395,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit-forms
       auth:
@@ -404,7 +404,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - cors
         - limit
       mail:
@@ -413,7 +413,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit
         - prefix-mail
       payments:
@@ -422,7 +422,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit
         - prefix-payments
       frontend:
@@ -431,7 +431,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit-uploads
         - breaker-frontend
         - retry
@@ -441,7 +441,7 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit-uploads
         - retry
       icon:
@@ -451,11 +451,11 @@ dynamic:
         entryPoints:
         - web
         middlewares:
-        - typed
+        - nosniff
         - limit
         priority: 1000000
     middlewares:
-      typed:
+      nosniff:
         headers:
           contentTypeNosniff: true
       cors:
@@ -497,13 +497,13 @@ dynamic:
           average: 1
           period: 10m
           burst: 20
-      at-once:
+      in-flight:
         inFlightReq:
           amount: 1
           sourceCriterion:
             ipStrategy:
               depth: 0
-      at-once-uploads:
+      in-flight-uploads:
         inFlightReq:
           amount: 5
           sourceCriterion:

@@ -189,7 +189,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.service }} fails to answer too many requests'
+      summary: '{{ $labels.service }} has a high rate of 5xx responses'
       runbook_url: docs/alerts/slo.md#eventonightservicefailing
   - alert: EvenToNightServiceSlow
     expr: (eventonight:burn_rate:5m{level="latency"} == 0 and eventonight:burn_rate:6h{level="latency"}
@@ -217,7 +217,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: too many requests from outside get no answer, or an error
+      summary: the gateway has a high rate of 5xx responses
       runbook_url: docs/alerts/slo.md#eventonightgatewayfailing
   - alert: EvenToNightSignInFailing
     expr: (eventonight:burn_rate:5m{level="sign-in"} == 0 and eventonight:burn_rate:6h{level="sign-in"}
@@ -227,7 +227,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: people cannot sign in, register or stay signed in
+      summary: users cannot sign in, register or stay signed in
       runbook_url: docs/alerts/slo.md#eventonightsigninfailing
   - alert: EvenToNightSaleFailing
     expr: (eventonight:burn_rate:5m{level="sale"} == 0 and eventonight:burn_rate:6h{level="sale"}
@@ -237,7 +237,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: people cannot buy tickets, or what they paid is not taken notice of
+      summary: users cannot buy tickets, or payment webhooks are failing
       runbook_url: docs/alerts/slo.md#eventonightsalefailing
   - alert: EvenToNightDeliverySlow
     expr: (eventonight:burn_rate:5m{level="delivery"} == 0 and eventonight:burn_rate:6h{level="delivery"}
@@ -247,7 +247,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.service }} learns of too many changes more than 10 s late'
+      summary: '{{ $labels.service }} receives too many messages more than 10 s late'
       runbook_url: docs/alerts/slo.md#eventonightdeliveryslow
   - alert: EvenToNightNewsNotSent
     expr: (eventonight:burn_rate:5m{level="news"} == 0 and eventonight:burn_rate:6h{level="news"}
@@ -257,5 +257,5 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: news does not reach people by {{ $labels.channel }}
+      summary: notifications are not being delivered by {{ $labels.channel }}
       runbook_url: docs/alerts/slo.md#eventonightnewsnotsent
